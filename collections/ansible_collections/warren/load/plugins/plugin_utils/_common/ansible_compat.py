@@ -55,7 +55,7 @@ class QuotedAsyncPython(ActionBase):
         built, path = super()._configure_module(*args, **words)
         python = (built.shebang or "").removeprefix("#!")
         if self._task.async_val and shlex.quote(python) != python:
-            # sh runs these lines, and Python reads them as a string. pip's scripts start in the same way.
+            # The shell runs these lines, and Python reads them as a string. pip's scripts start in the same way.
             head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n"
             built = dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head.encode() + built.b_module_data)
         return built, path

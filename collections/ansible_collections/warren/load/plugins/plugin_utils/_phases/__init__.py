@@ -29,7 +29,7 @@ from .settle import Settle
 from .throughput import Throughput
 from .user_tasks import UserTasks
 
-# In the order of their sections in a report.
+# The phases are listed in the order of their sections in a report.
 PHASES: dict[str, Phase] = {
     phase.name: phase
     for phase in (
@@ -60,6 +60,6 @@ def phase_of(step: StepOutline) -> Phase:
 
 
 def standalone_phase(document: Mapping[str, object]) -> Phase | None:
-    """Return the phase of a run that created its own load, if it measured anything."""
+    """Return the run's phase that creates its own load, such as `capacity`, or None if no such phase has results."""
     measured = tree_at(document, "measurements")
     return next((phase for name, phase in PHASES.items() if phase.standalone and measured.get(name)), None)

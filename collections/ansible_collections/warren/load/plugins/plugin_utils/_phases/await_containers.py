@@ -36,7 +36,10 @@ MOST_TICKS = 20  # the maximum number of scheduler ticks in the report's table
 
 
 def _scheduler_section(document: Results) -> Iterator[Entry]:
-    """Yield the section for the guide's Test Scheduler Performance: how each scheduler tick handled the burst."""
+    """Yield the section on how each scheduler tick handled the burst of creates.
+
+    It corresponds to "Test Scheduler Performance" in Warren's load testing guide.
+    """
     measured = document["measurements"]
     found = tree_at(measured, "await.scheduler")
     if not only_scheduler(document["run"].get("phases") or []) or not found:
@@ -78,8 +81,9 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
 
 
 def _nodes(placed: dict[str, int], most: int = 3) -> str:
-    """Format container counts by node, fullest first: ``worker-1 480, worker-2 20 and 3 more``. A single node has no
-    count.
+    """Format container counts by node, fullest first: ``worker-1 480, worker-2 20 and 3 more``.
+
+    If there is only one node, return just its name.
     """
     names = sorted(placed, key=lambda name: (-placed[name], name))
     if len(names) == 1:
@@ -97,7 +101,7 @@ class Await(Phase):
     needs_services = changes_load = merged = True
     sections = {"scheduler": _scheduler_section}
     main_facts = {"scheduler": ("Scheduled", "Scheduling Rate", "Placement")}
-    # Not the scheduler latency: it depends on where in the scheduler's period the burst of creates falls.
+    # Runs are not compared by scheduling latency, which depends on when in the scheduler's period the creates arrive.
     comparable = (Measure("scheduling-work", "Time to place", "s", paths=("await.scheduler.placing",), row=90),)
 
     def arguments(self, options: Options) -> Arguments:
@@ -116,7 +120,8 @@ class Await(Phase):
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         step["first"] = self.covers(load)[0].first
-        step["merged"] = load.awaited < len(load.batches)  # containers must not be counted twice
+        # A step that waits for the same services again is not merged, or their containers would be counted twice.
+        step["merged"] = load.awaited < len(load.batches)
         load.awaited = len(load.batches)
 
     def steady_since(self, measurements: Measurements) -> float | None:

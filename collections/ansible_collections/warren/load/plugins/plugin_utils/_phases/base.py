@@ -29,7 +29,7 @@ NOTE = ""
 
 
 class Remark(str):
-    """A note that asks for no action. The short plan omits it."""
+    """A note in the plan that needs no action from the user. The short form of the plan omits it."""
 
     __slots__ = ()
 
@@ -56,7 +56,7 @@ class Phase:
     """The built-in scenario whose objectives apply to a scenario with this phase."""
 
     def arguments(self, options: Options) -> Arguments:
-        """Return the module's own arguments. Those that are None are omitted."""
+        """Return the module arguments that are specific to this phase. Those that are None are not passed."""
         return {}
 
     def deadline(self, options: Options) -> float:
@@ -102,7 +102,7 @@ class Phase:
         return load.batches if self.needs_services else []
 
     def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        """Return the settings that the step's position in the scenario changes."""
+        """Return the settings that must be overridden for this step because of its position in the scenario."""
         return {}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
@@ -113,10 +113,13 @@ class Phase:
         return ""
 
     def add_demand(self, demand: Demand, options: Options) -> None:
-        """Add what the step asks of the cluster and the disk."""
+        """Add the step's services, containers and other needs to ``demand``."""
 
     def steady_since(self, measurements: Measurements) -> float | None:
-        """Return the Unix time since which the load was steady, if this is the last step that changed it."""
+        """Return the Unix time at which this step left the load steady, or None if it did not.
+
+        This is called only for the last step that changes the load.
+        """
         return None
 
     # Plan
@@ -130,7 +133,7 @@ class Phase:
         yield from ()
 
     def samples(self, options: Options) -> int:
-        """Return how many samples its percentiles will have, or 0 if that is unknown."""
+        """Return how many samples the step's percentiles will be based on, or 0 if that is unknown."""
         return 0
 
     # Results

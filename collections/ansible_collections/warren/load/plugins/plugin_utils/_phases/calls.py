@@ -27,8 +27,9 @@ from .base import NOTE, Arguments, Lines, Options, Phase
 from .folding import Interrupted
 from .hold import STEADY, Hold, no_trend
 
-TOLERANCE = 0.98  # share of the latency window that is enough: rates are rounded
-SLOWEST = 10  # calls that the results list
+# Calls that cover this fraction of the latency window are enough, because rates are rounded.
+TOLERANCE = 0.98
+SLOWEST = 10  # how many of the slowest calls the results list
 
 
 class Calls(Phase):
@@ -84,7 +85,7 @@ class Calls(Phase):
             row | {"error": unguarded(row.get("error") or "")}
             for row in csv.DictReader(
                 io.StringIO(text[: text.rfind("\n") + 1], newline="")
-            )  # the last one may be cut off
+            )  # drop the last line if the kill cut it off
             if row.get("part", "planned") == "planned" and row.get("method")
         ]
         calls = [

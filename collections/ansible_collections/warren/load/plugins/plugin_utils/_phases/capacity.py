@@ -69,7 +69,7 @@ COLUMNS = {
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """Yield the search's result, how the measurements grow with the size, and a row for each size."""
+    """Yield the capacity search's result, how the measurements grow with the load, and a row for each load size."""
     search = tree_at(document["measurements"], "capacity")
     if "sizes" not in search:
         return
@@ -155,7 +155,8 @@ class Capacity(Phase):
             raise SettingsError(f"warren_load_capacity_budget is too short to measure one size: give at least {least}.")
 
     def add_demand(self, demand: Demand, options: Options) -> None:
-        demand.add(options["services"], options["containers"])  # only the first size is known
+        # The search chooses the later load sizes while it runs, so only the starting size can be counted.
+        demand.add(options["services"], options["containers"])
 
     def estimate(self, options: Options) -> Span:
         return min(options["capacity_budget"], 4 * options["latency_seconds"]), options["capacity_budget"]
@@ -185,7 +186,10 @@ class Capacity(Phase):
 def with_samples(
     measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
-    """Add what the samplers on other hosts saw to each size of a search. Return the changed measurements."""
+    """Add the samplers' readings from other hosts to each load size of a capacity search.
+
+    Return only the measurements that changed.
+    """
     if "sizes" not in (search := tree_at(measurements, "capacity")):
         return {}
     waits = of_managers(resources, clocks).values()
@@ -241,7 +245,7 @@ def _within(
 
 
 def outcome(row: Measurements) -> str:
-    """Summarise a size's outcome for the table, such as ``holds`` or ``fails: memory``."""
+    """Summarise the outcome at one load size for the table, such as ``holds`` or ``fails: memory``."""
     if not row["failures"]:
         return "recovered" if row["recovery"] else "holds"
     root = ranked(row)[0]

@@ -20,8 +20,9 @@ from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .folding import Interrupted
 from .load import Demand, Load
 
-LINGER = 20.0  # seconds that the step may go on polling: most containers start within them
-MOST_KINDS = 5  # of services that a plan shows
+# Before an await step, this step keeps polling for up to this many seconds. Most containers start in that time.
+LINGER = 20.0
+MOST_KINDS = 5  # the maximum number of kinds of services that a plan lists
 
 
 class Create(Phase):
@@ -47,7 +48,7 @@ class Create(Phase):
         return options["create_deadline"]
 
     def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        # Only the first create is paced to surround the fault.
+        # Only the first create step is slowed down so that the fault falls among its creates.
         return {"fault_target": ""} if settings["fault"] and load.next_number > 1 else {}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

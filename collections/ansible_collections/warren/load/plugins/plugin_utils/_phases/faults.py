@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `faults`: inject faults while services are created. _run/faults.py times them."""
+"""Phase `faults`: inject faults while services are created. _run/faults.py decides when each starts and ends."""
 
 from __future__ import annotations
 
@@ -100,7 +100,7 @@ def _loss(measured: Measurements) -> Iterator[Entry]:
 
 
 class PartOfFault(Phase):
-    """The base class of the three phases that a fault needs. They signal each other through files."""
+    """The base class of the phases `faults`, `probe` and `recovery`, which signal each other through files."""
 
     beside = "must"
     resume = "never"

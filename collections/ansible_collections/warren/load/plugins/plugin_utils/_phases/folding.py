@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a phase is given to turn the records of its steps into results."""
+"""The inputs from which a phase turns the records of its steps into results, which is called folding."""
 
 from __future__ import annotations
 
@@ -20,30 +20,31 @@ from .step import StepOutline
 
 @dataclasses.dataclass(frozen=True)
 class Observations:
-    """What was collected beside the steps. A killed run has none of it."""
+    """The data that was collected outside the steps, such as samples and profiles. A killed run has none of it."""
 
     resources: Measurements = dataclasses.field(default_factory=dict)  # see sampled.merged
     hollow: Measurements = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
     profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of module profile_report
     samplers: Sequence[Measurements] = ()  # the results of module sampler
     removed: Sequence[Measurements] = ()  # the results of module containers
-    containers: Measurements = dataclasses.field(default_factory=dict)  # which containers the run had
+    # Warren's view of the run's containers
+    containers: Measurements = dataclasses.field(default_factory=dict)
     hosts: Sequence[Measurements] = ()
     generator: str = ""
-    workers: Sequence[str] = ()  # the hosts with containers
+    workers: Sequence[str] = ()  # the hosts that run containers
     has_hollow_workers: bool = False
     fault_target: str = ""
-    managers: int = 0  # how many the inventory or the sandbox has
+    managers: int = 0  # the number of managers in the inventory or the sandbox
 
     @property
     def clocks(self) -> dict[str, tuple[float, float]]:
-        """How far each host's clock is ahead of the generator's, and the uncertainty of that."""
+        """The seconds by which each host's clock is ahead of the generator's, and the uncertainty of that offset."""
         return timeline.offsets(self.hosts, self.generator)
 
 
 @dataclasses.dataclass(frozen=True)
 class Folding:
-    """A run that is over. ``measurements`` has what the phases before this one have folded."""
+    """A finished run, as Phase.fold() receives it. ``measurements`` includes what earlier phases have added."""
 
     steps: Sequence[StepOutline]
     records: Mapping[str, Record]
@@ -66,5 +67,5 @@ class Interrupted:
 
     @property
     def options(self) -> Measurements:
-        """The options with which its module was called."""
+        """The options with which the step's module was called."""
         return tree_at(self.events[0], "options")

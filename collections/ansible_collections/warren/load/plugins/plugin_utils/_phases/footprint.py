@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `footprint`: record what Warren's processes hold, to find leaks between rounds."""
+"""Phase `footprint`: record the memory and other resources of Warren's processes, to find leaks between rounds."""
 
 from __future__ import annotations
 

@@ -83,7 +83,8 @@ class Hold(Phase):
         }
 
     def deadline(self, options: Options) -> float:
-        return options["hold"] + 180  # to finish a churn: three ticks of the reconciler, and the deletes
+        # The extra time lets the last replacement of services finish: its deletes, and three ticks of the reconciler.
+        return options["hold"] + 180
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         if not settings.get("churn"):

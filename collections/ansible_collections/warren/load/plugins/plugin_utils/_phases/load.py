@@ -20,7 +20,7 @@ class StepError(Exception):
 
 
 class SettingsError(Exception):
-    """Settings of the run that contradict each other, so that no line of the scenario is at fault."""
+    """Raised if the run's settings contradict each other. Unlike StepError, it blames no line of the scenario."""
 
 
 class Batch(t.NamedTuple):
@@ -46,7 +46,7 @@ class Load:
     next_number: int = 1
     batches: list[Batch] = dataclasses.field(default_factory=list)
     groups: list[Group] = dataclasses.field(default_factory=list)
-    awaited: int = 0  # how many of the batches are known to run
+    awaited: int = 0  # how many of the batches an await step has already waited for
     changed_by: str = ""  # the phase that changed the services since they were created
 
     @property
@@ -72,10 +72,10 @@ class Demand:
 
     services: int = 0
     containers: int = 0
-    created: int = 0  # container records. Those of deleted services stay until they are purged
+    created: int = 0  # container records, including those of deleted services, which stay until they are purged
     scaled_up: int = 0  # the most containers that scaling adds
-    calls: int = 0  # that are kept as samples
-    hold: float = 0.0  # seconds
+    calls: int = 0  # the number of calls that are stored as samples
+    hold: float = 0.0  # the total seconds for which the load is held
     concurrent_creates: int = 1
     profile_interval: float = 0.0  # seconds between heap profiles, if a step has its own interval
 

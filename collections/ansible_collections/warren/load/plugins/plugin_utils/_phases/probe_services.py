@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How many probe services a step creates, and what the plan says about them."""
+"""How many probe services a step creates, and what the plan says about them.
+
+A probe service is an extra service with one replica, created only to time the create call and the scheduler.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,10 @@ from .base import Arguments, Lines, Options
 
 
 def count(options: Options, *, spread: bool) -> int:
-    """Return the number of probes. ``spread``: the step sends calls on a schedule, over which probes are spread."""
+    """Return how many probe services the step creates.
+
+    ``spread`` is true if the step sends calls on a schedule. The probe services are then spread over that time.
+    """
     wanted = options["probe_services"]
     if not options["step"]["probes"] or wanted == 0:
         return 0

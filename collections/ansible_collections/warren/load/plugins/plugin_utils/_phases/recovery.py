@@ -29,7 +29,7 @@ class Recovery(PartOfFault):
         return {"interval": min(1.0, 2 / factor), "clock_factor": factor, "beside": options["run_dir"]}
 
     def estimate(self, options: Options) -> Span:
-        """From the first create on."""
+        """Estimate the time from the first create until the cluster has recovered."""
         scheduling = options["containers"] * timing.SCHEDULE
         after = fault_plans.recovering(options["fault"], timing.speed_up(options), scheduling)
         low, high = timing.creating(options)

@@ -31,7 +31,7 @@ class RollingUpdate(Rollout):
         return super().arguments(options) | own
 
     def deadline(self, options: Options) -> float:
-        """Allow for a Warren that stops and replaces one replica at a time."""
+        """Return a deadline that is long enough even if Warren stops and replaces one replica at a time."""
         each = (timing.START + STOP_TIMEOUT) / timing.speed_up(options)
         return super().deadline(options) + rollout_options(options)["most_replicas"] * each
 
@@ -51,7 +51,7 @@ class RollingUpdate(Rollout):
         return {"update_image": image, "retag": hollow}
 
     def estimate(self, options: Options) -> Span:
-        """From all replicas at once to one after another."""
+        """Estimate the update's duration. At best Warren replaces all replicas at once, and at worst one at a time."""
         in_turn = (rollout_options(options)["most_replicas"] - 1) * timing.START / timing.speed_up(options)
         longest = timing.starting(options, options["containers"])[1] + in_turn + stopping(options)
         return 0.0, min(longest, self.deadline(options))

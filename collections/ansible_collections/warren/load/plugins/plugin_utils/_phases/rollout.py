@@ -23,13 +23,14 @@ from . import timing
 from .base import Arguments, Options, Phase, Step
 from .load import Load, StepError
 
-STOP_TIMEOUT = 30.0  # seconds: a worker's poll, 10 s from SIGTERM to SIGKILL, a heartbeat, and a margin
-POLL = 0.1  # seconds
-LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02  # with a faster clock
+# The seconds in which a container must stop: a worker's poll, 10 s from SIGTERM to SIGKILL, a heartbeat, and a margin.
+STOP_TIMEOUT = 30.0
+POLL = 0.1  # seconds between polls
+LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02  # lower limits in seconds, for when the simulator's clock runs faster
 
 
 class RolloutOptions(Options):  # pylint: disable=duplicate-bases
-    """Rollout.apply() adds these to the settings of a step."""
+    """The options of a scale or rolling update step. Rollout.apply() adds these keys to the step's settings."""
 
     containers_before: int
     containers_created: int
@@ -74,7 +75,7 @@ class Rollout(Phase):
         return {"interval": max(LEAST_POLL, POLL / timing.speed_up(options)), "stop_timeout": _stop_timeout(options)}
 
     def deadline(self, options: Options) -> float:
-        """Scale the deadline of the created containers to the number that there is now."""
+        """Return ``await_deadline``, raised in proportion if scaling has added to the containers that were created."""
         own = rollout_options(options)
         most = max(own["containers"], own["containers_before"])
         return own["await_deadline"] * max(1.0, most / own["containers_created"])

@@ -52,5 +52,5 @@ class Settle(Phase):
 
 
 def _seconds(options: Options) -> float:
-    """Return the wait of one round."""
+    """Return the seconds to wait in each round. The setting ``settle`` is the total for all rounds."""
     return options["settle"] / options["step"]["rounds"]

@@ -11,14 +11,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 
 class StepOutline(t.TypedDict):
-    """The part of a step that is needed to fold its record. It is stored in begun.json."""
+    """The fields of a step that are needed to turn its record into results. They are stored in begun.json."""
 
     key: str  # the id, and from the second round on id-2, id-3, ...
     id: str
     phase: str
     beside: str  # the key of the step that it runs beside
-    merged: bool  # whether it is part of measurements.PHASE
-    separate: bool  # whether it is in measurements.steps
+    merged: bool  # whether its measurements are merged into measurements.PHASE
+    separate: bool  # whether it has its own entry in measurements.steps
 
 
 class Step(StepOutline):
@@ -28,11 +28,11 @@ class Step(StepOutline):
     round: int
     rounds: int
     tasks: str  # the task file, if no module is called
-    vars: dict[str, object]  # `with` of a step with the user's tasks
+    vars: dict[str, object]  # the step's `with` values, if it runs the user's task file
     timeout: float
     settings: dict[str, object]  # the options that differ from the run's settings
     first: int  # the number of the first service that it creates or waits for
-    host: str  # its companion host, if it runs beside another step
+    host: str  # the extra inventory host (companion) that runs it, if it runs beside another step
     companions: list[str]  # the keys of the steps that run beside it
     touches: list[str]  # the files in the run's folder that it creates when it ends
     after_failure: bool
@@ -74,7 +74,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
     memory: WorkerMemory
     objectives: list[ObjectiveRow]
     image_at_hand: bool | None  # whether every worker has pulled the image; None if that is unknown
-    earlier: list[dict[str, float]]  # the containers and the phases' durations of earlier runs
+    earlier: list[dict[str, float]]  # for each earlier run, its container count and the durations of its phases
 
 
 class Options(RunOptions):  # pylint: disable=duplicate-bases
@@ -82,5 +82,5 @@ class Options(RunOptions):  # pylint: disable=duplicate-bases
 
     step: Step
     phases: list[str]  # all phases of the scenario, in order
-    followed_by: str  # the phase of the next step, or "" if another step runs beside either
+    followed_by: str  # the phase of the next step, or "" if this step or the next has a step running beside it
     shared: bool  # whether the step's calls are shared if there are several generators

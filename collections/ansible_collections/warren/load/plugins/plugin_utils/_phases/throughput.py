@@ -31,13 +31,13 @@ from .folding import Folding, Interrupted
 from .load import Demand
 
 AB_CALLS, AB_CONCURRENCY, CLIENTS, CALLS_EACH = 1000, 10, 10, 100  # the guide's API Throughput Test
-MOST_SAMPLES = 300_000  # that the module keeps
+MOST_SAMPLES = 300_000  # the maximum number of call samples that the module keeps
 
 
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the section for the guide's API Throughput Test: the closed loops, then the open loop at half the rate."""
     measured = tree_at(document["measurements"], "throughput")
-    if "ab" not in measured:  # a killed step has only its planned calls
+    if "ab" not in measured:  # a killed step has only the measurements of its scheduled calls
         return
     yield "API Throughput"
     for one in (tree_at(measured, "ab"), tree_at(measured, "parallel"), *rows_at(measured, "wider")):
@@ -92,8 +92,9 @@ class Throughput(calls.Calls):
 
     def estimate(self, options: Options) -> Span:
         low, high = timing.calls_in_turn(AB_CALLS + CLIENTS * CALLS_EACH)
-        tick = SCHEDULER_TICK / timing.speed_up(options)  # each wider loop lasts that long
-        planned = calls.sending(options) + calls.warm_up(options) + options["latency_warm_up"]  # it warms up twice
+        tick = SCHEDULER_TICK / timing.speed_up(options)  # each extra loop with more clients lasts one tick
+        # The step warms up twice, so latency_warm_up is added a second time.
+        planned = calls.sending(options) + calls.warm_up(options) + options["latency_warm_up"]
         return low + tick + planned, high + 2 * tick + planned
 
     def describe(self, options: Options) -> Lines:
@@ -108,7 +109,7 @@ class Throughput(calls.Calls):
         return tree_at(measurements, "planned") or None
 
     def fold(self, run: Folding) -> Measurements:
-        """The latency objectives judge the scheduled calls, unless the run has a latency step."""
+        """Return the scheduled calls as ``latency``, for the latency objectives, unless the run has a latency step."""
         planned = self.timed_calls(tree_at(run.measurements, self.name))
         return {key: planned for key in self.yields if planned and key not in run.measurements}
 

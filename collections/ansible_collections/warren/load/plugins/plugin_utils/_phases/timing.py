@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Costs and helpers for the phases' estimates.
+"""Time costs and helper functions for estimating how long each phase takes.
 
-The costs were measured with three managers on one small machine: a sequential create takes 2 to 4 ms, a call 0.3 ms of
-an idle manager and 10 ms of a busy one, the scheduler's scan 7 us per service and container, and a purge 20 ms per
-record.
+The costs were measured with three managers on one small machine. A sequential create takes 2 to 4 ms. A call takes 0.3
+ms on an idle manager and 10 ms on a busy one. The scheduler's scan takes 7 us per service and container. A purge takes
+20 ms per record.
 """
 
 from __future__ import annotations
@@ -24,13 +24,14 @@ from .base import Span
 from .step import RunOptions
 
 CREATE = (0.0015, 0.02)  # seconds per create, fast and slow
-CALL = (0.0003, 0.01)  # seconds of the manager per call
-SCHEDULE = 0.01  # seconds per container record at most: one commit
+CALL = (0.0003, 0.01)  # seconds per call, on an idle and on a busy manager
+SCHEDULE = 0.01  # the most seconds to schedule one container, which takes one Raft commit
 SCAN = 7e-6  # seconds per service and container, each tick
 PURGE = (0.003, 0.015)  # seconds per record
-# Seconds per container of a real worker, with and without the image. Warren pulls and unpacks it for each container.
+# The seconds that a real worker takes per container, if the image is already pulled (WARM) and if it is not (COLD).
+# Warren pulls and unpacks the image for each container.
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
-LIKE = 1.5  # factor by which a run may differ from earlier ones
+LIKE = 1.5  # the factor by which a run may be faster or slower than earlier runs
 FINISH = 30.0  # seconds to finish a churn or to delete a round's services
 START = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT  # seconds until a new replica is reported running, at most
 
@@ -41,7 +42,7 @@ def speed_up(options: RunOptions) -> float:
 
 
 def clock_factor(options: RunOptions) -> float:
-    """Return the module argument of that name. Only the simulator's clock can run faster."""
+    """Return the ``clock_factor`` argument for a module. It is 1 unless the cluster is simulated."""
     return options["clock_factor"] if options["simulated"] else 1
 
 
@@ -79,7 +80,7 @@ def per_container(options: RunOptions) -> Span:
 
 
 def calls_in_turn(calls: int) -> Span:
-    """Estimate the time for calls that only the manager limits."""
+    """Estimate the time for calls that are sent as fast as the manager answers them."""
     return calls * CALL[0], calls * CALL[1]
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Deprecated: derive from Ansible's ActionBase. Every module starts in a Python of its own."""
+"""Deprecated: derive from Ansible's ActionBase instead. Every module now runs in its own Python process."""
 
 from __future__ import annotations
 

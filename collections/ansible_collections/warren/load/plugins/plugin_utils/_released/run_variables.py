@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The released variables of role load, derived from the Run. Their names have the prefix `load_`."""
+"""The `load_*` variables that role load offered in earlier releases. Their values are now derived from the Run."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Ou
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import COMPANIONS, Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
 
-# Variable: the attribute that has its value.
+# These map a variable's name, without its prefix, to the attribute of Run or Outcome that holds its value.
 OF_RUN = {
     "scenario_read": "scenario",
     "containers_real": "real_workers",

@@ -25,7 +25,7 @@ ONE_HOST_AT_A_TIME = ("pause", "add_host")  # Ansible's free strategy refuses th
 
 
 def check(run: Run, host: Host) -> None:
-    """Refuse what the controller alone can tell is wrong: the scenario, the objectives file and the disks."""
+    """Refuse the run if the controller finds a problem with the scenario, the objectives file or the disks."""
     run.state.reset(Lifetime.CHECK, Lifetime.RUN, Lifetime.LOAD)
     context = run.variables.context
     with run.phase("preflight"):
@@ -53,7 +53,10 @@ def _check_forks(run: Run, scenario: PreparedScenario) -> None:
 
 
 def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> None:
-    """A task file that Ansible cannot load would end the playbook in the middle of the run, without a cleanup."""
+    """Raise ScenarioError if a step's task file is unusable.
+
+    Otherwise, a file that Ansible cannot load would end the playbook in the middle of the run, without a cleanup.
+    """
     for step in (one for one in scenario.each_step() if one.tasks):
         try:
             modules = host.modules_in(step.tasks)
@@ -67,7 +70,7 @@ def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> 
 
 
 def _unused(run: Run, scenario: Scenario) -> list[str]:
-    """Return a warning for each typed setting, and each part of the user's files, that has no effect."""
+    """Return a warning for each setting given with -e, and each part of the user's files, that has no effect."""
     typed = cluster_lookup.typed(*run.variables.context)
     warnings = list(selection.unused(scenario, typed, from_file=not run.variables.get("load_scenario")))
     with contextlib.suppress(ObjectiveError):  # reported later, together with other problems
@@ -101,7 +104,7 @@ def _disk_arguments(run: Run) -> dict[str, object]:
 
 
 def begin(run: Run, host: Host) -> None:
-    """Give the run its id, and refuse what the generator can tell is wrong. The lock follows."""
+    """Give the run its id, and run the checks that need the generator. The cluster is locked after this stage."""
     state, settings = run.state, run.settings
     state.reset(Lifetime.RUN, Lifetime.LOAD)
     state.id = settings["resume"] or f"{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
@@ -112,7 +115,7 @@ def begin(run: Run, host: Host) -> None:
             required(host.call("judge", run.judge_arguments), phase="judge")
         if settings["resume"]:
             state.resumed = required(host.call("resume", _resume_arguments(run))).get("phases") or {}
-        if not (run.check_mode or settings["sandbox"]):  # all runs of a sandbox share its lock file
+        if not (run.check_mode or settings["sandbox"]):  # the lock file already guards a sandbox: all its runs share it
             _check_claims(run, host)
     state.generators_to_prepare = settings["generators"][1:] if run.shared_steps else []
     state.hosts_to_watch = [] if run.check_mode else list(dict.fromkeys(run.hosts_to_inspect + run.sampler_hosts))
@@ -133,9 +136,14 @@ def _resume_arguments(run: Run) -> dict[str, object]:
 
 
 def _check_claims(run: Run, host: Host) -> None:
-    """A run from another controller is known only by its claim. A cluster that does not answer shows none."""
+    """Raise StageError if another run has claimed the cluster. If the cluster does not answer, the check passes.
+
+    A claim is a record in the cluster that says which run uses it. It is the only sign of a run from another
+    controller.
+    """
     connection = run.settings["connection"]
-    # The CA of our own cluster may not have been fetched yet. Nothing is pinned before the plan has shown it.
+    # If these playbooks started the cluster, its CA certificate may not have been fetched yet.
+    # No certificate is pinned here, because the plan must show it to the user first.
     trust = {"ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
     if in_use := host.call("cluster_info", {**connection, **trust, "watch_claims": True}).get("in_use"):
         raise StageError(in_use)

@@ -34,7 +34,7 @@ def clean_up(run: Run, host: Host) -> Result:
                 state.cleanup = host.call("cleanup", {**arguments, **own})
                 required(state.cleanup)
     finally:
-        # A cleanup releases the claim itself, and a cluster that was started for the run ends with it.
+        # A cleanup releases the claim itself, and the claim on a temporary cluster disappears with that cluster.
         stays = settings["keep"] or not settings["ours"]
         if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": RELEASE_DEADLINE})

@@ -17,7 +17,7 @@ from .outcome import Outcome
 from .prepare import identity_of
 from .run import Run
 
-LATE = ("take-down", "lock")  # the phases after the results are written
+LATE = ("take-down", "lock")  # the phases that run after the results are written
 
 
 class Verdict(t.TypedDict):
@@ -53,7 +53,7 @@ def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = Outcome(run), run.state
     created, held = outcome.of_phase(Create.name), outcome.of_phase(Hold.name)
     replaced = (held.get("churn") or {}).get("created", 0)
-    # The cluster is as it was only if all services were removed again.
+    # Count the services as removed only if all are gone, because only then is the cluster back in its initial state.
     removed = 0 if run.settings["keep"] else created.get("created", 0) + replaced
     unstarted = [result for one in state.watched.values() for result in one["profilers"] if "pid" not in result]
     return {
@@ -121,7 +121,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
 
 
 def finish(run: Run, host: Host) -> None:
-    """Unlock the cluster. If that or stopping the nodes failed, write the results again with the error."""
+    """Unlock the cluster. If unlocking or stopping the nodes failed, write the results again with that error."""
     if run.check_mode:
         return
     if error := run.variables.get("load_take_down_trouble") or run.variables.first_set("take_down_trouble"):

@@ -25,7 +25,7 @@ SILENT = ("kill", "pause", "cut")  # the kinds during which the target sends not
 
 
 def ask(run: Run, host: Host) -> None:
-    """Ask whether this host's nodes can be hit, and whether another fault is active."""
+    """Ask module `fault` whether the fault can be injected into this host's nodes, and whether another is active."""
     targets = [one for one in run.fault["candidates"] if one["host"] == run.host] if run.fault else []
     if targets and not run.check_mode:
         run.state.fault_support[run.host] = {
@@ -70,7 +70,7 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         **run.settings["connection"],
         "role": plan["role"],
         "kind": plan["kind"],
-        "count": plan["count"] if first else 1,  # before the first is hit, check that all can be
+        "count": plan["count"] if first else 1,  # before the first fault, check that there are enough targets
         "hit": [row["target"] for row in rows(run)],
         "anyway": plan["anyway"],
         "beside": run.work_dir if first else None,
@@ -90,7 +90,7 @@ def inject(run: Run, host: Host) -> None:
         "seconds": run.settings["fault"]["seconds"],
     }
     result = host.call("fault", arguments)
-    if result.get("failed"):  # it may have taken effect all the same
+    if result.get("failed"):  # the fault may have taken effect anyway
         _undo(run, host)
     required(result)
     key, fault = _current(run)
@@ -99,7 +99,7 @@ def inject(run: Run, host: Host) -> None:
 
 
 def announce(run: Run, host: Host) -> None:
-    """Tell the user and phase `recovery` which node was hit. The time of the file is that of the fault."""
+    """Tell the user and phase `recovery` which node was hit. Phase `recovery` takes the file's time as the fault's."""
     fault = _current(run)[1]
     host.files().write(f"{run.work_dir}/hit-{fault['target']}", "")
     host.say(" ".join([f"Injected fault {run.settings['fault']['kind']} on {fault['target']}.", *fault["notes"]]))
@@ -153,7 +153,10 @@ def was_attempted(run: Run) -> bool:
 
 
 def decide_on_restore(run: Run, _host: Host) -> None:
-    """Restore nodes only in a cluster that these playbooks started, and that stays after the run."""
+    """Decide whether to restore the nodes after a fault.
+
+    They are restored only if these playbooks started the cluster and it keeps running after the run.
+    """
     started = (
         run.variables.of_host(name, variable)
         for name in run.settings["manager_hosts"]

@@ -105,8 +105,9 @@ def fold(
 
 
 def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dict[str, Record]:
-    """Return one record for each phase with a module: its steps merged if the phase is ``merged``, or else its last
-    step.
+    """Return one record for each phase that has a module.
+
+    If the phase is ``merged``, the records of its steps are merged. Otherwise the record of its last step is used.
     """
     results = {"preflight": records.get("preflight", {})}
     for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):

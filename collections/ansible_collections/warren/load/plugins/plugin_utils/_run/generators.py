@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stages of the generators after the first, which share the calls of a step."""
+"""The stages that run on the additional load generators, which send part of a step's calls for the first generator."""
 
 from __future__ import annotations
 
@@ -10,14 +10,20 @@ from .run import Run
 
 
 def prepare_generator(run: Run, host: Host) -> None:
-    """Remove the files of earlier runs. An engine that still runs there loses its lease with them, and stops."""
+    """Remove the files of earlier runs from this generator.
+
+    That includes the lease file of any load engine that is still running here, so the engine stops.
+    """
     required(host.call("state_folder", {"path": run.settings["shares_dir"], "state": "absent"}))
     required(host.call("state_folder", {"path": run.settings["dir"]}))
     run.state.generators[run.host] = ""
 
 
 def share(run: Run, host: Host) -> None:
-    """Send this generator's share of each shared step. If it is lost, the first generator reports that."""
+    """Send this generator's part of the calls in each step that the generators share.
+
+    Failures are ignored here, because the first generator reports any generator that drops out.
+    """
     if run.host in run.generators:
         for key in run.shared_steps:
             host.call("_share", {"step": key})

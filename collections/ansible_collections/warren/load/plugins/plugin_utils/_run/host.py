@@ -16,7 +16,7 @@ Arguments = Mapping[str, object]
 
 
 class StageError(Exception):
-    """Fails the task. ``result`` is that of the module that failed, if one did."""
+    """An error that fails the stage's task. ``result`` is the result of the module that failed, if one did."""
 
     def __init__(self, message: str, result: Result | None = None, phase: str = "") -> None:
         super().__init__(message)
@@ -34,7 +34,7 @@ class Host(t.Protocol):
         """Append to a file. Errors are ignored, because the next module reports a disk that cannot be written."""
 
     def files(self) -> relay.Host:
-        """Return the means to copy files to and from the host."""
+        """Return an object that copies files to and from the host."""
 
     def modules_in(self, task_file: str) -> list[str]:
         """Return the modules that a task file calls. Raises ValueError if Ansible cannot load it."""

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How the hosts that run steps side by side wait for each other. PRIVATE to the collection.
+"""Synchronize the hosts that run steps at the same time. PRIVATE to the collection.
 
-They share nothing but the controller, so they use files in a folder there.
+A lane is the sequence of steps that one host runs. The hosts have only the controller in common, so the lanes signal
+each other through files in a folder on the controller.
 """
 
 from __future__ import annotations
@@ -17,13 +18,16 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 
-MAIN = "main"  # the generator's lane; companions use their host names
-GRACE = 180.0  # seconds beyond a step's deadline after which its lane counts as gone
+MAIN = "main"  # the name of the generator's lane; every other lane is named after its host
+GRACE = 180.0  # seconds beyond a step's deadline after which the other lanes stop waiting for its lane
 POLL = 0.1
 
 
 class Lanes:
-    """Events and timeouts of the lanes. The mtime of a lane's file is the time until which others wait for it."""
+    """One lane's means to signal events to the other lanes, and to wait for theirs.
+
+    Each lane has a file whose mtime is the time until which the other lanes wait for it.
+    """
 
     def __init__(self, folder: Path, own: str, pause: Callable[[float], None] = time.sleep) -> None:
         folder.mkdir(exist_ok=True)
@@ -53,7 +57,7 @@ class Lanes:
         return dict(json.loads(file.read_bytes())) if file.exists() else None
 
     def wait(self, event: str, lane: str) -> bool:
-        """Wait for an event of another lane. False if that lane has closed or is gone."""
+        """Wait for an event from another lane. Return False if that lane closes or times out first."""
         unstarted = time.monotonic() + GRACE
         while True:
             file = self._folder / f"{lane}.lane"

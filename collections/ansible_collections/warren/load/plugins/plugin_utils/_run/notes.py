@@ -9,7 +9,7 @@ from .run import Run
 
 
 def resumed(run: Run) -> list[str]:
-    """Say after which step a resumed run had been killed."""
+    """Return a note that names the last step that a resumed run finished before it was killed."""
     finished = [step["key"] for step in run.scenario["steps"] if step["key"] in run.state.resumed]
     if not finished:
         return []
@@ -20,7 +20,7 @@ def resumed(run: Run) -> list[str]:
 
 
 def after_fault(killed: list[str], role: str, restored: bool, error: str, ours: bool) -> list[str]:
-    """Say what became of the processes that a fault killed. ``error``: why restoring them failed."""
+    """Return a note on what became of the processes that a fault killed. ``error`` says why restoring them failed."""
     names, one = " and ".join(killed), len(killed) == 1
     if not killed:
         restarted = restored and role != "worker" and not error

@@ -25,7 +25,7 @@ cached = functools.cached_property
 
 
 class Outcome:
-    """A snapshot: create a new one after the state has changed."""
+    """A snapshot of what a run has measured. Values are cached, so create a new one after the state has changed."""
 
     def __init__(self, run: Run) -> None:
         self._run, self._state, self.variables = run, run.state, run.variables
@@ -56,7 +56,10 @@ class Outcome:
 
     @cached
     def hollow_stats(self) -> Result:
-        """What the samplers collected, or else the generator's file. Before they start, it is that of another run."""
+        """The hollow workers' statistics, as the samplers collected them or else from the file on the generator.
+
+        The file is ignored until the samplers have started, because until then it belongs to an earlier run.
+        """
         if collected := [stats for result in self.stopped_samplers for stats in result.get("hollow") or []]:
             return fleets.merged(collected)
         path = Path(self.hollow_file)
@@ -73,7 +76,8 @@ class Outcome:
 
     @cached
     def records(self) -> dict[str, Record]:
-        release = self._state.release  # a load that is kept is checked once more when the claim is released
+        # If the run keeps its services, they are checked once more when its claim on the cluster is released.
+        release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
         return t.cast(
             "dict[str, Record]", {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}

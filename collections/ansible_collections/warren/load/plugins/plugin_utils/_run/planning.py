@@ -38,7 +38,10 @@ def with_earlier_runs(plan: Plan) -> Plan:
 
 
 def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode: bool) -> tuple[PlanData, list[Line]]:
-    """Print the plan. Return it as data, and all its lines. Raises StageError if the hosts would expire first."""
+    """Print the plan, and return its data and all its lines.
+
+    Raises StageError if the hosts would expire before the run ends.
+    """
     data = plan.data()
     now = datetime.datetime.now(datetime.UTC)
     if too_long := expiry.refusal(variables.context[0], data["seconds"]["total"][1], now):
@@ -53,7 +56,10 @@ def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode
 
 
 def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str, object], variables: Variables) -> None:
-    """Write what the report of a killed run needs. ``recorded``: its `settings` and `digests`. Raises ResultsError."""
+    """Write begun.json, from which a report can be made if the run is killed. Raises ResultsError.
+
+    ``recorded`` has the run's ``settings`` and ``digests``.
+    """
     options = plan.schedule.run
     run = {
         "id": identity["run_id"],
@@ -71,6 +77,6 @@ def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str,
     }
     raw, templar, _loader = variables.context
     begun = plain({"run": run, "marks": options["marks"], "plan": data}, secrets=known_to(raw, templar.template))
-    # Masking must change neither a path nor the keys of the steps.
+    # These are added after secrets are masked, because masking must not change the path or the keys of the steps.
     begun |= {"work_dir": options["run_dir"], "steps": unfinished.outline(plan.schedule.steps)}
     unfinished.begin(Path(identity["results_path"]), begun)

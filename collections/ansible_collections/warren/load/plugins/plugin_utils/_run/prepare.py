@@ -34,10 +34,10 @@ def prepare(run: Run, host: Host) -> None:
     with run.phase("preflight"):
         if refusal := faults.refusal(run) or generators.refusal(run):
             raise StageError(refusal)
-        # In check mode, only a cluster that the run would not start is as the run would find it.
+        # Check mode starts no cluster, so it can check only a cluster that these playbooks do not manage.
         if not run.check_mode or (run.has_libraries and not run.settings["ours"]):
             state.preflight = host.call("preflight", _preflight_arguments(run))
-        if not run.check_mode:  # there the plan shows the refusal
+        if not run.check_mode:  # in check mode, the plan shows the refusal instead
             required(state.preflight)
         _check_resumed_services(run)
     with run.phase("plan"):
@@ -62,7 +62,7 @@ def _preflight_arguments(run: Run) -> dict[str, object]:
         "methods": run.schedule.methods,
         "listed": not settings["endpoint"],
         "image": settings["images"][0],
-        "containers": 0 if settings["resume"] else run.most_containers,  # those of a resumed run exist already
+        "containers": 0 if settings["resume"] else run.most_containers,  # a resumed run's containers already exist
         "hold": run.hold_seconds,
         "container_memory": settings["container_memory"],
         "hosts": run.tested["reports"],
@@ -113,7 +113,7 @@ def _plan(run: Run) -> None:
         "costs": run.costs,
         "fault": run.fault or {},
         "image_at_hand": all(pulled) if pulled else None,
-        "image": plain(settings["image"]),  # it may have credentials
+        "image": plain(settings["image"]),  # masked, because the image reference may contain credentials
         "kinds_shown": plain(settings["kinds_shown"]),
     }
     plan = Plan(

@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 from . import cluster_lookup
 
 DIGESTED = ("services_file", "scenario_file", "objectives_file")
-# Recorded as absolute paths.
+# These settings are recorded as absolute paths.
 PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")
 PER_NODE = OF_NODES | {"binary"}  # hosts may need different builds
 

@@ -1,10 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Relays between the engines of generators that share a step. PRIVATE to the collection.
+"""Pass messages between load generators that send the calls of one step together. PRIVATE to the collection.
 
-Each generator's task has a relay, which acts whenever the task polls its engine (module_utils/phases/sharing.py has the
-engines' side). The relays share nothing but the controller, so they exchange files in the folder of the lanes.
+Each generator runs a load engine, which its Ansible task polls. After each poll, the task's relay answers the engine's
+requests, such as for the common start time. module_utils/phases/sharing.py has the engine's side.
+
+The relays have only the controller in common, so they exchange files in a folder there (see lanes.py).
 """
 
 from __future__ import annotations
@@ -26,11 +28,13 @@ from .lanes import Lanes
 Data = dict[str, t.Any]
 
 CLOCK_READINGS = 5
-NOTICE = 2.5  # seconds for every relay to notice the start, which is two polls
-ROUND_TRIPS = 3  # to the slowest host, on top of that
+NOTICE = 2.5  # seconds allowed for every relay to notice the start time, which takes two polls
+ROUND_TRIPS = 3  # round trips to the slowest host that are allowed for in addition to NOTICE
 PATIENCE = 120.0  # seconds that the first generator waits for the others, before the calls and again after them
-TRUST = ("ca_file", "pin_file")  # public, and so copied from the first generator. A client key never leaves its host.
-# Only the first generator calibrates and watches the containers.
+# These files are public, so they are copied from the first generator. A client key never leaves its host.
+TRUST = ("ca_file", "pin_file")
+# The module arguments that the other generators take over from the first one.
+# Those for calibrating and for watching the containers are left out, because only the first generator does that.
 COMMON = (
     *("managers", "dialect", "tls", "tls_name", "follow_unlisted", "run_id", "step", "deadline", "generators"),
     *("methods", "arrivals", "seed", "warm_up", "give_up", "client_cert_file", "client_key_file"),
@@ -38,13 +42,13 @@ COMMON = (
 
 
 class Host(t.Protocol):
-    """A generator as its task reaches it. Every method raises AnsibleError or OSError if it fails."""
+    """Access to a generator's clock and files from its task. Every method raises AnsibleError or OSError on failure."""
 
     def clock(self) -> float | None:
         """The host's Unix time, or None if the host is the controller."""
 
     def write(self, path: str, text: str) -> None:
-        """Create a small file, whole or not at all."""
+        """Create a small file atomically."""
 
     def put(self, source: Path, path: str) -> None: ...
 
@@ -63,14 +67,14 @@ class Clock(t.NamedTuple):
         return (self.low + self.high) / 2
 
     def against(self, base: Clock) -> Data:
-        """How far this clock is ahead of another one, as a measurement."""
+        """Return how far this clock is ahead of ``base``, as a measurement with bounds."""
         low, high = self.low - base.high, self.high - base.low
         ends = {"value": (low + high) / 2, "low": low, "high": high}
         return {name: round(seconds, 6) for name, seconds in ends.items()} | {"unit": "s", "n": CLOCK_READINGS}
 
 
 def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = time.time) -> Clock:
-    """Bound a host's clock offset: each reading was taken between the request and the reply."""
+    """Return bounds on a host's clock offset, given that the host reads its clock between request and reply."""
     found: Clock | None = None
     for _reading in range(CLOCK_READINGS):
         asked, theirs, answered = now(), read(), now()
@@ -78,7 +82,7 @@ def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = t
             return Clock(0.0, 0.0)
         new = Clock(theirs - answered, theirs - asked, answered - asked)
         both = Clock(max(new.low, found.low), min(new.high, found.high), max(new.trip, found.trip)) if found else new
-        found = both if both.low <= both.high else new  # a clock was set in between
+        found = both if both.low <= both.high else new  # the bounds conflict if a clock was set between the readings
     return t.cast("Clock", found)
 
 
@@ -112,7 +116,7 @@ class _Relay:
 
 
 class First(_Relay):
-    """The relay of the generator that runs the step's own module with ``arguments``."""
+    """The relay of the first generator, which coordinates the others and runs the step's module with ``arguments``."""
 
     def __init__(self, host: Host, lanes: Lanes, arguments: Data, samples_dir: Path) -> None:
         super().__init__(host, lanes, arguments["step"], arguments["work_dir"], samples_dir)
@@ -133,7 +137,7 @@ class First(_Relay):
             self._collect(overdue=overdue)
 
     def close(self) -> None:
-        """End the step, so that no generator keeps waiting for its plan or its start."""
+        """End the step, so that no other generator keeps waiting for the step's arguments or start time."""
         for event in map(self._event, ("plan", "start")):
             if self._lanes.read(event) is None:
                 self._lanes.post(event, {})
@@ -182,14 +186,14 @@ class First(_Relay):
 
 
 class Other(_Relay):
-    """The relay of the generator at ``place``, which runs module _share."""
+    """The relay of an additional generator, which runs module _share. ``place`` is its index among the generators."""
 
     def __init__(self, host: Host, lanes: Lanes, step: str, work_dir: str, samples_dir: Path, place: int) -> None:
         super().__init__(host, lanes, step, work_dir, samples_dir)
         self._place = place
 
     def wait_for_plan(self, lane: str) -> Data:
-        """The arguments that the first generator's lane hands out. Empty if the step ends without any."""
+        """Wait for the module arguments from the first generator, and return them, or {} if the step ends first."""
         self._lanes.wait(self._event("plan"), lane)
         return self._lanes.read(self._event("plan")) or {}
 
@@ -203,7 +207,7 @@ class Other(_Relay):
         return found | {"work_dir": self._work_dir, "place": self._place}
 
     def polled(self, asks: Mapping[str, t.Any]) -> bool:
-        """Answer the engine if the start is known. False if the step goes on without this generator."""
+        """Give the engine the start time once it is known. Return False if the step goes on without this generator."""
         if asks.get("stage") != shares.READY or shares.READY in self._answered:
             return True
         if self._clock is None:
@@ -217,7 +221,10 @@ class Other(_Relay):
         return True
 
     def end(self, lost: str) -> str:
-        """Fetch the samples, and tell the first generator. Returns why this generator is lost, if it is."""
+        """Fetch this generator's samples, and tell the first generator that it has finished.
+
+        Return why this generator dropped out of the step, or "" if it did not. ``lost`` is the reason if already known.
+        """
         if not lost and shares.READY not in self._answered:
             lost = "it missed the start"
         if not lost:

@@ -31,16 +31,16 @@ from .host import StageError
 from .state import Error, Result, State
 from .variables import Variables, overridable
 
-MARGIN = 600.0  # seconds that a lock allows for everything besides the steps
+MARGIN = 600.0  # seconds added to the cluster lock's lifetime for everything besides the steps
 SHARING = 300.0  # seconds that a shared step may spend on waiting for the other generators
-MOST_SAMPLES = 7200  # of a process while a load is held
+MOST_SAMPLES = 7200  # the maximum number of samples per process while a load is held
 COMPANIONS, SHARERS, BYSTANDERS = "warren_load_companions", "warren_load_sharers", "warren_load_bystanders"
 
 cached = functools.cached_property
 
 
 class Sizes(t.TypedDict):
-    """The peaks of a run. Demand explains the keys."""
+    """The size of a run's load, such as its numbers of services and containers. See Demand for the keys."""
 
     services: int
     containers: int
@@ -52,7 +52,10 @@ class Sizes(t.TypedDict):
 
 
 class Run:
-    """The run as one task sees it. What is cached cannot change during a task; everything else is in ``state``."""
+    """A load test as one Ansible task sees it.
+
+    Only values that cannot change during a task are cached. Everything else is read from ``state``.
+    """
 
     def __init__(self, variables: Variables, state: State | None = None) -> None:
         self.variables, self.state = variables, state or State()
@@ -65,7 +68,7 @@ class Run:
 
     @property
     def id(self) -> str:
-        """The run's id. load_run_id replaces it, unless that variable is left from an earlier run."""
+        """The run's id: load_run_id if it is set and not left from an earlier run, or else the generated id."""
         generator = next(iter(self.variables.group("generators")), self.host)
         given = (self.variables.get("load_run_id"), self.variables.of_host(generator, "load_run_id"))
         return next((str(one) for one in given if one and one not in self.state.all_ids), self.state.id)
@@ -187,7 +190,10 @@ class Run:
 
     @overridable("load_fault")
     def fault(self) -> FaultPlan | None:
-        """The fault, if a step injects one. warren_load_fault_target alone only shapes the sandbox."""
+        """The fault plan, or None if no step injects a fault.
+
+        Without such a step, warren_load_fault_target affects only how the sandbox is set up.
+        """
         injects = any(phase_of(step).injects_fault for step in self.scenario["steps"])
         return self.settings["fault"] if injects else None
 
@@ -207,7 +213,7 @@ class Run:
 
     @property
     def shared_steps(self) -> list[str]:
-        """The keys of the steps that several generators can share, unless they finished before a resume."""
+        """The keys of the steps that several generators can share, except those that a resumed run had finished."""
         return [key for key in self.schedule.shared if key not in self.state.resumed]
 
     # Sizes and times
@@ -246,7 +252,10 @@ class Run:
 
     @overridable("load_lock_silence")
     def lock_silence(self) -> float:
-        """For how long a live run may not renew its lease. Only modules renew it."""
+        """The seconds that a run may go without renewing its lease before its lock counts as stale.
+
+        Only modules renew the lease, so this includes the time for image pulls and for the user's task files.
+        """
         silent = max((step["timeout"] for step in self.schedule.steps if step["phase"] == TASKS), default=0)
         return MARGIN + self.pull_seconds + silent
 
@@ -283,7 +292,7 @@ class Run:
 
     @overridable("load_containers_real")
     def real_workers(self) -> bool:
-        """Whether workers run containers. That is assumed of a cluster that is only an address."""
+        """Whether any worker runs real containers. This is assumed for a cluster that is known only by its address."""
         return bool(self.settings["container_hosts"]) or "hollow" not in self.marks
 
     @property
@@ -354,6 +363,9 @@ _of_worker: dict[str, Run] = {}
 
 
 def for_lookup(variables: Variables) -> Run:
-    """Return the run for a lookup. Ansible forks a worker for each task and host, so a worker can keep it."""
+    """Return the Run for a lookup plugin.
+
+    In an Ansible worker process the Run is cached. That is safe, because each worker serves one task on one host.
+    """
     run = Run(variables)
     return run if multiprocessing.parent_process() is None else _of_worker.setdefault(variables.host, run)

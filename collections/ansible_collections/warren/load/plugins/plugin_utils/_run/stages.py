@@ -62,7 +62,7 @@ OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
     "finish": conclude.finish,
     "record_error": record_error,
 }
-# These get the variable load_step.
+# These stages are also passed the variable load_step.
 OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "start_step": steps.start,
     "choose_fault_target": faults.choose_target,
@@ -70,7 +70,7 @@ OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "finish_task_file": steps.finish_task_file,
     "join_step": steps.join,
 }
-# These get the name of the host that their task is delegated to.
+# These stages are also passed the name of the host that their task is delegated to.
 OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,

@@ -61,9 +61,12 @@ class Identity(t.TypedDict):
 
 
 class Watch(t.TypedDict):
-    """What was started on a host before the load. Each result has its loop item under "item"."""
+    """The image pulls, samplers and profilers that were started on a host before the load.
 
-    by: str  # the host whose task started it
+    Each result has its loop item under "item".
+    """
+
+    by: str  # the host whose task started them
     pulls: list[Result]
     samplers: list[Result]
     profilers: list[Result]
@@ -123,7 +126,7 @@ class Folder(MutableMapping[str, T]):
 
 
 class Lifetime:
-    """How long a value lasts. Each is the name of a subfolder."""
+    """The lifetimes that a stored value can have. Each is also the name of the subfolder that holds such values."""
 
     PLAYBOOK, CHECK, RUN, LOAD = "playbook", "check", "run", "load"
 
@@ -154,15 +157,16 @@ class State:
     hosts_to_watch = Value[list[str]](Lifetime.RUN, [])
     generators_to_prepare = Value[list[str]](Lifetime.RUN, [])
 
-    started = Value(Lifetime.LOAD, "")  # ISO 8601
+    started = Value(Lifetime.LOAD, "")  # when the run started, in ISO 8601
     preflight = Value[Result](Lifetime.LOAD, {})
     plan = Value[PlanData | None](Lifetime.LOAD, None)
     plan_lines = Value[list[str]](Lifetime.LOAD, [])
-    objectives = Value[list[Result]](Lifetime.LOAD, [])  # with the user's changes
+    objectives = Value[list[Result]](Lifetime.LOAD, [])  # the objectives, with the user's changes applied
     identity = Value[Identity | None](Lifetime.LOAD, None)
     dropped = Value[list[str]](Lifetime.LOAD, [])  # the hosts that Ansible dropped during the steps
     cleanup = Value[Result](Lifetime.LOAD, {})
-    release = Value[Result](Lifetime.LOAD, {})  # of the claim on the cluster, if no cleanup released it
+    # The result of releasing the run's claim on the cluster, if no cleanup released it.
+    release = Value[Result](Lifetime.LOAD, {})
     restores = Value(Lifetime.LOAD, False)  # whether the nodes that a fault hit are started again
     profiles = Value[Result](Lifetime.LOAD, {})
     judgement = Value[Result](Lifetime.LOAD, {})
@@ -174,18 +178,20 @@ class State:
         self.all_ids = Folder[bool](self.folder / Lifetime.PLAYBOOK / "ids")
         self.phases = Folder[PhaseLog](self.folder / Lifetime.CHECK / "phases")
 
-        # By host. A playbook may inspect its hosts before the run begins.
+        # The next five folders are keyed by host.
+        # The first two last for the whole playbook, because it may inspect its hosts before the run begins.
         self.inspected = Folder[Result](self.folder / Lifetime.PLAYBOOK / "inspected")
-        self.fault_support = Folder[dict[str, Result]](self.folder / Lifetime.PLAYBOOK / "fault-support")  # by target
+        # For each host, whether each of its nodes can be the target of the fault.
+        self.fault_support = Folder[dict[str, Result]](self.folder / Lifetime.PLAYBOOK / "fault-support")
         run = self.folder / Lifetime.RUN
         self.generators = Folder[str](run / "generators")  # the other generators, each with its error or ""
         self.watched = Folder[Watch](run / "watched")
         self.collected = Folder[Collection](run / "collected")
 
-        # By the key of a step
+        # The folders began, jobs and records are keyed by step.
         load = self.folder / Lifetime.LOAD
-        self.began = Folder[float](load / "began")  # by the controller's monotonic clock
-        self.jobs = Folder[str](load / "jobs")  # modules that run on while other tasks do
+        self.began = Folder[float](load / "began")  # start times, by the controller's monotonic clock
+        self.jobs = Folder[str](load / "jobs")  # the job ids of modules that keep running during other tasks
         self.records = Folder[Result](load / "records")
 
         self.faults = Folder[Fault](load / "faults")

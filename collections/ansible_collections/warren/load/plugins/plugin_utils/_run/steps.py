@@ -32,7 +32,7 @@ from .state import Lifetime, Result
 
 NAME = re.compile(r"[a-z][a-z0-9_]{0,39}")
 MOST_MEASUREMENTS = 100
-MOST_ASKED = 3  # workers' hosts that are asked why no container runs
+MOST_ASKED = 3  # the maximum number of worker hosts that are asked why no container runs
 BYSTANDER = "step-bystander"
 
 
@@ -51,12 +51,15 @@ def lane(run: Run) -> list[Step]:
 
 
 def companions(run: Run) -> dict[str, str]:
-    """Return the hosts to add for the steps that run beside others, with the phase of each."""
+    """Return the extra inventory hosts that run steps beside other steps, each with the phase that it runs."""
     return {} if run.check_mode or run.errors else run.schedule.companions
 
 
 def helpers(run: Run) -> list[dict[str, str]]:
-    """Return the other hosts that take part in the play of the steps."""
+    """Return the other hosts to add to the play that runs the steps: the additional generators and the bystander.
+
+    The bystander is an idle host that brings back a host that Ansible dropped during the user's tasks.
+    """
     if run.check_mode or run.errors:
         return []
     bystander = [{"name": BYSTANDER, "group": BYSTANDERS, "connection": "local"}] if run.has_user_tasks else []
@@ -97,7 +100,10 @@ def start(run: Run, host: Host, step: Step) -> Result:
 
 
 def _begin(run: Run, host: Host, step: Step) -> bool:
-    """Return whether the step runs. A companion follows the step that it runs beside, unless it has failed itself."""
+    """Begin a step, and return True, or return False if it must be skipped.
+
+    A step that runs beside another starts when that step starts. Only an error on its own host prevents that.
+    """
     errors = [error for error in run.errors if not step["beside"] or error["host"] == run.host]
     if errors and not (step["after_failure"] and run.state.records):
         return False
@@ -152,7 +158,7 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
 
 
 def join(run: Run, host: Host, step: Step) -> None:
-    """Tell the other lanes that the step has ended, and wait for the steps beside it."""
+    """Tell the other hosts that the step has ended, and wait for the steps that run beside it."""
     lanes, ran = lanes_of(run, host.sleep), step["key"] in run.state.began
     for name in step["touches"] if ran else ():
         host.append(f"{run.work_dir}/{name}", "")
@@ -176,7 +182,7 @@ def record_dropped_hosts(run: Run, _host: Host) -> None:
 
 
 def find_lost_step(run: Run, _host: Host) -> None:
-    """Record an error if a lane vanished without one."""
+    """Record an error if a step did not finish although no error was recorded, as when Ansible drops its host."""
     lost = next((step for step in run.scenario["steps"] if step["key"] not in run.state.records), None)
     if lost and not (run.errors or run.check_mode):
         reason = "one of its tasks could not reach a host, or ended the play"
@@ -184,13 +190,16 @@ def find_lost_step(run: Run, _host: Host) -> None:
 
 
 def _journal(run: Run, host: Host, step: Step, **event: object) -> None:
-    """Journal a step with a task file. A module journals its own."""
+    """Write a journal event for a step that runs a task file. Modules write their own events."""
     line = json.dumps({"t": round(time.time(), 6), "phase": step["phase"], "step": step["key"], **event})
     host.append(f"{run.work_dir}/journal.jsonl", f"{line}\n")
 
 
 def _numbers(given: object) -> dict[str, object]:
-    """Return the user's measurements as numbers. A ValueError completes a sentence about load_step_measurements."""
+    """Return the user's measurements as numbers.
+
+    Raises ValueError with a message that is worded to follow the name "load_step_measurements".
+    """
     if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
         raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")
     found: dict[str, object] = {}

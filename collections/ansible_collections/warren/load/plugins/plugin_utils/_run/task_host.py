@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The host of a task, as a relay uses it. PRIVATE to the collection."""
+"""Clock and file access to a task's host, for relay.py. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -27,7 +27,8 @@ class TaskHost:
 
     def __init__(self, action: ActionBase, python: str) -> None:
         self._action = action
-        # date starts sooner, which narrows the bounds. Not every date has fractions of a second.
+        # Try `date` first: it starts faster than Python, which gives tighter bounds on the clock offset.
+        # Python is the fallback, because not every `date` prints fractions of a second.
         self._clocks = ["date +clock=%s.%N", shlex.join([python, "-S", "-c", READ_CLOCK])]
 
     def clock(self) -> float | None:
@@ -44,7 +45,7 @@ class TaskHost:
         self._run(f"umask 077; printf %s {shlex.quote(text)} >{part} && mv {part} {shlex.quote(path)}")
 
     def put(self, source: Path, path: str) -> None:
-        """Copy a file through a temporary folder, because the task may run as another user than the login."""
+        """Copy a file to the host through a temporary folder, because the task's user may not be the login user."""
         action = self._action
         folder = action._make_tmp_path()
         try:

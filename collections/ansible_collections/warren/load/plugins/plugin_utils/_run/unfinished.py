@@ -53,7 +53,7 @@ class Owner(t.TypedDict):
 
 
 class Begun(t.TypedDict):
-    """The content of begun.json. Older releases wrote no steps."""
+    """The content of begun.json. Files from older releases have no ``steps``."""
 
     run: Document
     work_dir: str
@@ -154,7 +154,7 @@ def options(folder: Path) -> ReportOptions:
 def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
     """Return the run's steps, each step's last record, and the journal position at which each step last started."""
     marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
-    # Older releases kept no steps, and named only the phase in the journal. Then each create starts a round.
+    # Older releases stored no steps, and their journal names only the phase. In that case each create starts a round.
     starts = {place for place, event in marks if (event["phase"], event["event"]) == (Create.name, BEGINS)}
     steps = known.get("steps") or built_in_steps(text_at(known, "run.scenario") or "load", {"rounds": len(starts)})
     records: dict[str, Record] = {}

@@ -10,7 +10,8 @@ import typing as t
 from collections.abc import Callable, Mapping
 
 T = t.TypeVar("T")
-# Every released default of role load calls this lookup. Any other value comes from a playbook.
+# The defaults that role load keeps from earlier releases all call this lookup.
+# A value that does not call it must therefore come from a playbook.
 RELEASED_DEFAULT = "warren.load._released"
 
 
@@ -32,7 +33,7 @@ class Variables:
         return self._raw[name]
 
     def is_overridden(self, name: str) -> bool:
-        """Return whether a playbook has replaced one of the role's released defaults."""
+        """Return whether a playbook has set a variable of role load, replacing the role's default."""
         return name in self._raw and not (isinstance(self._raw[name], str) and RELEASED_DEFAULT in self._raw[name])
 
     def group(self, name: str) -> list[str]:
@@ -56,7 +57,7 @@ Owner = t.TypeVar("Owner", bound=HasVariables)
 
 
 def overridable(variable: str) -> Callable[[Callable[[Owner], T]], functools.cached_property[T]]:
-    """Make a cached property that a playbook can replace by setting a released variable of role load."""
+    """Make a cached property whose value a playbook can override by setting ``variable`` of role load."""
 
     def decorate(compute: Callable[[Owner], T]) -> functools.cached_property[T]:
         @functools.wraps(compute)

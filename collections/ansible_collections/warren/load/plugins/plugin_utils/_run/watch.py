@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The stages that run on every host: inspect it, start its sampler and profiler, and collect their data.
 
-A host that fails here costs its figures, not the run.
+If one of these stages fails on a host, that host's figures are missing, but the run goes on.
 """
 
 from __future__ import annotations
@@ -15,11 +15,11 @@ from .host import Host
 from .run import Run
 from .state import Collection, Result, Watch
 
-MOST_SIGNALLED = 10  # hosts whose profilers are told that the load begins
+MOST_SIGNALLED = 10  # with more profiled hosts than this, only managers are told that the load begins
 
 
 def inspect(run: Run, host: Host) -> None:
-    """Record what the host is, what it has to spare, and which program it runs. Preflight judges that."""
+    """Record the host's system, its free resources and its Warren program, for the preflight checks."""
     if run.host in run.hosts_to_inspect and not run.check_mode:
         arguments = {"name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
         run.state.inspected[run.host] = host.call(
@@ -72,10 +72,10 @@ def _profiler_arguments(run: Run, profiler: Profiler) -> dict[str, object]:
 
 
 def profilers_to_signal(run: Run) -> list[Profiler]:
-    """Return the profilers to tell, one after another, that the load begins.
+    """Return the profilers that are told, one after another, that the load begins.
 
-    Managers come last, so that their CPU profile begins with the load. If there are many hosts, telling all would take
-    too long, and the workers' profilers follow their own clocks.
+    Managers come last, so that their CPU profile begins with the load. With many hosts, telling all of them would take
+    too long. Then only the managers are told, and the workers' profilers keep to their own schedule.
     """
     if run.check_mode or run.errors or not run.settings["profile"]:
         return []
@@ -89,9 +89,9 @@ def uncollected(run: Run) -> dict[str, str]:
 
 
 def collect(run: Run, host: Host, name: str) -> None:
-    """Remove what Warren left of the containers on host ``name``, then stop its sampler and profiler."""
+    """Remove the containers that Warren left on host ``name``, then stop the host's sampler and profiler."""
     watched, found = run.state.watched[name], Collection(removals=[], samplers=[], profilers=[])
-    planned = run.state.plan is not None  # nothing is kept of a run that was refused
+    planned = run.state.plan is not None  # a run that was refused has no plan, and its data is not fetched
     with run.phase("resources"):
         for item in (one["item"] for one in watched["samplers"] if "pid" in one):
             found["removals"].append(_remove_containers(run, host, name) | {"item": item})
@@ -115,7 +115,7 @@ def collect(run: Run, host: Host, name: str) -> None:
 
 def _remove_containers(run: Run, host: Host, name: str) -> Result:
     cleanup = run.state.cleanup
-    # While a service is there, Warren replaces its containers.
+    # Remove nothing while a service still exists, because Warren would replace its containers.
     if (
         name not in run.settings["container_hosts"]
         or "containers" not in cleanup
@@ -124,7 +124,8 @@ def _remove_containers(run: Run, host: Host, name: str) -> Result:
         return {"skipped": True}
     ids = [one for service in cleanup["containers"]["services"] for one in service["ids"]]
     arguments = {"ids": ids, "patience": run.variables.get("load_stop_time")}
-    return host.call("containers", arguments, check_mode=run.settings["keep_left"])  # kept ones are only counted
+    # With keep_left, check mode makes the module count the containers without removing them.
+    return host.call("containers", arguments, check_mode=run.settings["keep_left"])
 
 
 def steady_from(run: Run) -> float | None:

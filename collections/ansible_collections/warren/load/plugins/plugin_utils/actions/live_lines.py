@@ -53,7 +53,7 @@ class Row(t.NamedTuple):
         if width(text) > room:
             text = re.sub(r"(?<=\d) of (?=\d)", "/", text)
         if width(text) > room and ", p50 " in text:
-            text = re.sub(r"^([\d/]+) [^,]*", r"\1", text)  # the count without its unit
+            text = re.sub(r"^([\d/]+) [^,]*", r"\1", text)  # drop the unit after the count
         while width(text) > room and ", p50 " in text:
             text = text.partition(", ")[2]
         return clip(f"{head}{gauge}{self.time}  {text}", columns)
@@ -113,7 +113,7 @@ class Board:
     @contextlib.contextmanager
     def above(self, text: str) -> Iterator[None]:
         """Make room for ``text``, which the caller writes and flushes inside the block."""
-        if os.getpid() != self._pid:  # the lock may have been held at the fork
+        if os.getpid() != self._pid:  # a forked child must not take the lock, which may have been held at the fork
             yield
             return
         with self._lock:

@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
 
 
 class Owner(t.TypedDict):
-    """The ansible-playbook process that owns a run. Claim describes the fields."""
+    """The ansible-playbook process that owns a run. The fields are described in the class Claim."""
 
     owner: str
     machine: str
@@ -49,8 +49,9 @@ def owner(pid: int) -> Owner:
 def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) -> tuple[dict[str, t.Any], set[str]]:
     """Call ``look()``, and return its result and the ids of the runs in its ``claims`` that have ended.
 
-    A run from this machine has ended if its process is gone. A run from another machine has ended if its claim has
-    expired and is not renewed within SILENCE seconds. With ``patient`` false, expiry alone is enough.
+    A claim is a record in the cluster that says which run uses it. A run from this machine has ended if its process is
+    gone. A run from another machine has ended if its claim has expired and is not renewed within SILENCE seconds. With
+    ``patient`` false, expiry alone is enough.
     """
     result = look()
     over = {

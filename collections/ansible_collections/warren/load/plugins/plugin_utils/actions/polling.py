@@ -61,7 +61,10 @@ def parse_poll(stdout: str) -> Poll | None:
 
 
 def longest_pause(age: float, *, here: bool) -> float:
-    """Return the maximum seconds between polls for a phase that is ``age`` seconds old. ``here``: on the controller."""
+    """Return the maximum seconds between polls for a phase that is ``age`` seconds old.
+
+    ``here`` is true if the module runs on the controller.
+    """
     return min(POLL, max(POLL_HERE, age * POLL_SHARE)) if here else POLL
 
 

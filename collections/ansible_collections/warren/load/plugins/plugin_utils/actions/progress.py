@@ -49,7 +49,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_displ
 )
 from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction, unreached
 
-# The released names that other files define now are re-exported.
+# Names that earlier releases defined here, and that have moved to other files, are re-exported.
 __all__ = [
     "FIRST_LINE",
     "FIRST_POLL",
@@ -132,8 +132,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         old = f"{status} {lease}" if self.takes_lease_back else status
         playbook = playbook_pid()
         owner = quote(lease_text(playbook))
-        # Check the folder's owner, because in another user's folder the lease could be a link to one of our files. On a
-        # full disk the lease stays empty, and only its age counts.
+        # Check the folder's owner, because in another user's folder the lease could be a link to one of our files.
+        # On a full disk the lease file stays empty, and then only the file's age counts.
         prepared = self._low_level_execute_command(
             f"umask 077; mkdir -p {quote(work_dir)} || exit 1; "
             f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "
@@ -146,7 +146,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return self._failure(
                 f"the folder {work_dir} cannot be written ({reason[-1] if reason else 'no reason given'})"
             )
-        if MARK not in str(prepared.get("stdout")):  # the home folder may be read-only
+        if MARK not in str(prepared.get("stdout")):  # JOBS is not writable, as in a read-only home folder
             self._connection._shell.set_option("async_dir", work_dir)
         self._task.async_val = int(LONGEST if self.deadline_moves else limit)
         try:
@@ -221,7 +221,11 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 return self._failure(f"there is no result {limit + GRACE:.0f} s after {since}")
 
     def _let_go(self, work_dir: str) -> None:
-        """Revoke the lease with a dangling link, as lock.py does, so that even a starting engine notices."""
+        """Tell the load engine to stop, by replacing its lease file with a dangling symlink, as lock.py does.
+
+        Unlike a deleted file, the symlink cannot be renewed with ``touch``, and an engine that is still starting sees
+        it.
+        """
         lease = work_dir + "/lease"
         quote = self._connection._shell.quote
         try:
@@ -265,7 +269,10 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
 
 
 def _deadline_seconds(value: object) -> float:
-    """Parse a task's deadline, which may be a string. Return the default if it is invalid; the module rejects it."""
+    """Parse a task's deadline, which may be a string.
+
+    Return the default for an invalid deadline, which the module itself will reject.
+    """
     try:
         seconds = float(str(value))
     except ValueError:

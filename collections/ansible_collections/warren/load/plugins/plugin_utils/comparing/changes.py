@@ -34,7 +34,10 @@ MOST = 200  # the most runs per side that a report suggests
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """The change of one measure. ``low`` and ``high`` bound ``percent``, jointly with the other measures' intervals."""
+    """The change of one measure.
+
+    ``low`` and ``high`` are the confidence interval of ``percent``, corrected for the number of measures compared.
+    """
 
     measure: Measure
     base: Sequence[float]
@@ -79,7 +82,8 @@ def _logs(*sides: Sequence[float]) -> list[list[float]]:
 def _gauge(base: Sequence[float], new: Sequence[float]) -> list[list[float]]:
     """Return the logarithms of both sides' send lag, which is used to correct for the host's speed.
 
-    Return nothing if the sides differ: the new program then delays the generator, and a correction would hide that.
+    Return [] if there are too few runs, or if the send lag differs significantly between the sides. A difference
+    means that the new program itself delays the generator, and a correction would hide that.
     """
     logs = _logs(base, new)
     return logs if min(len(base), len(new)) >= FEWEST_GAUGED and welch(logs[0], logs[1]).p > 0.01 else []
@@ -116,7 +120,7 @@ def _test_change(
 
 
 def _more_runs(shift: Shift, have: int, alpha: float, threshold: float) -> int | None:
-    """Estimate, with a margin, how many more runs per side would give a verdict for the current estimate."""
+    """Estimate, with a margin, how many more runs per side would give a verdict if the measured change holds."""
     size = abs(shift.estimate)
     wanted = 0.8 * max(size, math.log1p(threshold / 50) - size)
     variance = shift.error**2 * have
@@ -128,5 +132,8 @@ def _more_runs(shift: Shift, have: int, alpha: float, threshold: float) -> int |
 
 
 def percent(log_ratio: float) -> float:
-    """Convert a log ratio to a change in percent. The ratio is capped, since the interval of two runs can overflow."""
+    """Convert a log ratio to a change in percent.
+
+    The ratio is capped, because with only two runs an interval can be wide enough to overflow.
+    """
     return 100 * math.expm1(min(log_ratio, 100))

@@ -53,7 +53,7 @@ _CONDITION_OF_SETTING = {"create_rate": _CAP, "managers": _MANAGERS, "profile": 
 _CONDITION_OF_SETTING |= {setting: name for name, _path, setting in _RECORDED if setting}
 _CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING[
     "latency_rate"
-]  # derived from the call count and the rate
+]  # latency_seconds is derived from the call count and the rate
 
 
 def conditions(document: Results) -> dict[str, str]:
@@ -153,7 +153,8 @@ def _limit_differences(base: Results, new: Results) -> Iterator[str]:
         for document in (base, new)
     ]
     changed = [name for name in limits[0] if name in limits[1] and limits[0][name] != limits[1][name]]
-    # Different scales always have different limits. "Equal" limits are measured values, which the table already shows.
+    # Limits are compared only at the same scale, because different scales always have different limits.
+    # The limit of an "equal" objective is left out: it is a measured value, which the table already shows.
     if changed and base["run"].get("scale") == new["run"].get("scale"):
         yield f"Not the same limits of {', '.join(changed[:3])}{' and more' if len(changed) > 3 else ''}."
 

@@ -23,8 +23,8 @@ if t.TYPE_CHECKING:
     from .sets import RunSet
 
 BROKEN, ERROR = "fails", "error"
-THRESHOLD = 5.0  # percent
-_SIGNIFICANCE = 0.05  # the p-value of three failures in three runs against none in three
+THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
+_SIGNIFICANCE = 0.05  # the p-value if all three new runs fail and none of three base runs does
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,7 +47,7 @@ def threshold_of(given: object) -> float:
         value = float(str(given).strip().removesuffix("%"))
     except ValueError:
         value = math.nan
-    if not 0.5 <= value <= 1000:  # 0.05 is more likely meant as 5 %
+    if not 0.5 <= value <= 1000:  # a value such as 0.05 was probably meant as 5 %
         raise ResultsError(f"threshold is {str(given)[:40]!r}: give a percentage from 0.5 to 1000, such as 5 for 5 %.")
     return value
 

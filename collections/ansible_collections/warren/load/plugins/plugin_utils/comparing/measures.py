@@ -41,7 +41,10 @@ CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES
 
 
 def readings(document: Results) -> dict[Measure, float]:
-    """Return the positive values of a run for the catalog's measures, single steps, and the user's own objectives."""
+    """Return a run's value for each measure in CATALOG, each separately judged step, and each user-defined objective.
+
+    Values that are not positive are left out.
+    """
     found: dict[Measure, float] = {}
     for measure, paths in CATALOG.items():
         values = (_in_unit(lookup(document.get("measurements"), path), measure.unit) for path in paths)
@@ -61,7 +64,7 @@ def _objective_measures(entries: t.Iterable[Judgement]) -> Iterator[tuple[Measur
             continue
         if label.endswith(")") and name.startswith(
             tuple(f"{one}-" for one in built_in)
-        ):  # one of several steps of a phase
+        ):  # a built-in objective, applied to one of several steps of a phase
             for measure in CATALOG:
                 if name.startswith(f"{measure.id}-"):
                     yield dataclasses.replace(measure, id=name, label=label, gauged=False), entry

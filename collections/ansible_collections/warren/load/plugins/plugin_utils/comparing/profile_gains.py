@@ -44,7 +44,7 @@ Subject = tuple[str, str]  # kind and process
 
 @dataclass(frozen=True)
 class Gain:
-    """A function that uses more CPU or memory in the new runs. Amounts are in ``unit`` for each ``per``."""
+    """A function that uses more CPU or memory in the new runs. Amounts are in ``unit`` per second or call (``per``)."""
 
     kind: str  # "CPU" or "allocations"
     process: str  # "managers" or "workers"
@@ -153,7 +153,7 @@ def _page(subject: Subject, shares: Shares) -> str:
 
 
 def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[str]) -> Iterator[_Candidate]:
-    """Yield the functions that are large enough to test. The filter pools both sides, so it adds no bias."""
+    """Yield the functions that use enough to be tested. Usage is averaged over both sides, to avoid bias."""
     if min(map(len, shares.sides)) < 2:
         return
     total, found = shares.total(), shares.by_function()
@@ -177,7 +177,7 @@ def _rate(parts: Sequence[Part]) -> float:
 
 
 def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0) -> Shift:
-    """Run Welch's test on the runs' rates. The spread is at least the profiler's sampling error."""
+    """Run Welch's test on the runs' usage rates, assuming a spread of at least the profiler's sampling error."""
     parts = [*share.base, *share.new]
     sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
     base, new = ([part.amount / work(part) for part in side] for side in (share.base, share.new))

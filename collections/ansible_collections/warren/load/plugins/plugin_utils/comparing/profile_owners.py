@@ -49,9 +49,11 @@ def functions(usages: Iterable[Usage]) -> set[str]:
 
 
 def owner(stack: Stack, shared: Collection[str]) -> Owner:
-    """Attribute a stack to its innermost Warren function that is not a mere helper, as a single run's report does.
+    """Return the Warren function that a stack's usage is attributed to.
 
-    A function that is not ``shared`` by both builds counts for its caller, so a rename or extraction has no effect.
+    As in the report of a single run, that is the innermost Warren function other than a plain storage accessor.
+    ``shared`` names the functions that both builds have. The usage of any other function goes to its caller, so that
+    renaming or extracting a function does not look like a change.
     """
     names = [stable_name(frame.function) for frame in stack]
     ours = [index for index, name in enumerate(names) if _is_ours(name)]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Split the profiled usage of several runs by function, and scale it to equal work. PRIVATE to the collection."""
+"""Split the profiled usage of several runs by function, per call or per second. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -18,7 +18,9 @@ if t.TYPE_CHECKING:
     from .profile_usage import Stack, Usage
 
 FEWEST_CALLS = 10
-LEAST_COVERAGE = 0.25  # a profile with a smaller fraction of the highest call count covers another part of the load
+# A profile is used for an API method only if it has at least this fraction of the calls in the busiest profile.
+# With fewer calls, it must have been taken during another part of the load.
+LEAST_COVERAGE = 0.25
 
 
 class Part(t.NamedTuple):
@@ -69,7 +71,10 @@ class Shares:
         return statistics.fmean(sum(run.stacks.values()) for run in self._runs)
 
     def by_function(self) -> list[Share]:
-        """Return a Share for each function and API method that it serves. Runs with too few such calls are omitted."""
+        """Return a Share for each function and API method that it serves.
+
+        A run is left out of a Share if its profile covers too few calls of that method.
+        """
         split = [[(run, self._split(run)) for run in side] for side in self.sides]
         shares = []
         for key in sorted({key for side in split for _run, amounts in side for key in amounts}):

@@ -27,7 +27,7 @@ from .exports import write_exports
 from .gate import failed_objectives
 from .sets import RunSet
 
-SCHEMA = 1  # of summary.json
+SCHEMA = 1  # the schema version of summary.json
 GATE = "warren.load.gate"  # the JUnit class of the case that holds the verdict
 
 

@@ -14,7 +14,8 @@ _PARTS = ("evidence", "rules", "call_rules", "container_rules", "fault_rules", "
 
 
 def __getattr__(name: str) -> object:
-    # For a submodule, Python imports it after an AttributeError. Loading the rules for it could be a circular import.
+    # If the name is a submodule, raise AttributeError at once, so that Python goes on to import it.
+    # Loading the rules first could cause a circular import.
     if not name.startswith("__") and not importlib.util.find_spec(f"{__name__}.{name}"):
         for part in (importlib.import_module(f"{__name__}.{each}") for each in _PARTS):
             if hasattr(part, name):

@@ -116,7 +116,7 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
 
 
 def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
-    """Report list calls that failed, or were much slower, while services were created or deleted."""
+    """Report list calls that failed, or were much slower than when idle, while services were created or deleted."""
     idle = evidence.value("latency.response_time.p50")
     for phase, verb in (("create", "created"), ("settle", "deleted"), ("cleanup", "deleted")):
         calls, median = (

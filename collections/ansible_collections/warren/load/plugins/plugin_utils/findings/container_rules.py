@@ -204,7 +204,8 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
 
 
 def heartbeats(evidence: Evidence) -> Iterator[Finding]:
-    if evidence.get("capacity"):  # a search overloads the cluster on purpose, and reports where heartbeats failed
+    # A capacity search overloads the cluster on purpose, and its own result says at which size heartbeats failed.
+    if evidence.get("capacity"):
         return
     if missed := evidence.count("hollow.missed_deadlines"):
         yield Finding(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Diagnose a cluster with the guide's Troubleshooting steps, and check for Warren's known pitfalls.
+"""Diagnose a cluster with the Troubleshooting steps of Warren's load testing guide, and check for known pitfalls.
 
 The ``diagnose`` module collects the data; these functions only evaluate it. PRIVATE to the collection.
 """
@@ -22,7 +22,7 @@ DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
 MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical memory limits, in bytes
 HEARTBEAT = 30.0  # seconds without a heartbeat after which Warren marks a node down
 SKEW = 5.0  # seconds that a heartbeat's timestamp may lie in the future
-LOOP = 60.0  # it is a crash loop if MANY_ENDS containers younger than this many seconds have ended
+LOOP = 60.0  # a crash loop is reported if MANY_ENDS containers younger than this many seconds have ended
 MANY_ENDS = 3
 PILE = 10  # report a host with at least this many stopped containers
 FEW = 5  # the maximum number of names in a message

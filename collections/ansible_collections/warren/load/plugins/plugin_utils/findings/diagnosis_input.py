@@ -13,7 +13,7 @@ class Sign(t.TypedDict):
 
     count: int
     last: str
-    age: t.NotRequired[float | None]  # of the last line, in seconds
+    age: t.NotRequired[float | None]  # the age of the last line, in seconds
 
 
 class Process(t.TypedDict, total=False):
@@ -22,7 +22,7 @@ class Process(t.TypedDict, total=False):
     name: str
     kind: str
     pid: int | None
-    why: str  # the reason why it was not found
+    why: str  # why the process was not found
     rss: int | None
     cpu_share: float | None
     page: str  # the error of a request for its metrics or profiles

@@ -76,7 +76,10 @@ class Evidence:
         return value_at(self.measurements, path)
 
     def count(self, path: str) -> int:
-        """Return the count at a path, or 0 if it is missing. Use it to trigger a rule, and read() to show a number."""
+        """Return the count at a path, or 0 if it is missing.
+
+        Use this in a rule's condition. In a sentence use read(), which shows a missing number as ``?`` and not as 0.
+        """
         return count_at(self.measurements, path) or 0
 
     def counted(self, path: str, thing: str, things: str = "") -> str:

@@ -18,10 +18,10 @@ from . import charts, wording
 from .folder import Runs
 from .groups import Change, Group, ranked
 
-MOST = 5  # in the short report: groups, change points per group, and skipped files
-MOST_CHARTED = 8  # groups, so that the page loads quickly
-MOST_LISTED = 50  # runs in the table of a group
-_MOST_PROGRAMS = 8  # candidate programs named for a change point
+MOST = 5  # the short report shows at most this many groups, change points per group, and skipped files
+MOST_CHARTED = 8  # the maximum number of groups with charts, so that the page loads quickly
+MOST_LISTED = 50  # the maximum number of runs in a group's table
+_MOST_PROGRAMS = 8  # the maximum number of programs named as candidates for a change point
 _EXPORTS = {"CSV": "runs.csv", "Go benchmarks": "benchmarks.txt", "OpenMetrics": "openmetrics.txt"}
 
 

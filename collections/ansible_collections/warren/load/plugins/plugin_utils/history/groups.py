@@ -42,7 +42,7 @@ class Change:
 
     @property
     def style(self) -> str:
-        """``fail`` if worse and ``pass`` if better. Empty for the send lag, which is not caused by Warren."""
+        """The text style: ``fail`` if worse, ``pass`` if better, or "" for send lag, which Warren does not cause."""
         if self.measure == GAUGE:
             return ""
         return "pass" if (self.after > self.before) == self.measure.higher_is_better else "fail"
@@ -54,7 +54,10 @@ class Change:
 
 @dataclasses.dataclass(frozen=True)
 class Group:
-    """Comparable runs, oldest first, and their changes, newest first. Finding a change takes ``needed`` runs."""
+    """A group of comparable runs, oldest first, and its change points, newest first.
+
+    ``needed`` is the number of runs that it takes to detect a change.
+    """
 
     runs: list[Record]
     changes: list[Change]

@@ -32,7 +32,7 @@ MOST_TICKS = await_containers.MOST_TICKS
 EDGE = 80  # maximum width of a table, in columns
 
 STYLES = {
-    # Warren's load testing guide colors target, acceptable and critical. It has no name for the level "missed".
+    # Warren's load testing guide gives the colors of target, acceptable and critical, but has no level "missed".
     "target": "green",
     "acceptable": "yellow",
     "missed": "magenta",

@@ -87,7 +87,8 @@ def _trust(document: Results) -> Trust:
 
 def _finding(one: FindingRow) -> Finding:
     name = str(one.get("id"))
-    # A shared host is already shown as a mark. Findings from the caller always count: they can report a lost file.
+    # The shared-host finding needs no action, because the report already shows it among the run's caveats.
+    # Findings passed to the report module (id "given") always need action, because they may report a lost file.
     needs_action = (one["severity"] != "note" and name != "shared-host") or name == "given"
     return Finding(name, one["severity"], one["sentence"], one["because"], needs_action)
 
@@ -105,7 +106,7 @@ def _objective(entry: Judgement) -> Objective:
         sign=wording.SIGNS.get(verdict, "–"),
         level=entry["level"] or "",
         value=wording.value_text(entry),
-        # An exact value can have bounds too. They do not affect the verdict, so they are not shown.
+        # An objective that requires an exact value can have bounds too. They do not affect its verdict, so hide them.
         interval=interval if f"({interval}" in wording.worth_text(entry) else "",
         limit=deciding_limit(entry),
         target=wording.limit_text(entry, "target"),

@@ -52,7 +52,7 @@ def _write(path: Path, kind: str, text: str) -> None:
     playbook = Path(next(iter(context.CLIARGS.get("args") or ()), "playbook")).name
     name = playbook.removesuffix(".yml").removesuffix(".yaml").removeprefix("warren.load.").replace("_", "-")
     case = Case(PLAYBOOK, f"{name} runs to its end", "error", kind=kind, message=" ".join(text.split()), text=text)
-    # An unwritable results folder is refused by `beforehand`, with the remedy.
+    # Ignore write errors here: module `beforehand` reports an unwritable results folder, and gives the remedy.
     with contextlib.suppress(OSError):
         path.parent.mkdir(parents=True, exist_ok=True)
         write_whole(path, render(current_suite([case])))

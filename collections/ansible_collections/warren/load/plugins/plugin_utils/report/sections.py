@@ -36,7 +36,8 @@ from .wording import audit_text, seconds_text, touching
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-STEP_FIGURES = ("created", "running", "deleted", "duration")  # a step of user tasks shows all its figures
+# The figures shown for a built-in step. A step that runs the user's tasks shows all its figures.
+STEP_FIGURES = ("created", "running", "deleted", "duration")
 
 
 def sections(document: Results) -> tuple[Section, ...]:
@@ -95,7 +96,7 @@ def _results(document: Results) -> Iterator[Entry]:
     expected, running = count_at(measured, "await.expected"), count_at(measured, "await.running")
     if expected is not None and running is not None:
         first, last = value_at(measured, "create.first_sent"), value_at(measured, "await.last_running")
-        if running < expected:  # the time of the last start would hide that some never started
+        if running < expected:  # showing only the time of the last start would hide that some containers never started
             waited = value_at(measured, "await.duration")
             text = f" in the end, after {number(waited)}s of waiting" if waited else ""
         else:
@@ -189,7 +190,10 @@ def _latency(measured: Measurements) -> Iterator[Entry]:
 
 
 def _steps(document: Results) -> Iterator[Entry]:
-    """Yield the main figures of each step. The Results section sums all creates and shows the last step's latency."""
+    """Yield the main figures of each step.
+
+    The Results section lacks them, because it sums all create steps and shows only the last step's latency.
+    """
     shown_apart = rollouts.rollouts(document["measurements"])
     recorded = tree_at(document["measurements"], "steps")
     steps = {key: tree_at(one) for key, one in recorded.items() if key not in shown_apart}

@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
 
     from .model import Finding, Objective, Problem, Report
 
-SCREEN = 40  # lines
+SCREEN = 40  # the number of lines on one screen
 MOST_EVIDENCE = 4
 MOST_STEPS = 4
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit

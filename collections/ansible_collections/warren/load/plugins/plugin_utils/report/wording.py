@@ -55,7 +55,7 @@ def value_text(entry: Judgement) -> str:
     for limit in (entry.get("limits") or {}).values():
         if value != limit and number(value) == number(
             limit
-        ):  # add digits, or 4.999 s would read as "5 s" and pass "< 5"
+        ):  # add digits, or 4.999 s would be shown as "5 s" although it passes "< 5"
             digits = next((digits for digits in range(1, 9) if round(value, digits) != round(limit, digits)), 9)
             text = text.replace(number(value), f"{value:.{digits}f}", 1)
             break
@@ -129,7 +129,7 @@ def limit_text(entry: Judgement, level: str) -> str:
 
 
 def touching(entry: Judgement) -> list[str]:
-    """Return the marks to show next to an objective. "shared-host" is omitted, because the header shows it."""
+    """Return the run's caveats to show next to an objective. "shared-host" is omitted, because the header shows it."""
     return [mark for mark in entry["marks"] if mark != "shared-host"]
 
 

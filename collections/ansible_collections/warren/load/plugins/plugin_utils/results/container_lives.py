@@ -66,7 +66,7 @@ class Duty:
     rollouts: tuple[tuple[float, float, int], ...] = ()  # start, end, and the replica count afterwards
 
     def periods(self) -> t.Iterator[tuple[int, float, float]]:
-        """Yield (wanted, since, until) for each period between rollouts. Rollouts have separate objectives."""
+        """Yield (wanted, since, until) for each period between rollouts. Other objectives judge the rollouts."""
         wanted, since = self.wanted, self.since
         for began, converged, replicas in self.rollouts:
             yield wanted, since, min(began, self.until)
@@ -193,7 +193,10 @@ def _saw_all(watch: Watch, first: float) -> bool:
 
 
 def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> int | Measurements | None:
-    """Return a count and its coverage. A count with ``gaps`` can fail an objective but not pass it."""
+    """Return a count, with a note on its coverage if it has a ``source`` or ``gaps``.
+
+    A count with ``gaps`` is incomplete, so it can fail an objective but not pass it.
+    """
     coverage = ", ".join(filter(None, [source, *gaps]))
     if value is None or not coverage:
         return value
@@ -230,7 +233,10 @@ def _fault_period(measurements: Told) -> tuple[float, float]:
 
 
 def _unrecovered(measurements: Told) -> list[str]:
-    """Return the coverage note for a run whose cluster never recovered. The replicas-missing objective judges that."""
+    """Return a coverage note if the cluster never recovered from a fault, so that counts end at the fault.
+
+    The failure to recover is judged separately, by the objective replicas-missing.
+    """
     recovery = tree_at(measurements, "recovery")
     return ["only before the fault"] if recovery and not recovery.get("settled") else []
 
@@ -248,7 +254,10 @@ def _given_up(life: Life, ended: t.Mapping[str, float], measurements: Told) -> b
 
 
 def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
-    """Return each service's Duty by index. It lasts from the end of await until the service is deleted."""
+    """Return, by service index, the period in which each service's containers should be running.
+
+    The period lasts from the end of the await step until the service is deleted.
+    """
     awaited = value_at(measurements, "await.last_running") or 0.0
     found = {}
     for index, row in enumerate(run["services"]):
@@ -264,7 +273,10 @@ def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
 def _recorded(
     what: str, service_of: dict[str, int], duties: dict[int, Duty], run: RunContainers, measurements: Told
 ) -> set[str]:
-    """Return the containers whose records ``came`` or ``ended`` after their service was up, not by the run."""
+    """Return the containers whose records appeared (``what`` is "came") or "ended" after their service was up.
+
+    Changes that the run itself caused, by a delete, a rollout or a fault, are left out.
+    """
     return {
         one
         for one, at in run["records"][what].items()
@@ -293,8 +305,8 @@ def _least_running(
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
-            # Allow for clock error only if Warren already had the container when the period began, not for
-            # replacements.
+            # Allow for clock error only if Warren already had the container when the period began.
+            # A replacement that was created later gets no such allowance.
             duty = duties.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
                 if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
@@ -310,7 +322,10 @@ def _least_running(
 
 
 def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault: tuple[float, float]) -> int:
-    """Return the most containers missing at once outside the fault. ``counts`` has each service's count over time."""
+    """Return the most containers that were missing at once, not counting the time from a fault to the recovery.
+
+    ``counts`` has each service's number of running containers over time.
+    """
     steps: list[Step] = []
     for index, duty in duties.items():
         for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts[index], (math.inf, 0)]):
@@ -359,7 +374,10 @@ def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapp
 
 
 def _replacements(lives: list[Life], services: list[Service]) -> dict[str, float]:
-    """Return the seconds until each ended container was replaced, by id. The earliest are matched first."""
+    """Return the seconds until each ended container was replaced, by id.
+
+    Containers are paired with replacements in the order in which they ended.
+    """
     starts: dict[int, list[float]] = defaultdict(list)
     for life in lives:
         starts[life.service].append(life.start or 0.0)

@@ -13,7 +13,7 @@ from .model import Measurements
 class Service(t.TypedDict):
     """A service of the run. Times are in Unix seconds."""
 
-    ids: list[str]  # of its containers
+    ids: list[str]  # the ids of its containers
     replicas: int | None
     sent: float | None  # when its create was sent
     deleted: float | None
@@ -26,7 +26,7 @@ class Service(t.TypedDict):
 class RunContainers(t.TypedDict):
     """Warren's view of the run's containers, as the cleanup module returns it."""
 
-    time: float  # of the last poll
+    time: float  # the time of the last poll
     services: list[Service]
     running: list[str]  # the containers that ran at the last poll
     records: dict[str, dict[str, float]]  # times by container id: when its record "came", last "ran" and "ended"

@@ -31,7 +31,8 @@ FIGURES = {
     "cpu_per_call": ("cpu", "CPU time", "ms", 1e3),
     "allocated_per_call": ("allocated", "allocation counter", "KB", 1 / 1024),
 }
-FEWEST_CALLS = 100  # between two readings, so that a call in flight at a reading causes at most 1 % error
+# The fewest calls needed between two readings, so that a call in flight at a reading causes at most 1 % error.
+FEWEST_CALLS = 100
 LONGEST_GAP = 2.5  # sampling intervals that may pass without a reading at the start or end of the calls
 
 
@@ -42,7 +43,7 @@ class Unknown(Exception):
 def measured(
     steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, offsets: Offsets
 ) -> Measurements:
-    """Return both figures, pooled over the measurements of ``steps``, or {} if no step recorded its ``answers``.
+    """Return the CPU time and the allocations per call over all ``steps``, or {} if none recorded its ``answers``.
 
     ``managers`` has the samplers' rows, of which there should be ``expected``. ``offsets`` comes from
     timeline.offsets(). An unknown figure has the value None, and its reason is stored under ``unknown``.
@@ -118,7 +119,8 @@ def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets)
     if manager["host"] not in offsets:
         raise Unknown(f"the clock of {manager['host']} was not compared with the generator's")
     ahead, within = offsets[text_at(manager, "host")]
-    shift = ahead if abs(ahead) > within else 0.0  # the host may share the generator's clock
+    # Ignore an offset within its uncertainty: the host may share the generator's clock.
+    shift = ahead if abs(ahead) > within else 0.0
     return [[(when - shift, value) for when, value in life] for life in lives], within
 
 

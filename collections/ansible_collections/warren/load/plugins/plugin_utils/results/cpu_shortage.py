@@ -21,7 +21,8 @@ from .measurement import (
 )
 from .model import Measurements
 
-STARVED = 0.5  # seconds of waiting for a CPU in each second, summed over the threads of a process
+# A process counts as starved if its threads together wait this many seconds per second for a CPU.
+STARVED = 0.5
 
 
 def marked(
@@ -41,7 +42,10 @@ def marked(
 
 
 def by_phase(measurements: Measurements) -> dict[str, str]:
-    """Return the ``cpu_shortage`` text of each marked phase or step, by name."""
+    """Return the evidence of a CPU shortage for each phase or step that has any, keyed by its name.
+
+    The evidence is the text that marked() stored under ``cpu_shortage``.
+    """
     steps = measurements.get("steps")
     phases = {**measurements, **(steps if isinstance(steps, Mapping) else {})}
     return {
@@ -67,6 +71,7 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
     if window is None:
         return ""
     # Workers that went down or lost their leader stay down, even if the host is idle afterwards.
+    # So if no worker is ready, use the worst period of CPU waits instead of the mean over the phase.
     lost = phase.get("nodes_ready") == 0
     shares = {name: one.worst(window[1], NODE_DOWN_AFTER) if lost else one.mean(window) for name, one in waits.items()}
     starved = {name: share for name, share in shares.items() if share is not None and share >= STARVED}

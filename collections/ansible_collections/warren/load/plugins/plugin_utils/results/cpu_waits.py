@@ -35,7 +35,8 @@ from .sampled import DISTURBED_LIMIT
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
-MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2  # a baseline needs this number, and this fraction, of samples without a slow call
+# A baseline needs at least this many samples without a slow call, and they must be this fraction of all samples.
+MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2
 MIN_HEADROOM = 0.5
 READS_PER_CREATE = 10  # a create is assumed to wait for a CPU at most this many times as long as a read takes
 SLACK = 0.05  # seconds by which clocks may differ beyond their measured uncertainty
@@ -60,8 +61,9 @@ class _Context(t.TypedDict, total=False):
 
 
 class Waits:
-    """A process's ``cpu_wait`` series on the generator's clock. Its host is ``ahead`` ± ``within`` seconds of that
-    clock.
+    """The time that a process waited for a CPU (its ``cpu_wait`` series), converted to the generator's clock.
+
+    The clock of the process's host is ``ahead`` seconds ahead of the generator's, with an uncertainty of ``within``.
     """
 
     def __init__(self, series: str, ahead: float = 0.0, within: float = 0.0) -> None:
@@ -110,14 +112,14 @@ class Waits:
         quiet = [self._sum(range(index, index + 1)) for index in samples if index not in slow]
         baseline = None
         if len(quiet) >= max(MIN_QUIET, MIN_QUIET_SHARE * len(samples)):
-            # The upper quartile, to ignore noise.
+            # Use the upper quartile as the baseline, so that ordinary noise does not count as extra waiting.
             baseline = statistics.quantiles([waited / passed for waited, passed in quiet])[2]
         shares = []
         for span, each in zip(spans, covering, strict=True):
             waited, passed = self._sum(each)
             share = waited / passed
             if baseline is not None:
-                # Even a thread that waits all the time can add only the fraction that the baseline leaves.
+                # The process already waits for the baseline fraction of the time, so only the rest can be extra.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
             shares += [0.0 if self._slept(span) else share] * span.get("calls", 1)
@@ -139,7 +141,11 @@ def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, floa
 
 
 def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
-    """Return a copy with ``starved`` added to times and rates. It is 0 only on a host that was ``busy``."""
+    """Return a copy of the measurements in which times and rates have a ``starved`` key.
+
+    ``starved`` is the fraction of the value that managers spent waiting for a CPU. A fraction of 0 is stored only if
+    the host was ``busy``, because the judge would otherwise fall back to the run's average.
+    """
     if not waits:
         return dict(measurements)
     first_sent = value_at(measurements, "create.first_sent")
@@ -185,9 +191,10 @@ def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: b
 
 
 def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
-    """Return the fraction of the probes' create time that CPU waits explain, or None unless probes set the create rate.
+    """Return the fraction of the probe services' create time that CPU waits explain.
 
-    The manager that answered reads at the same time cannot have been starved much more than those reads show.
+    Return None unless the judged create rate comes from the probe services. For the manager that answered reads during
+    the probes, the fraction is capped: had it waited much longer for a CPU, those reads would have been slow too.
     """
     latency = tree_at(measurements, "latency")
     create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
@@ -206,11 +213,13 @@ def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) ->
 
 
 def _scheduler_work(measurements: Measurements) -> float | None:
-    """Return how many seconds of a scheduling latency can be work rather than waiting for a tick; None without probes.
+    """Return the most seconds of a scheduling latency that the manager can have spent working.
 
-    A service waits for at most two scheduler passes. Each pass scans all services, and the pass that placed the load
-    did so with half of the containers on average. A stall of the whole manager shows in the calls sent during the
-    probes.
+    The rest is spent waiting for the scheduler's next tick. Return None if no probe services or ticks were measured.
+
+    A service waits for at most two scheduler passes. A pass can take twice as long as the one that placed the load,
+    because only half of the containers existed during that one, on average. Hence the factor 4. The slowest call during
+    the probes is added, to cover a stall of the whole manager.
     """
     waited = tree_at(measurements, "await")
     placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)
@@ -232,7 +241,7 @@ def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -
     if spans:
         found["spans"] = spans
         found.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))
-    if "mix" in node:  # a write waits for the followers too
+    if "mix" in node:  # a write also waits for the followers, so then the CPU waits of all managers count
         writes = any(name in WRITES for name in (*tree_at(node, "mix"), *texts_at(node, "mix")))
         found["manager"] = "" if writes else text_at(node, "manager")
     return found

@@ -25,7 +25,7 @@ class Fault(Period):
     host: str
     undone_by: object
     outcome: object
-    uncertainty: float | None  # of the times, in seconds; None if the host's clock was not compared
+    uncertainty: float | None  # the uncertainty of the times in seconds; None if the host's clock was not compared
 
 
 class Outage(Period):
@@ -63,7 +63,7 @@ class ProbedWrites(t.TypedDict):
 class Probe(t.TypedDict):
     """The measurements of the probe step."""
 
-    resolution: MeasuredValue  # ms
+    resolution: MeasuredValue  # in milliseconds
     writes: ProbedWrites
     managers: list[ProbedManager]
     terms: list[Term]
@@ -79,7 +79,7 @@ class NodeChange(t.TypedDict):
 class Recovery(t.TypedDict):
     """The measurements of the recovery step."""
 
-    resolution: float  # seconds
+    resolution: float  # in seconds
     changes: list[NodeChange]
     ready_most: int
     ready_end: int

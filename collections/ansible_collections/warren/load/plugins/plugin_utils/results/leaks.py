@@ -66,7 +66,8 @@ HELD = (
     Thing("containers", "containers", 1, 1),
     Thing("containers_known", "containers", 1, 1),
 )
-COUNTED = ("containers", "containers_known")  # exact counts: a container exists as long as its record does
+# These resources are counted exactly, because a container exists as long as its record does.
+COUNTED = ("containers", "containers_known")
 # The resources behind each judged figure. A stopped container that containerd still knows also counts as leaked.
 JUDGED = {
     "heap": ("heap",),
@@ -248,9 +249,10 @@ def _levels_off(points: Points) -> bool:
 
 
 def _drifts(points: Points, confidence: float, grain: float) -> bool:
-    """Return whether the steps between rounds have a significantly positive mean, which a random walk's steps do not.
+    """Return whether the growth from one round to the next has a significantly positive mean.
 
-    The slope test rejects noise around a constant, but not a random walk, which can have a slope by chance.
+    This rules out a random walk, which can have a slope by chance. The slope test alone rules out only noise around a
+    constant.
     """
     steps = [(y - before) / (x - last) for (last, before), (x, y) in pairwise(points)]
     mean = math.fsum(steps) / len(steps)

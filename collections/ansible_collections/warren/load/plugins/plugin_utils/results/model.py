@@ -50,7 +50,7 @@ class Record(t.TypedDict, total=False):
     stopped: str | None  # why the step ended before it was done
     problems: list[str]
     retries: dict[str, int]
-    managers: list[dict[str, object]]  # preflight only
+    managers: list[dict[str, object]]  # only in the record of preflight
     msg: str
     changed: bool
     failed: bool
@@ -80,7 +80,7 @@ class RunInfo(t.TypedDict):
     """What was run, and when."""
 
     id: str
-    started: str | None  # ISO 8601
+    started: str | None  # a timestamp in ISO 8601
     finished: str | None
     duration: float | None
     marks: list[str]  # caveats: simulator, hollow, shared-host
@@ -214,7 +214,7 @@ class Results(t.TypedDict):
 
 
 class Outcome(t.TypedDict):
-    """The records of a run's steps, folded for the judge and the report."""
+    """The records of a run's steps, combined into the input for the judge and the report."""
 
     measurements: Measurements
     audit: Audit

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Combine the load's own creates with the probe services into the figures that are judged. PRIVATE to the collection.
+"""Combine the figures of the load's services and of the probe services for judging. PRIVATE to the collection.
 
-The worse figure counts. Pooling the samples would let thousands of containers of one tick outvote the probes.
+The worse of the two figures counts. If the samples were pooled, the thousands of containers that one scheduler tick
+places would outweigh the few probe services.
 """
 
 from __future__ import annotations
@@ -41,7 +42,7 @@ def with_probes(measurements: Measurements, steps: Iterable[Measurements]) -> Me
 def _create(create: Measurements, probed: list[Measurements]) -> Measurements:
     if "rate" not in create:  # the run was killed during the creates
         return create
-    # Probes are sent one at a time, so each of the load's concurrent senders could reach the probes' rate.
+    # Probe services are created one at a time, so multiply their rate by the load's number of concurrent senders.
     senders = min(count_at(create, "concurrency") or 1, count_at(create, "services") or 1)
     slowest = min(probed, key=lambda one: rank(one["create_rate"]))
     rate, server_rate = (_times(tree_at(slowest, key), senders) for key in ("create_rate", "server_create_rate"))
@@ -61,7 +62,8 @@ def _times(rate: Measurements, factor: int) -> Measurements:
 def _await(waited: Measurements, probed: list[Measurements]) -> Measurements:
     own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
     period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
-    # A probe's longest wait is about one period, so it sets the interval's width if the period is unknown.
+    # The confidence interval's width depends on the scheduler's period.
+    # If the period is unknown, use the longest wait of a probe service, which is about one period.
     longest = max(value_at(one, "scheduling_latency.max") or 0.0 for one in probed)
     for figure in own.values():
         coverage = figure.get("coverage")

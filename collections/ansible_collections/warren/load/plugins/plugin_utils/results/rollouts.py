@@ -39,7 +39,10 @@ def facts(measurements: Measurements) -> Iterator[tuple[str, str]]:
 
 
 def _rollouts_in(tree: Measurements) -> dict[str, Measurements]:
-    """Return the subtrees that describe a rollout. A user's tasks may report the same keys, but without bounds."""
+    """Return the entries of ``tree`` that describe a rollout.
+
+    A user's task file may report the same keys, so a rollout is recognized by its bounds, which those values lack.
+    """
     return {
         key: one
         for key, one in tree.items()

@@ -103,7 +103,10 @@ def _measurements(rounds: list[Row]) -> Row:
 
 
 def _rates(rounds: list[Row]) -> Row:
-    """Return ``rate`` and ``server_rate`` over the rounds that were not capped, or over all if all were capped."""
+    """Return ``rate`` and ``server_rate`` over the rounds in which no setting capped the create rate.
+
+    If it was capped in every round, use all rounds.
+    """
     uncapped = [one for one in rounds if not lookup(one, "rate.capped")]
     total, spent, unstalled = 0, 0.0, 0.0
     for one in uncapped or rounds:
@@ -129,7 +132,7 @@ def _reads(rounds: list[Row]) -> Row:
 
 
 def _worst(spreads: list[Row]) -> Row:
-    """Return the slowest spread, with the caveats of all rounds. See with_gaps()."""
+    """Return the distribution of the slowest round, with the caveats of all rounds. See with_gaps()."""
     worst = max(spreads, key=_slowest)
     return {name: with_gaps(tree_at(one), _subtrees(spreads, name)) for name, one in worst.items()}
 
@@ -146,7 +149,7 @@ def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
 
 
 def _slowest(spread: Row) -> list[float]:
-    """Return a sort key: the p99, then the maximum, which is all that a small sample has."""
+    """Return a sort key for a distribution: its p99, then its maximum, because a small sample has no p99."""
     return [rank(spread[name]) for name in ("p99", "max")]
 
 

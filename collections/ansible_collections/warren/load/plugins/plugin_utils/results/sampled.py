@@ -37,7 +37,7 @@ BEGINS = {
     "cleanup": ("cleanup", "first_delete"),
 }
 """For each phase, the measurement and the key that hold its start time."""
-PEAKS = ("rss", "cpu_share", "goroutines")  # the resources whose peak time a process's row has, in <name>_peak_at
+PEAKS = ("rss", "cpu_share", "goroutines")  # the resources for which a process's row has a <name>_peak_at time
 
 DISTURBED_LIMIT = 200.0  # ms per second that a manager may wait for a CPU before the host counts as busy
 
@@ -110,7 +110,7 @@ def merged(
 
 
 def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
-    """Mark each total as incomplete that depends on an unreadable record, or on a log that was not read in full."""
+    """Mark a total as incomplete if it depends on an unreadable record, or on a log that was not read in full."""
     managers, workers, others = (rows_at(resources, kind) for kind in ("managers", "workers", "others"))
     own = managers + workers
 
@@ -190,7 +190,7 @@ def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None]) -> fl
     spans = [(require(row, "began"), require(row, "ended")) for row in samplers if row.get("began") is not None]
     if begin is None or not spans:
         return None
-    # A load that is kept has no end time, so the samplers should have run until they were collected.
+    # If the run keeps its services, the load has no end time, and the samplers should have run until collected.
     collected = [require(row, "ended") + require(row, "missed") for row in samplers if row.get("missed")]
     until = end if end is not None else max([begin, *collected])
     first, last = max(span[0] for span in spans), min(span[1] for span in spans)
@@ -303,7 +303,10 @@ def disturbance(resources: Measurements) -> Measurements:
 
 
 def _growth_rates(own: list[Row], lost: list[Row], unavailable: list[str]) -> dict[str, list[tuple[str, Row]]]:
-    """Return (process, growth rate) pairs by resource, and add a note for each resource that one kind lacks."""
+    """Return (process, growth rate) pairs by resource.
+
+    Add a note to ``unavailable`` for each resource that only managers or only workers report.
+    """
     rates = {"memory": [(text_at(row, "name"), tree_at(row, "growth.rate")) for row in own + lost]}
     for name in ("open_files", "goroutines"):
         # If no manager (or no worker) reports this figure, it is not expected from that kind of process.

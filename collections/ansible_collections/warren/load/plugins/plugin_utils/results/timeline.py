@@ -159,8 +159,9 @@ def failover(fault: Fault, probe: Probe, role: str = "") -> Measurements:
 
 
 def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
-    """Split outages into those that the fault caused and later ones. A silenced manager causes an outage at once or
-    never.
+    """Split outages into those that the fault caused and later ones.
+
+    A fault that silences a manager causes an outage at once or not at all, so only outages within SOON count for it.
     """
     since, within = float(fault["start"]), fault.get("uncertainty")
     begin = since - (BEFORE if within is None else within + finest)
@@ -170,7 +171,10 @@ def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tu
 
 
 def _leader_at(probe: Probe, moment: float) -> str:
-    """Return the leader at a given time, from the latest acknowledged write or manager's view, or "" if unknown."""
+    """Return the leader at a given time, or "" if it is unknown.
+
+    The latest evidence counts: either a manager acknowledged a write, or a manager named the leader.
+    """
     claims = [
         *((min(term["end"], moment), term["leader"]) for term in probe["terms"] if term["start"] <= moment),
         *((view["time"], view["leader"]) for view in probe["views"] if view["time"] <= moment and view["leader"]),

@@ -44,7 +44,7 @@ def _cell(cell: object) -> str:
 
 
 def marked(run: Run, title: str, *marks: str) -> str:
-    """Append the given ``marks`` ("simulator", "hollow") to a title, if the run has them."""
+    """Append the given caveats (``marks``, such as "simulator" or "hollow") to a title, if the run has them."""
     words = {"simulator": "simulated", "hollow": "hollow workers"}
     own = [words[mark] for mark in marks if mark in (run.get("run.marks") or [])]
     return f"{title} ({', '.join(own)})" if own else title

@@ -26,9 +26,9 @@ if t.TYPE_CHECKING:
     from .series import Calls, Points, Row, Run
 
 COLORS = {"reads": base.BLUE, "probes": base.TEAL, "creates": base.GREEN, "deletes": base.PURPLE}
-FASTEST = 0.01  # ms: a logarithmic axis has no zero
+FASTEST = 0.01  # the shortest time drawn, in ms, because a logarithmic axis has no zero
 HEAT_ROWS = 32
-# Lighter cells hold fewer calls. The stops are close at the low end, so that a few slow calls still show.
+# Lighter cells hold fewer calls. The color stops are close together at the low end, so that a few slow calls show.
 HEAT = [[0, "rgba(59,130,246,0.4)"], [0.15, "rgba(59,130,246,0.9)"], [0.5, "#a855f7"], [1, "#f59e0b"]]
 
 
@@ -216,7 +216,7 @@ def distribution(run: Run) -> Iterator[Chart]:
     spare = itertools.cycle((base.BLUE, base.ORANGE, base.PINK, base.BROWN, base.GRAY))
     for name, own in itertools.islice(ordered.items(), base.TABLE_ROWS):
         color = COLORS.get(name) or next(spare)
-        # x is 1 / (1 - q), up to the slowest call.
+        # The quantile q is drawn at x = 1 / (1 - q). The curve ends at the slowest call.
         x = sorted({2, len(own), *(round(10 ** (step / 20), 2) for step in range(140))})
         x = [one for one in x if one <= len(own)]
         y = [max(quantile(own, 1 - 1 / one), FASTEST) for one in x]

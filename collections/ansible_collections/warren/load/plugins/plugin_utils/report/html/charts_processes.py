@@ -28,9 +28,9 @@ if t.TYPE_CHECKING:
     Curve = list[float | None]
 
 MEGABYTE = 1 << 20
-LINES = 6  # more workers or hosts than this become a band
+LINES = 6  # with more workers or hosts than this, a chart shows one band instead of a line for each
 OUTLIERS = 3
-SATURATED = 95  # % of all cores
+SATURATED = 95  # the CPU use, in percent of all cores, at which a host counts as saturated
 LEAKS = {
     "heap": "Heap",
     "goroutines": "Goroutines",
@@ -192,7 +192,7 @@ def memory(run: Run) -> Iterator[Chart]:
     limits = [
         base.limit(f"{one['label']} limit", one["limit"])
         for one in run.get("judgement.objectives") or []
-        # A limit far above the curves would flatten them.
+        # Draw a limit only if the value exceeds half of it, because a limit far above the curves would flatten them.
         if one["id"] in ("manager-memory", "worker-memory") and one["limit"] and (one["value"] or 0) > one["limit"] / 2
     ]
     yield from _by_node(run, "memory", "Memory", "Resident memory", "MB", curves, shapes=limits)

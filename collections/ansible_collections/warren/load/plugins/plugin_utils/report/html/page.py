@@ -38,7 +38,8 @@ _HEADLINE = (
     "containers-running",
     "manager-memory",
 )
-_MIN_SPAN = 0.2  # of the middle value, so that a dot plot does not magnify tiny differences
+# A dot plot's axis spans at least this fraction of its middle value, so that tiny differences are not magnified.
+_MIN_SPAN = 0.2
 _JSON_ESCAPES = str.maketrans({"<": "\\u003c"})  # only "<" can end a script element
 
 
@@ -97,7 +98,10 @@ def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
 
 
 def _headline(report: Report) -> list[Objective]:
-    """Return the objectives for the row of tiles. Free tiles get other objectives that have an acceptable level."""
+    """Return the objectives for the tiles at the top of the page.
+
+    Those in _HEADLINE come first. Remaining tiles show other objectives that have a limit for the level "acceptable".
+    """
     judged = {row.id: row for row in report.objectives if row.kind == "judged"}
     names = dict.fromkeys([*_HEADLINE, *(row.id for row in judged.values() if row.acceptable)])
     return [judged[name] for name in names if name in judged][: len(_HEADLINE)]

@@ -193,7 +193,7 @@ class Run:
             by_name = defaultdict(list)
             for row in rows(path, "name", "time", *columns):
                 by_name[row[0]].append(row)
-            by_name.pop("-", None)  # the sampler itself
+            by_name.pop("-", None)  # leave out the sampler's own usage
             for name, own in by_name.items():
                 _names, times, *values = zip(*own, strict=True)
                 found[Process(host, name)] = {
