@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Write a pending junit.xml. Documented in plugins/modules/_begin_junit.py."""
+"""Write a placeholder junit.xml for a run that has no verdict yet. Documented in plugins/modules/_begin_junit.py."""
 
 from __future__ import annotations
 

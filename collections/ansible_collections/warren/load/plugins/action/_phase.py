@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Run the module of a phase with live progress. Documented in plugins/modules/_phase.py.
 
-meta/runtime.yml makes this the action of those modules.
+meta/runtime.yml names this plugin as the action plugin of the phases' modules.
 """
 
 from __future__ import annotations

@@ -27,15 +27,15 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction, playbook_pid
 
 SPEC = documented_spec(__name__)
-# The modules that run in the generator's Python, which has gRPC and JMESPath. So do those of the phases.
+# Like the phases' modules, these modules run in the generator's Python, which has gRPC and JMESPath.
 NEED_LIBRARIES = ("_share", "cleanup", "cluster_info", "fault_target", "judge", "preflight", "resume")
 # Ansible handles these keys of a result itself, and their values are not JSON.
 FOR_ANSIBLE = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
-SLEEP = 1.0  # seconds between two checks that ansible-playbook is still there
+SLEEP = 1.0  # seconds between checks that ansible-playbook is still running
 
 
 class ActionModule(ProgressAction):
-    """Implements _run.host.Host."""
+    """Runs a stage, and gives it access to Ansible by implementing the interface _run.host.Host."""
 
     def act(self, task_vars: Result) -> Result:
         options = self.validate_argument_spec(SPEC)[1]
@@ -45,7 +45,7 @@ class ActionModule(ProgressAction):
             result = stages.perform(options["stage"], self._run, self, options["host"] or "")
         except StageError as error:
             result = {**error.result, "failed": True, "msg": str(error), "phase": error.phase}
-            result.pop("unreachable", None)  # which no rescue section would catch
+            result.pop("unreachable", None)  # report a plain failure: `rescue` does not catch an unreachable host
         return {"changed": False, **result, **self._for_ansible}
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:

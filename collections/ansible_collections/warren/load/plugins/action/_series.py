@@ -83,7 +83,8 @@ class ActionModule(ControllerAction):
 
         variables |= dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
         disposable = cluster["sandbox"] and not cluster["kept_nodes"]
-        # Removing Warren's container records would take a third of a quick run.
+        # A quick run skips the cleanup if its sandbox is discarded anyway.
+        # Removing Warren's container records would take a third of the run's time.
         variables["load_discards_cluster"] = disposable and scenario == request.QUICK
         if not cluster["resume"]:
             series.save()

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run a generator's share of a step, with the plan of the first generator. Documented in plugins/modules/_share.py."""
+"""Send a generator's share of the calls that the first generator planned. Documented in plugins/modules/_share.py."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 
 class ActionModule(ProgressAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """The task succeeds even if this generator is lost: the first generator reports that."""
+        """Wait for the first generator's plan, and send this generator's share of the calls.
+
+        The task succeeds even if this generator fails or is unreachable, because the first generator reports that.
+        """
         key = self.validate_argument_spec({"step": {"type": "str", "required": True}})[1]["step"]
         run, name = Run(Variables(task_vars, self._templar, self._loader)), task_vars["inventory_hostname"]
         lane = run.schedule.step(key)["host"] or MAIN

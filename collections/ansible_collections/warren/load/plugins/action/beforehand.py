@@ -44,7 +44,7 @@ def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, 
             f"{option} is {path}, but nothing can be written to {folder} ({reason}): choose another folder, or make "
             "that one writable."
         )
-    if left.f_files and left.f_favail < FILES:  # some file systems have no limit, and say 0 of 0
+    if left.f_files and left.f_favail < FILES:  # a file system without an inode limit reports 0 of 0
         return free, (
             f"{option} is {path}, whose disk has inodes for only {left.f_favail} more files (df -i), and a run may "
             f"write {FILES} files: delete some files, or choose a folder on another disk."
@@ -74,7 +74,7 @@ class ActionModule(ControllerAction):
         free, wrong = place("warren_load_results_dir", options["results_dir"], needed, hold)
         problems = [wrong, self._objectives(options["objectives_file"])]
         if options["state_dir"]:
-            # In the sandbox the managers' data is there, too.
+            # In the sandbox, the state folder also holds the managers' data.
             data = round(options["managers_here"] * disk_needed(options["containers"], options["processes"], hold))
             problems.append(place("warren_load_state_dir", options["state_dir"], needed + data, hold)[1])
         told = "\n".join(problem for problem in problems if problem)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `cluster_info`, and report which of the runs that claimed the cluster are still active."""
+"""Run module `cluster_info`, and report which of the runs that have reserved the cluster are still active."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching impor
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module, and mark each claim as active or ended."""
+        """Run the module. In each claim (a run's reservation of the cluster), note whether that run is still active."""
         patient = boolean(self._task.args.get("watch_claims", False))
         result, ended = find_ended(functools.partial(super().act, task_vars), patient=patient)
         for claim in result.get("claims", []):

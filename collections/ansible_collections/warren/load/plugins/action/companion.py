@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Add a host that stands for the task's host. Documented in plugins/modules/companion.py."""
+"""Add an inventory alias of the task's host. Documented in plugins/modules/companion.py."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible.plugins.action import add_host
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 
 SPEC = documented_spec(__name__)
-# Copied in addition to the variables that the host's connection, shell and become plugins declare.
+# The alias gets these variables, in addition to those that the host's connection, shell and become plugins declare.
 NAMES = (
     "ansible_connection",
     "ansible_host",

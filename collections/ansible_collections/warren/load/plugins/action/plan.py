@@ -42,7 +42,7 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Print the plan, and store it until the run has results."""
-        # Masking must change neither the keys of steps nor a path.
+        # Mask the secrets in the options, except in the steps and the paths: step keys and paths must stay unchanged.
         options = plain(options) | {name: options[name] for name in ("steps", "results_dir", "work_dir")}
         options["containers"] = options["containers"] or options["services"] * options["replicas"]
         for name in _POSITIVE:

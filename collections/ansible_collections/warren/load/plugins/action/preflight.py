@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `preflight` with the run's owner. An unreachable host is a failure."""
+"""Run module `preflight`, passing it the identity of this ansible-playbook process as the run's owner.
+
+An unreachable host is reported as a failed task.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching impor
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module, and run it again if the run that claims the cluster turns out to have ended."""
+        """Run the module, and retry if it fails while the cluster is still reserved by a load test that has ended.
+
+        The retry passes the ids of the ended load tests, so that their reservations (claims) no longer block this one.
+        """
         ended: set[str] = set()
         while True:
             self._task.args |= {"owner": owner(playbook_pid()), "ended": sorted(ended)}

@@ -180,7 +180,7 @@ def _write_records(records: Mapping[str, Record], folder: Path, secrets: Secrets
 
 
 def _mask_samples(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]:
-    """Mask the secrets in all samples files. Return the files that were kept, and a note on each other file."""
+    """Mask the secrets in all samples files. Return the files that were kept, and a note on each deleted one."""
     kept: list[str] = []
     notes: list[str] = []
     for path in sorted(folder.iterdir()) if folder.is_dir() else []:

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `run_lock` with the run's owner. An unreachable host is a failure."""
+"""Run module `run_lock`, passing it the identity of this ansible-playbook process as the run's owner.
+
+An unreachable host is reported as a failed task.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching impor
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module, and run it again if the lock's holder has exited, which only the controller can see."""
+        """Run the module, and retry if the ansible-playbook process that holds the lock has exited.
+
+        The module cannot check that itself, because the process runs on the controller.
+        """
         own = self._task.args["controller"] = owner(playbook_pid())
         result = super().act(task_vars)
         if "holder" not in result:

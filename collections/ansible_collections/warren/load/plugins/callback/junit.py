@@ -261,7 +261,7 @@ class CallbackModule(CallbackBase):
         if phase is not None:
             self._record_phase(result, phase, "error", message)
             if action == "report":
-                # if templating the arguments failed, the folder they name does not exist
+                # If templating the arguments failed, they name a folder that does not exist, so ignore them.
                 run = _run_from_arguments(result)
                 self._record_run(action, {**data, **run} if os.path.isdir(run.get("results_path", "")) else data)
                 self._write()

@@ -87,12 +87,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions end with a progress line, so they need no "changed" line.
 STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
-# These actions print progress lines, or run beside some that do, so they need no "still running" line.
+# These actions need no "still running" line: they print progress lines, or run beside an action that does.
 TALKING = (
     *STEPS,
     *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
 )
-# The stages of action _run for which that is not true.
+# These stages of action _run print no progress lines, so they do get a "still running" line.
 SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "prepare", "collect", "conclude", "finish")
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Without `interpreter_python = auto_silent`, Ansible prints this once for every host.

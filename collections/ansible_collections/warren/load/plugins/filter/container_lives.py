@@ -11,5 +11,5 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.container_live
 
 class FilterModule:
     def filters(self) -> dict[str, object]:
-        """Filters by name."""
+        """Return this plugin's filters, keyed by name."""
         return {"container_lives": measured}

@@ -11,5 +11,5 @@ from ansible_collections.warren.load.plugins.plugin_utils._released.outcome impo
 
 class FilterModule:
     def filters(self) -> dict[str, object]:
-        """Filters by name."""
+        """Return this plugin's filters, keyed by name."""
         return {"outcome": outcome}

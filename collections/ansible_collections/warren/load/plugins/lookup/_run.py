@@ -49,7 +49,7 @@ def _free_port_base(run: Run) -> int:
 
 
 VALUES: dict[str, Callable[[Run], object]] = {
-    # The hosts of plays and loops
+    # These values name the hosts that plays and loops run on.
     "generators_to_prepare": lambda run: run.state.generators_to_prepare,
     "hosts_to_watch": lambda run: run.state.hosts_to_watch,
     "profilers_to_signal": watch.profilers_to_signal,
@@ -58,12 +58,12 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "fault_host": lambda run: faults.current_target(run)["host"],
     "collectors": lambda run: sorted(set(watch.uncollected(run).values())),
     "hosts_to_collect": lambda run: [name for name, by in watch.uncollected(run).items() if by == run.host],
-    # Starting and stopping nodes
+    # These values are for the tasks that start and stop nodes.
     "free_port_base": _free_port_base,
     "restores": lambda run: run.state.restores,
     "claimed_by_another": lambda run: "claims" in run.state.preflight,
     "planned": lambda run: run.state.plan is not None,
-    # The run itself
+    # These values are for the load test itself: the steps that this host runs, and the verdict.
     "lane": steps.lane,
     "verdict": conclude.verdict,
 }

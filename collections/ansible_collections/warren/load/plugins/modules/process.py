@@ -417,7 +417,10 @@ def stop(params: _Params, check_mode: bool) -> _Result:
 
 
 def _temporary_paths(params: _Params) -> list[str]:
-    """Return the ``unused`` paths to remove if the pid file has ``wipe_labels``, which mark a temporary program."""
+    """Return the directories in the option ``unused`` if the program is temporary, so that they can be removed.
+
+    A program is temporary if its pid file has all the labels in the option ``wipe_labels``.
+    """
     return params["unused"] if params["wipe_labels"] and _has_labels(params["pid_file"], params["wipe_labels"]) else []
 
 

@@ -93,7 +93,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.phases.create import Options
 
-PATIENCE = 15.0  # seconds for an engine to notice that its lease is gone
+PATIENCE = 15.0  # seconds to wait for a load engine to notice that its lease file is gone, and stop
 
 
 def _create_options(params: dict[str, t.Any]) -> dict[str, t.Any]:

@@ -124,7 +124,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
-PATIENCE = 15.0  # seconds for an engine to notice that its lease is gone, flush and exit
+PATIENCE = 15.0  # seconds to wait for a load engine to notice that its lease file is gone, flush its data and exit
 
 
 class _Result(t.TypedDict, total=False):

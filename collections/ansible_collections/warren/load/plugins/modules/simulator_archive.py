@@ -87,7 +87,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "dest": {"type": "path", "required": True},
     "own_folder": {"type": "bool", "default": False},
     "mode": {"type": "str", "removed_in_version": "1.0.0", "removed_from_collection": "warren.load"},
-    "content": {"type": "str", "no_log": True},  # the archive would flood the host's log
+    "content": {"type": "str", "no_log": True},  # without no_log, the archive would flood the host's log
 }
 
 

@@ -168,7 +168,11 @@ def _effective_tests(n: int) -> float:
 
 
 def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
-    """Return whether a rank test confirms a split: between its two sides, or for a segment starting or ending there."""
+    """Return whether a rank test confirms a change at ``split``.
+
+    The test first compares the two sides of the split. If they do not differ, it compares the most distinct segment
+    that starts or ends at the split with all other values.
+    """
     n = len(values)
     if rank_chance(values[:split], values[split:]) * _effective_tests(n) <= alpha:
         return True

@@ -13,12 +13,12 @@ from .quantiles import nearest_rank
 if t.TYPE_CHECKING:
     from collections.abc import Mapping
 
-_BITS = 11  # at most 2048 buckets per doubling, for a relative error below 0.1 %
+_BITS = 11  # significant bits kept of each value, for a relative error below 0.1 %
 _HALF = 1 << (_BITS - 1)
 
 
 def bucket(value: int) -> int:
-    """Return the bucket index of a value >= 0. Buckets are exact below 2048, then 1024 per doubling."""
+    """Return the bucket index of a value >= 0. Below 2048 each value has a bucket; above, each doubling has 1024."""
     shift = max(0, value.bit_length() - _BITS)
     return shift * _HALF + (value >> shift)
 

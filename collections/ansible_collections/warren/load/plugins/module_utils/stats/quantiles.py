@@ -22,8 +22,10 @@ if t.TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
 CONFIDENCE = 0.95
-TAIL = 2.0  # cap on the tail's effective sample size, as a multiple of the median's; a tail looks less correlated
-# minimum confidence for using the largest sample as the upper bound when samples are numerous but correlated
+# The tail of a distribution looks less correlated than its middle.
+# So the effective sample size of a tail quantile is capped at this multiple of the median's.
+TAIL = 2.0
+# If samples are numerous but correlated, the largest one serves as the upper bound if it gives this confidence.
 LEAST_CONFIDENCE = 0.90
 
 

@@ -30,7 +30,7 @@ CHANCE = 5e-3  # significance level: the probability that random stalls would lo
 KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
 EVERY = 0.75  # fraction of cycles that must contain a stall for the stall to count as steady
 MOST = 0.8  # fraction of the stalls that must fit a multiple of a period for that multiple to be preferred
-# search the N longest stalls for each N here, because periodic stalls may be the longest or mixed with others
+# For each N here, the search tries the N longest stalls: periodic stalls may be the longest, or be mixed with others.
 LONGEST = (2, 4, 5, 10, 20, 40)
 
 
@@ -57,7 +57,10 @@ class Cycle(t.NamedTuple):
 
     @property
     def steady(self) -> bool:
-        """Whether nearly every cycle has a stall. cycle() has ruled out chance; two stalls can confirm a timer."""
+        """Whether nearly every cycle has a stall.
+
+        No minimum count is needed: cycle() has already ruled out chance, and two stalls can confirm a known timer.
+        """
         return self.seen >= EVERY * self.cycles
 
 

@@ -71,9 +71,9 @@ def find(
 def dialect_of(source: str, digests: object = None, folder: Path | None = None) -> str:
     """Return the dialect of the program that ``source`` names, or "" if it is unknown. Downloads and runs nothing.
 
-    For a URL, the copy in the downloads ``folder`` decides. Without a copy, the version in a release URL does.
+    For a URL, the dialect comes from the downloaded copy in ``folder``, or else from the version in a release URL.
     """
-    with contextlib.suppress(SourceError, OSError):  # find() reports these
+    with contextlib.suppress(SourceError, OSError):  # find() reports these errors
         if not is_url(source):
             paths = [_local_path(source, name) for name in ARCHITECTURES]
         elif folder:

@@ -152,7 +152,7 @@ class Source:
         path = self.cache / f"{name}.zip"
         try:
             state_folder.make(str(self.cache))
-            with locked(self.cache / f"{name}.guard"):  # hosts with the same platform request this concurrently
+            with locked(self.cache / f"{name}.guard"):  # hosts of one platform request this archive concurrently
                 if not path.is_file():
                     with tempfile.TemporaryDirectory(dir=self.cache) as folder:
                         self._fetch(kind, Path(folder, "libraries"))

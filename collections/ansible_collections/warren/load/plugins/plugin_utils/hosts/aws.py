@@ -13,9 +13,9 @@ import typing as t
 
 from .provider import ASLEEP, ROLES, TAG, Facts, Findings, MachineType, Provider, Row, moment, nested, tagged
 
-ADDRESS_HOUR = 0.005  # USD for a public IPv4 address
-DISK_GB_HOUR = 0.08 / 730  # USD, gp3
-SUBNET_PREFIX = 20  # one subnet per zone
+ADDRESS_HOUR = 0.005  # USD per hour for a public IPv4 address
+DISK_GB_HOUR = 0.08 / 730  # USD per GB and hour for a gp3 volume
+SUBNET_PREFIX = 20  # the prefix length of a subnet; each zone gets one subnet
 RESERVED_ADDRESSES = 5  # addresses that AWS reserves in every subnet
 STANDARD = re.compile(r"(?!dl|hpc|inf|mac|trn)[acdhimrtz]")  # the families that share the Standard vCPU quota
 EXPIRY_SCRIPT = "/var/lib/cloud/scripts/per-boot/warren-load-expiry"
@@ -65,7 +65,8 @@ class Aws(Provider):
     needs: t.Mapping[str, str] = {"boto3": "boto3"}
     types: t.Mapping[str, str] = {"manager": "c6i.large", "worker": "t3.medium", "generator": "c6i.large"}
     currency = "USD"
-    # On demand, Linux, us-east-1. AWS's pricing API needs extra permissions, so these are copied.
+    # These are the hourly on-demand prices for Linux in us-east-1.
+    # They are hard-coded, because AWS's pricing API needs extra permissions.
     prices: t.ClassVar[t.Mapping[str, float]] = {
         "t3.small": 0.0208,
         "t3.medium": 0.0416,
@@ -98,7 +99,7 @@ class Aws(Provider):
             "address": str(machine.get("public_ip_address") or ""),
             "place": str(nested(machine, "placement").get("availability_zone") or ""),
             "made": str(machine.get("launch_time") or ""),
-            "region": str(machine.get("region") or ""),  # empty in the inventory's region
+            "region": str(machine.get("region") or ""),  # empty for a host in the inventory's own region
         }
 
     def machine_types(self, capacity: t.Mapping[str, object]) -> dict[str, MachineType]:

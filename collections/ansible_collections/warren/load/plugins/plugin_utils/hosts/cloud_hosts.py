@@ -33,7 +33,7 @@ if t.TYPE_CHECKING:
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")
 NETWORK = "10.77.0.0/16"
-KEY_BYTES = 16384  # bytes to read of an SSH key file; real ones are smaller
+KEY_BYTES = 16384  # maximum bytes to read from an SSH key file; real key files are smaller
 CLOUDS: dict[str, Provider] = {"aws": Aws(), "hetzner": Hetzner()}
 
 

@@ -69,10 +69,10 @@ class FailedLogin(t.TypedDict):
 
     host: str
     user: str
-    error: str  # from ssh
+    error: str  # ssh's error message
     ssh_from: list[str]  # the networks that the firewall admits
-    running: int  # hosts
-    pending: int  # hosts that were not created
+    running: int  # the number of running hosts
+    pending: int  # the number of hosts that were not created
 
 
 class TaskResult(t.TypedDict, total=False):
@@ -87,7 +87,7 @@ class Removal(t.TypedDict):
     """The results of the removal tasks."""
 
     results: list[TaskResult]
-    volumes: t.NotRequired[list[dict[str, object]] | None]  # the unattached ones, or None if listing them failed
+    volumes: t.NotRequired[list[dict[str, object]] | None]  # unattached volumes, or None if the listing failed
 
 
 def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row] | None) -> str:

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 from .provider import ROLES, TAG, Facts, Findings, MachineType, Provider, Row, nested, tagged
 
 NETWORK_SERVERS = 100  # maximum servers in one private network
-RESERVED_ADDRESSES = 3  # network, gateway and broadcast
+RESERVED_ADDRESSES = 3  # the network, gateway and broadcast addresses
 
 
 class _Location(t.TypedDict, total=False):
@@ -25,7 +25,7 @@ class _Location(t.TypedDict, total=False):
 
 class _ServerType(t.TypedDict, total=False):
     name: str
-    memory: float  # GB
+    memory: float  # in GB
     architecture: str
     locations: list[_Location]
 
@@ -56,8 +56,8 @@ class Hetzner(Provider):
     file = "hcloud.yml"
     place = "locations"
     collection = "hetzner.hcloud"
-    # Older versions read a server's `datacenter`, which the API no longer sends: they create servers, then fail to
-    # list or remove them.
+    # Older versions of the collection read a server's `datacenter`, which the API no longer sends.
+    # Those versions create servers, but then fail to list or remove them.
     minimum_version = "6.4.0"
     needs: t.Mapping[str, str] = {"requests": "requests", "dateutil": "python-dateutil"}
     secrets = ("HCLOUD_TOKEN",)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Derives from the public variables which hosts hosts-up creates and hosts-down removes.
+"""Uses the settings to decide which hosts the playbook hosts-up creates and hosts-down removes.
 
 This module does no I/O: the `warren.load.hosts` lookup passes everything in. PRIVATE to the collection.
 """
@@ -36,7 +36,7 @@ class HostFacts(t.TypedDict):
 
 
 def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
-    """Return the hosts' provider, names and ownership mark. `errors` has one message per invalid setting.
+    """Return the hosts' provider, names and owner (`mark`). `errors` has one message per invalid setting.
 
     ``sources`` lists the absolute paths of the inventories that Ansible was given.
     """
@@ -54,7 +54,7 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
         "provider": provider,
         "managers": [f"manager-{number}" for number in range(1, public.get("manager_hosts") + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
-        # Used for network namespaces, where the controller acts as the generator if only one is needed.
+        # This list is for network namespaces. If only one generator is needed there, the controller is that generator.
         "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],
         # The mark identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
         "mark": public.get("cluster") or (sources[0] if sources else ""),

@@ -100,7 +100,7 @@ def gib(count: int) -> str:
 
 
 def owner_of(instance: records.Instance) -> str:
-    """Return the mark of the inventory that created the VM, or "" if no inventory did."""
+    """Return the path or cluster name that identifies the inventory that created the VM, or "" if no inventory did."""
     return instance["env"].get(OWNER, "")
 
 

@@ -20,7 +20,7 @@ def own_hosts(facts: Facts) -> list[Row]:
 
 
 def refusal(facts: Facts) -> list[str]:
-    """Return the error that stops hosts-up from creating the cluster a second time, if there is one."""
+    """Return an error if the cluster already has hosts in another region, so that hosts-up does not create it twice."""
     if not (hosts := own_hosts(facts)):
         return []
     return [
@@ -31,7 +31,10 @@ def refusal(facts: Facts) -> list[str]:
 
 
 def notes(facts: Facts) -> list[str]:
-    """Return a line for each owner of hosts with this cluster's name in other regions, and for unsearched regions."""
+    """Return notes on the hosts in other regions that have this cluster's name, one line per owner.
+
+    A last line names the regions that could not be searched, if there are any.
+    """
     same_name = [row for row in facts["elsewhere"] if row["run"] == facts["name"]]
     lines = []
     for owner in sorted({row["owner"] for row in same_name}):

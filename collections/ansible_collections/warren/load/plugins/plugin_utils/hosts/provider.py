@@ -33,11 +33,11 @@ class IntendedUse(t.TypedDict):
 
 
 class Choices(t.TypedDict, total=False):
-    """The values that the checks chose for the provider's role."""
+    """The values, such as zone and image, that the checks chose for the Ansible role that creates the hosts."""
 
     user_data: str
     image: str
-    images: t.Mapping[str, object]  # by role
+    images: t.Mapping[str, object]  # by host role: manager, worker or generator
     zone: str
     subnet: str
 
@@ -173,7 +173,7 @@ class Provider(abc.ABC):
 
 
 def tagged(tags: t.Mapping[str, object]) -> dict[str, str]:
-    """Return the fields of a row that come from our tags."""
+    """Return the fields of a host's row that come from the tags that hosts-up sets: run, role, owner and expires."""
     return {key: str(tags.get(f"{TAG}-{key}", "")) for key in ("run", "role", "owner", "expires")}
 
 

@@ -28,8 +28,8 @@ from .provider import ROLES, Facts, Findings, IntendedUse, MachineType, Provider
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
-# To estimate the memory left for containers: the fraction that the kernel leaves, and the MB that the system,
-# containerd and Warren need.
+# USABLE_SHARE is the fraction of a host's memory that the kernel leaves to programs.
+# SYSTEM_MB is the memory that the system, containerd and Warren need. The rest is available to containers.
 USABLE_SHARE, SYSTEM_MB = 0.9, 300
 CONTAINERS = {name: scale["services"] * scale["replicas"] for name, scale in SCALES.items() if name != "custom"}
 LARGEST_SCALE = max((name for name in CONTAINERS if CONTAINERS[name] <= HEAVY_NODE), key=CONTAINERS.__getitem__)
@@ -128,7 +128,10 @@ def _check_managers(count: int, dialect: str, found: Findings) -> None:
 
 
 def _check_size(containers: int, workers: int, found: Findings) -> None:
-    """Warn of a load that v1.6.0 cannot hold. If no load is named, warn of a worker count that suggests one."""
+    """Warn if the load has more containers than Warren v1.6.0 is likely to hold.
+
+    If the settings name no load, warn if the number of workers suggests such a large load.
+    """
     limit = f"with more than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline"
     remedy = (
         f"Unless your Warren fixes that, run load-{LARGEST_SCALE}.yml ({CONTAINERS[LARGEST_SCALE]} containers), then "

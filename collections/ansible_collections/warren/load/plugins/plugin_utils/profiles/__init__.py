@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Analysis of the Go profiles that a run has fetched.
 
-The names of the former file profiles.py can still be imported from here.
+This package replaces the module profiles.py, and the names that it defined can still be imported from here.
 """
 
 from __future__ import annotations
@@ -12,7 +12,8 @@ import importlib.util
 
 
 def __getattr__(name: str) -> object:
-    # Python imports a submodule after this AttributeError. Loading summary.py first could cause a circular import.
+    # For the name of a submodule, raise AttributeError, which makes Python import that submodule itself.
+    # Loading summary.py to look for the name could cause a circular import.
     if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
         raise AttributeError(name)
     return getattr(importlib.import_module(f"{__name__}.summary"), name)

@@ -14,8 +14,8 @@ class Top(t.TypedDict):
     """The function with the largest share of a profile."""
 
     function: str
-    share: float  # percent
-    total: str  # of the whole profile, formatted
+    share: float  # the function's percentage of the total
+    total: str  # the total of the whole profile, formatted for display
 
 
 class ClusterLoad(t.TypedDict, total=False):

@@ -409,7 +409,8 @@ def since(rows: list[Row], earlier: Earlier) -> str:
 def _describe_load(rows: list[Row]) -> str:
     for row in reversed(rows):
         if (services := count_at(row, "load.services")) is not None:
-            # Warren's container gauge keeps its last value when no containers are left, so ignore it without services.
+            # Warren's container gauge keeps its last value when no containers are left.
+            # So ignore the gauge if there are no services.
             containers = count_at(row, "load.containers")
             running = f", {many(containers, 'running container')}" if services and containers else ""
             return many(services, "service") + running

@@ -7,16 +7,22 @@ from __future__ import annotations
 
 import math
 
-PROFILE = 500_000  # bytes of the profiles of a process at one moment, at the finest rate of sampling
+PROFILE = 500_000  # bytes that one capture of a process's profiles takes, at the highest sampling rate
 
 
 def room(services: int, replicas: int, calls: int) -> int:
-    """Return the MB for a sample of each call, create and container, the journal, and a reserve."""
+    """Return the MB of disk space that a run needs.
+
+    The estimate covers one sample per call, created service and container, plus the journal and a reserve.
+    """
     samples = calls * 60 + services * 1500 + services * replicas * 300
     return 20 + samples // 1_000_000
 
 
 def room_held(seconds: float, replaced: float, processes: int, profiled: int) -> int:
-    """Return the extra MB for a held load: the samples of each process, its profiles, and the journal of the churn."""
-    samples = processes * min(seconds, 7200.0) * 150  # including the managers' metrics
+    """Return the extra MB of disk space needed to hold the load for ``seconds``.
+
+    The estimate covers the processes' samples and profiles, and the journal entries of the ``replaced`` services.
+    """
+    samples = processes * min(seconds, 7200.0) * 150  # bytes of samples, including the managers' metrics
     return math.ceil((samples + profiled * 30 * PROFILE + replaced * 700) / 1_000_000) if seconds else 0

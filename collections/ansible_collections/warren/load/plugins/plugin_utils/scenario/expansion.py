@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 
 from .files import MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
 
-TIMEOUT = 600.0  # seconds for a step with the user's tasks
+TIMEOUT = 600.0  # default timeout in seconds for a step that runs the user's own tasks
 
 
 Derive = Callable[[Mapping[str, object]], Settings]
@@ -31,9 +31,9 @@ FAULT_PHASES = [name for name, phase in PHASES.items() if phase.part_of_fault]
 
 
 def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None) -> list[Step]:
-    """The steps in order, each followed by those that run beside it. Raises ScenarioError.
+    """Return the steps in order, each followed by the steps that run beside it. Raises ScenarioError.
 
-    Without ``derive``, `with` is ignored.
+    If ``derive`` is None, the settings in each step's `with` are ignored.
     """
     _check_beside(scenario)
     order: list[tuple[Entry, Entry | None]] = []
@@ -131,8 +131,8 @@ def _attach(step: Step, anchor: Step) -> None:
 
 
 def _link(steps: list[Step]) -> None:
-    """Fill in what depends on the other steps."""
-    ids: dict[str, set[str]] = defaultdict(set)  # the steps that fill each key of the measurements
+    """Set the fields of each step that depend on the other steps: `separate` and `touches`."""
+    ids: dict[str, set[str]] = defaultdict(set)  # for each measurement key, the ids of the steps that produce it
     for step in steps:
         for name in (step["phase"], *phase_of(step).yields):
             ids[name].add(step["id"])
@@ -149,12 +149,14 @@ def _link(steps: list[Step]) -> None:
 def _probing(steps: list[Step]) -> list[Step]:
     """Return the steps that create probe services.
 
-    A scenario that creates nothing stays read-only, and in one with a fault the probes would measure the fault.
+    A scenario that creates no services gets no probes, so that it stays read-only.
+    A scenario with a fault gets none either, because the probes would measure the fault.
     """
     if any(phase_of(step).part_of_fault for step in steps):
         return []
     loaded = list(itertools.dropwhile(lambda step: not phase_of(step).creates_services, steps))
-    chosen: dict[str, Step] = {}  # one of the steps that run together, or their probes would have the same names
+    # Of steps that run at the same time, choose only one, because their probe services would have the same names.
+    chosen: dict[str, Step] = {}
     for step in (one for one in loaded if phase_of(one).probes == "always"):
         chosen.setdefault(step["beside"] or step["key"], step)
     return list(chosen.values()) or [step for step in loaded if phase_of(step).probes == "last resort"][-1:]
@@ -187,7 +189,7 @@ def _check_beside(scenario: Scenario) -> None:
 
 
 class _StepSettings:
-    """Follows the load through the steps, and derives the settings of each."""
+    """Derives each step's settings, and tracks how each step changes the load on the cluster."""
 
     def __init__(self, scenario: Scenario, settings: Settings, derive: Derive | None) -> None:
         self._scenario, self._settings, self._derive = scenario, settings, derive
@@ -195,7 +197,7 @@ class _StepSettings:
         self._cache: dict[str, Settings] = {}
 
     def apply(self, entry: Entry, step: Step) -> Settings:
-        """Apply the step to the load, and return its settings."""
+        """Update the tracked load with the step's effect, and return the step's settings."""
         phase = _phase(entry)
         try:
             self._check_place(entry, step)

@@ -28,7 +28,8 @@ from .schedule import Schedule
 
 HEAVY_NODE = 1000
 """Containers on one node from which a heartbeat, one commit each, comes near its deadline of 5 s."""
-SHARING = (5.0, 15.0)  # seconds in which several generators agree on a start and hand in their samples
+# The low and high estimate of the seconds that several generators need to agree on a start and deliver their samples.
+SHARING = (5.0, 15.0)
 SHARP_P99 = 3000
 
 
@@ -91,9 +92,9 @@ class Plan:
         }
 
     def durations(self) -> dict[str, Span]:
-        """Return the seconds that each step should take in all its rounds, and their total.
+        """Return the low and high estimate of each step's seconds, summed over its rounds, and the total of all steps.
 
-        For a step beside another, only the time by which it outlasts that one counts.
+        If a step runs beside another step, only the time by which it outlasts the other step counts.
         """
         own: dict[str, Span] = {}
         spans: dict[str, Span] = {}
@@ -113,8 +114,8 @@ class Plan:
 
     @functools.cached_property
     def samples(self) -> list[SampleCount]:
-        """The sample counts of the objectives on percentiles."""
-        # The number of reads depends on how long the writes take.
+        """The expected and the required number of samples for each objective that limits a percentile."""
+        # Skip the objectives on reads during writes: the number of those reads depends on how long the writes take.
         rows = (
             row for row in self._run["objectives"] if not row.get("disabled") and ".reads." not in row.get("path", "")
         )
@@ -122,7 +123,10 @@ class Plan:
         return [count for row in applying for count in self._sample_counts(row)]
 
     def _sample_counts(self, row: ObjectiveRow) -> Iterator[SampleCount]:
-        """Yield the fewest samples that a step gives the objective, for each RPC that it judges separately."""
+        """Yield an objective's sample count in the step with the fewest samples.
+
+        An objective that judges each RPC separately gets one count per RPC.
+        """
         statistic, path, name = str(row.get("statistic", "")), str(row.get("path", "")), row.get("id", "")
         needed = samples_needed(statistic, str(row.get("direction")))
         steps = (step for step in self.schedule.steps if path.startswith((f"{step['phase']}.", f"steps.{step['id']}.")))
@@ -148,7 +152,7 @@ class Plan:
 
     @functools.cached_property
     def _step_lines(self) -> list[tuple[str, str]]:
-        """What the phases say about the steps. Only the first round is described."""
+        """The plan's (label, text) lines that describe the steps. A repeated step is described for its first round."""
         return [
             (f"{label} ({step['id']})" if step["separate"] and label != NOTE else label, text)
             for step in self.schedule.steps
@@ -158,12 +162,12 @@ class Plan:
 
     @property
     def warnings(self) -> list[str]:
-        """The notes that may need action."""
+        """The notes that the user may need to act on."""
         return [note for note in self.notes if not isinstance(note, Remark)]
 
     @functools.cached_property
     def notes(self) -> list[str]:
-        """What the user should know before the run."""
+        """The warnings and remarks to show the user before the run."""
         run, containers, found = self._run, self.schedule.demand.records, list(self.given_notes)
         if run["keep"]:
             found.append(
@@ -228,7 +232,10 @@ class Plan:
 
 
 def _shares(options: Options, each: str) -> dict[str, float]:
-    """Return the share of the calls of each RPC of a kind, "read" or "write". A single RPC has no name."""
+    """Return each RPC's fraction of all calls, for the RPCs of the kind ``each``: "read" or "write".
+
+    If there is only one such RPC, its key is "" instead of its name.
+    """
     mix = parse_mix(options["latency_methods"])
     total = sum(mix.values())
     wanted = {name: parts / total for name, parts in mix.items() if (name in WRITES) == (each == "write")}
@@ -236,7 +243,7 @@ def _shares(options: Options, each: str) -> dict[str, float]:
 
 
 def _order(schedule: Schedule) -> str:
-    """List the steps if the plan names some of them."""
+    """Return the step ids in order, or "" if no step is reported separately under its own id."""
     names = [
         step["id"]
         + (f" x {step['rounds']}" if step["rounds"] > 1 else "")
@@ -248,7 +255,7 @@ def _order(schedule: Schedule) -> str:
 
 
 def _assumed(options: RunOptions) -> str:
-    """Say what the estimate assumes about real workers."""
+    """Describe what the duration estimate assumes about the speed of real workers. Return "" if there are none."""
     if not options["real_workers"]:
         return ""
     if options["earlier"]:

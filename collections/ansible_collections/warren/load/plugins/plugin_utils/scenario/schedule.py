@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What the steps of a run add up to: sizes, deadlines and lanes. PRIVATE to the collection."""
+"""Values derived from all steps of a run, such as its peak load and total deadline. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class Schedule:
     run: RunOptions
 
     def options(self, step: Step) -> Options:
-        """Return what the methods of the step's phase take."""
+        """Return the options to pass to the step's phase: the run's options, overridden by the step's settings."""
         return self._options(step, shared=step["key"] in self.shared)
 
     def _options(self, step: Step, *, shared: bool = False) -> Options:
@@ -43,24 +43,27 @@ class Schedule:
 
     @functools.cached_property
     def phases(self) -> list[str]:
-        """The phases that occur, in order."""
+        """The names of the steps' phases, in order and without duplicates."""
         return list(dict.fromkeys(step["phase"] for step in self.steps))
 
     @property
     def absent(self) -> list[str]:
-        """The keys of the measurements that no step fills."""
+        """The measurement keys that no step of this run produces."""
         keys = {name: {name, *phase.yields} for name, phase in PHASES.items()}
         filled = {key for name in self.phases for key in keys.get(name, ())}
         return sorted({key for own in keys.values() for key in own} - filled)
 
     @property
     def companions(self) -> dict[str, str]:
-        """The hosts that run steps beside others, with the phase of each."""
+        """The host aliases that each run a step in parallel with a main step, mapped to the phase that they run."""
         return {step["host"]: step["phase"] for step in self.steps if step["beside"]}
 
     @functools.cached_property
     def shared(self) -> list[str]:
-        """The keys of the steps that several generators share. Of steps that run side by side, only the first."""
+        """The keys of the steps whose calls are split among several generators.
+
+        If several such steps run at the same time, only the first one is split.
+        """
         first: dict[str, str] = {}
         for step in self.steps:
             if phase_of(step).is_shared(self._options(step)):
@@ -69,7 +72,7 @@ class Schedule:
 
     @functools.cached_property
     def demand(self) -> Demand:
-        """What the run asks for. Its services and containers are the most that exist at one time."""
+        """The load that the run puts on the cluster. The service and container counts are the peaks over all steps."""
         demand, services, containers = Demand(), 0, 0
         for step in self.steps:
             phase_of(step).add_demand(demand, self.options(step))
@@ -78,7 +81,7 @@ class Schedule:
 
     @property
     def methods(self) -> list[str]:
-        """The RPCs that the steps need and a Warren may lack."""
+        """The RPCs that the steps need and that some versions of Warren lack."""
         return list(dict.fromkeys(phase_of(step).rpc for step in self.steps if phase_of(step).rpc))
 
     def deadline(self, step: Step) -> float:
@@ -86,14 +89,14 @@ class Schedule:
 
     @property
     def longest(self) -> float:
-        """Seconds after which all steps have reached their deadlines."""
+        """The total seconds that the steps take if each one runs until its deadline."""
         seconds = {step["key"]: self.deadline(step) for step in self.steps}
         main = (step for step in self.steps if not step["beside"])
         return sum(max(seconds[key] for key in (step["key"], *step["companions"])) for step in main)
 
     @property
     def judged_apart(self) -> list[dict[str, object]]:
-        """The option `steps` of module judge."""
+        """The steps that are judged separately, in the form that module `judge` takes as its option `steps`."""
         return [
             {
                 "key": step["key"],
@@ -107,7 +110,7 @@ class Schedule:
 
     @property
     def resumable(self) -> list[dict[str, object]]:
-        """The option `steps` of module resume."""
+        """All steps, in the form that module `resume` takes as its option `steps`."""
         return [
             {
                 "key": step["key"],

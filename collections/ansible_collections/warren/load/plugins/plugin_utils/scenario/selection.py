@@ -20,7 +20,7 @@ from . import files
 from .expansion import Derive, expand
 from .files import Scenario
 
-LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}  # two of them give the third
+LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}  # any two determine the third
 
 
 class PreparedScenario(t.TypedDict):
@@ -30,7 +30,7 @@ class PreparedScenario(t.TypedDict):
     judge_as: str
     file: str
     steps: list[Step]
-    objectives: list[dict[str, object]]  # its changes to the built-in ones
+    objectives: list[dict[str, object]]  # the scenario's changes to the built-in objectives
 
 
 def prepare(
@@ -52,11 +52,14 @@ def prepare(
         "steps": steps,
         "objectives": _objectives(scenario, built_in_objectives),
     }
-    return json.loads(json.dumps(prepared, default=str))  # without Ansible's tagged types
+    return json.loads(json.dumps(prepared, default=str))  # the round trip strips Ansible's data tags
 
 
 def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> Iterator[str]:
-    """Yield a warning for each `repeat`, and each typed setting (without its prefix), that has no effect on a step."""
+    """Yield a warning for each `repeat` and each command-line setting that has no effect on a step.
+
+    ``typed`` has the names of the settings that were given with -e, without their prefix.
+    """
     yield from _ignored_repeats(scenario, scenario.steps)
     steps = [one for one in scenario.each_step() if one.phase != TASKS]
     for name in sorted(typed):
@@ -74,7 +77,10 @@ def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> 
 
 
 def _ignored_repeats(scenario: Scenario, entries: list[files.Entry]) -> Iterator[str]:
-    """A step with `beside` repeats with the step that it names, not with the group that lists it."""
+    """Yield a warning for each step on which its group's `repeat` has no effect.
+
+    A step with `beside` repeats with the step that it names, not with the group that lists it.
+    """
     for group in (one for one in entries if one.steps):
         steps = {step.id: step for step in scenario.each_step(group.steps)}
         for step in steps.values() if group.source.get("repeat", 1) != 1 else ():
@@ -96,7 +102,10 @@ def _fault_objectives(rows: list[t.Any]) -> set[str]:
 
 
 def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.Any]]:
-    """The scenario's changes to the built-in objectives. A new one needs only id, path, unit and limits."""
+    """Return the scenario's changes to the built-in objectives.
+
+    A new objective needs only an id, a path, a unit and limits. Its other keys get defaults.
+    """
     known, changes = {row["id"] for row in built_in}, []
     for given in scenario.objectives:
         row = dict(given)

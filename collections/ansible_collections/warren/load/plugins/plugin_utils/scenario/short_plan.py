@@ -16,8 +16,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 
 LINES = 10
-LEAST_FACTS = 5  # lines reserved for facts, however many warnings there are
-# The facts that may be shown, the most important first.
+LEAST_FACTS = 5  # lines reserved for the plan's facts (see RANKS), however many warnings there are
+# The labels of the plan's lines ("facts") that may be shown, the most important first.
 RANKS = (
     "Cluster",
     "Duration",

@@ -25,11 +25,16 @@ if t.TYPE_CHECKING:
 
     from .request import Program
 
-IN_A_ROW = 3  # consecutive errors on one side that stop the series; one fewer if that side never succeeded
+# The series stops after this many consecutive errors on one side (base or new) of a comparison.
+# It stops one error earlier if that side has never succeeded.
+IN_A_ROW = 3
 
 
 class Progress(t.NamedTuple):
-    """Run ``number`` of ``total``. ``begun`` is its monotonic start time, and ``each`` is the mean seconds per run."""
+    """The progress of a series, which is at run ``number`` of ``total``.
+
+    ``begun`` is that run's monotonic start time, and ``each`` is the mean seconds per run.
+    """
 
     number: int
     total: int

@@ -28,7 +28,7 @@ SCHEMA = 1
 FILE = "series.json"
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
 SEEDS = 10**9  # warren_load_seed must be below this
-RUNS = 5  # default runs per side
+RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml adds runs, up to MOST_RUNS per side, within BUDGET seconds
 
 
@@ -44,7 +44,11 @@ class Attempt:
 
 @dataclasses.dataclass
 class Series:
-    """A series of runs. ``given_runs`` is None for the default. ``identity`` must be unchanged to resume."""
+    """A series of runs.
+
+    ``given_runs`` is the number of runs that the user asked for, or None for the default.
+    ``identity`` describes the series' inputs. The series can be resumed only if they are unchanged.
+    """
 
     folder: Path
     kind: str

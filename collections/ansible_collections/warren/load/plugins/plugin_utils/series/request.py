@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 MOST_RUNS = 1000
-QUICK, QUICK_SERVICES = "quick", 50  # the quick scenario's call rate is too high with more services
+QUICK, QUICK_SERVICES = "quick", 50  # with more services, the quick scenario's call rate would be too high
 SIMULATOR = "simulator"
 
 
@@ -57,7 +57,10 @@ class Program:
 
 
 def same_managers(programs: Iterable[Program], typed: object, downloads: Path) -> dict[str, int]:
-    """Return the variables that give both programs one manager if only one of them could have more."""
+    """Return the variables that limit both programs to one manager, if exactly one program cannot have more.
+
+    Returns no variables if the user gave the number of managers (``typed``).
+    """
     limited = {program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs}
     return {"warren_load_managers": 1} if typed is None and len(limited) > 1 else {}
 

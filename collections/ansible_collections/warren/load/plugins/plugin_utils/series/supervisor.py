@@ -28,7 +28,7 @@ _PLAN = re.compile(r"Plan of run ([\w-]+)")
 
 
 class Job(t.TypedDict):
-    """The playbook to run, and how."""
+    """The playbook to run, with its arguments, log file and collection paths."""
 
     playbook: str
     arguments: list[str]
@@ -57,9 +57,9 @@ def main() -> int:
 
 
 def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
-    # With confirm, cleanup.yml would also stop another user's run.
+    # Turn warren_load_confirm off for cleanup.yml, which would otherwise also stop another user's run.
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
-    # Not ansible-runner: it always writes the environment and the arguments to a file, secrets included.
+    # Do not use ansible-runner: it always writes the environment and the arguments to a file, secrets included.
     with subprocess.Popen(
         [sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
         stdin=subprocess.DEVNULL,
@@ -73,7 +73,8 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
             # Do not wait for EOF: a background process, such as an SSH master, can keep the pipe open.
             exited = process.poll() is not None
             if not exited and cancel():
-                with contextlib.suppress(ProcessLookupError, PermissionError):  # macOS: EPERM if it has just exited
+                # On macOS, killpg() raises PermissionError if the playbook has just exited.
+                with contextlib.suppress(ProcessLookupError, PermissionError):
                     os.killpg(process.pid, signal.SIGKILL)
             if select.select([output], [], [], 0 if exited else _POLL_SECONDS)[0] and (chunk := os.read(output, 65536)):
                 *lines, partial = (partial + chunk).split(b"\n")

@@ -32,8 +32,8 @@ def read_endpoint(public: Public) -> str:
 def of_manager(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> Manager:
     """Return a manager's API, Raft and HTTP addresses.
 
-    Host variables take precedence. The defaults are loopback ports from ``port`` on in the sandbox, and Warren's
-    default ports elsewhere.
+    Host variables take precedence. In the sandbox, the defaults are consecutive loopback ports that start at ``port``.
+    Elsewhere they are Warren's default ports.
     """
     ip = _node_address(around, host)
     ip = f"[{ip}]" if ":" in ip and not ip.startswith("[") else ip
@@ -50,7 +50,10 @@ def of_manager(public: Public, around: Surroundings, host: str, port: int | None
 
 
 def free_port_base(first: int, nodes: int) -> int:
-    """Return the first base, in steps of 100, whose loopback ports are all free, or ``first`` if there is none."""
+    """Return the start of a range of free loopback ports that is large enough for ``nodes`` nodes.
+
+    The search begins at ``first`` and goes up in steps of 100. Returns ``first`` if no range is free.
+    """
     count = PORTS * nodes
     bases = range(first, 65536 - count, 100)
     return next(

@@ -44,7 +44,7 @@ SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give
 def derive(public: Public, around: Surroundings) -> Settings:
     """Return all settings that the roles and playbooks read. `errors` has one message per invalid setting."""
     cluster = Cluster(public, around)
-    # The limit of port_base depends on the cluster, so Cluster has parsed it.
+    # Skip port_base, which Cluster has already parsed because its maximum depends on the cluster.
     declared = t.cast(Declared, {name: public.get(name) for name in PLAIN if name != "port_base"})
     settings: Settings = {
         **declared,
@@ -86,14 +86,15 @@ def _nodes(cluster: Cluster) -> NodeSettings:
         "fleet_hosts": cluster.fleet_hosts,
         "fleets": cluster.fleets,
         "fleet": cluster.fleet(around.host),
-        # Hollow nodes must never take over the record of a worker that an existing cluster has.
+        # Outside the sandbox, a distinct prefix keeps hollow workers from taking over an existing worker's record.
         "hollow_prefix": "worker-" if cluster.sandbox else "wl-hollow-",
     }
 
 
 def _hosts(cluster: Cluster) -> HostSettings:
     public, around = cluster.public, cluster.around
-    # A cloud inventory gives an id only to hosts with our tags. Lima's also lists other people's VMs.
+    # A host variable tells whether hosts-up created this host. A cloud inventory gives only our tagged hosts an id.
+    # Lima's inventory also lists other people's VMs, so there the VM's owner is checked.
     mark = OWNER_MARKS.get(public.get("provider"))
     created_by_us = bool(mark and around.of(around.host).get(mark))
     # On the nodes of a cluster that we do not start, we only read memory usage, which needs no root.
@@ -102,7 +103,8 @@ def _hosts(cluster: Cluster) -> HostSettings:
         "local": around.local,
         "logins": inventory.logins(around, root_too=not public.get("state_dir")),
         "refusals": list(inventory.login_errors(around, need_root)),
-        # The host whose lock all controllers see, even while Warren is down. Empty if we log in to no manager.
+        # The run lock is kept on this host, where all controllers can see it even while Warren is down.
+        # The name is empty if we do not log in to any manager.
         "lock_host": "" if cluster.sandbox else next(iter(cluster.inventory), ""),
         "manager_hosts": cluster.hosts,
         "worker_hosts": cluster.workers,
@@ -119,7 +121,8 @@ def _folders(cluster: Cluster) -> PathSettings:
     state_dir, controller_state = folders.state_dir(public, around), folders.state_dir(public, controller)
     controller_dir = folders.cluster_dir(public, controller, cluster.name)
     sees_controller = around.local or around.of(around.host).get("ansible_connection") == NAMESPACES
-    # Hollow workers in namespaces use the generator's Python, and cannot see into its own state folder.
+    # Hollow workers in network namespaces use the generator's Python, but cannot see the generator's state folder.
+    # So hosts that can see the controller's files use the libraries in the controller's state folder.
     libraries_dir = f"{controller_state if sees_controller else state_dir}/libraries"
     first = next(iter(cluster.inventory), around.host)
     wheels = path_setting(public, around, "wheels")
@@ -166,7 +169,8 @@ def _connection(cluster: Cluster) -> ApiSettings:
     if cluster.ours and not ca_file and cluster.tls != "plaintext" and cluster.hosts:
         own = f"{cluster.dir}/{cluster.hosts[0]}/home/.warren/certs/manager-{cluster.hosts[0]}/ca.crt"
         folder = cluster.dir_on(cluster.generator)
-        if cluster.around.of(cluster.generator).get("ansible_connection") == NAMESPACES:  # hollow workers read it too
+        # Hollow workers in other namespaces read the CA file too, so keep it in the controller's folder.
+        if cluster.around.of(cluster.generator).get("ansible_connection") == NAMESPACES:
             folder = folders.cluster_dir(public, replace(cluster.around, local=True), cluster.name)
         ca_file = own if cluster.sandbox else f"{folder}/ca.crt"
     files = {"ca_file": ca_file, "client_cert_file": cert_file, "client_key_file": key_file}

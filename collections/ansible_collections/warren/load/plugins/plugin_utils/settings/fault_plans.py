@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import
 from .model import FaultPlan, FaultTarget, Manager, Sampler
 from .values import Public
 
-# Seconds after the first create, from Warren's load testing guide.
+# The default seconds from the first create to the fault, by target. They come from Warren's load testing guide.
 AFTER = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
 MARGIN = 20.0  # seconds for which creates continue after the fault
 SILENT = 90.0  # seconds to pause or cut off a worker: long enough to see Warren react
@@ -59,7 +59,7 @@ def fault_plan(
         seconds = SILENT / factor
     after = public.get("fault_after") or AFTER[role]
     anyway = public.get("fault_anyway")
-    # A kill is instant, but consecutive kills are as far apart as pauses would be.
+    # Faults start `seconds` apart. A kill is instant, so the last kill ends as soon as it starts.
     last = after + (count - 1 if kind in FATAL else count) * seconds
     span = services / create_rate if create_rate else last + MARGIN
     if endpoint:

@@ -43,7 +43,7 @@ def cluster_dir_on(public: Public, around: Surroundings, cluster: str, host: str
 def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
     """Return the cluster's folder on ``around.host``.
 
-    A cluster in the former default state folder stays there until it is removed.
+    A cluster that an earlier release put in its default state folder stays there until the cluster is removed.
     """
     current = f"{state_dir(public, around)}/{cluster}"
     if public.get("state_dir"):
@@ -66,7 +66,7 @@ def state_dir(public: Public, around: Surroundings) -> str:
     own = around.of(around.host)
     if given and not around.local:
         if given.partition("/")[0] == "~" and own.get("ansible_connection") != NAMESPACES:
-            # Module `login` skips hosts where root logs in.
+            # Fall back to /root, because module `login` does not report the home of hosts where root logs in.
             given = str(login_of(own).get("home") or "/root") + given[1:]
         # Use one subfolder per machine, because network namespaces and NFS hosts share the folder. Avoid colons, which
         # separate the entries of PYTHONPATH.

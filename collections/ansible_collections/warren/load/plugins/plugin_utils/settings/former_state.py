@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Support the default state folders of release 2c78807.
+"""Keep using the folders that were the default state folders in an earlier release (2c78807).
 
 A cluster that has its folder there keeps it until the cluster is removed. The folder cannot be moved, because running
 programs use its path. PRIVATE to the collection.
@@ -15,7 +15,7 @@ import os
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
 
-OF_ROOT = "~/.local/state/warren-load"  # on the controller
+OF_ROOT = "~/.local/state/warren-load"  # root's former state folder on the controller
 OF_HOSTS = "/var/tmp/warren-load"
 MARK = "--warren.load.former--"
 
@@ -24,7 +24,7 @@ MARK = "--warren.load.former--"
 def stays(former: str, current: str) -> bool:
     """Return whether the controller keeps using a cluster's former folder.
 
-    It does if we own that folder, and the current one is missing or only the former one has running nodes.
+    We must own the former folder. Also, either the current folder is missing, or only the former one has running nodes.
     """
     try:
         if not (state_folder.check(former) and state_folder.made_here(former)):
@@ -47,9 +47,10 @@ def _has_running_nodes(folder: str) -> bool:
 
 
 def listing(former: str = OF_HOSTS) -> str:
-    """Return shell code that prints MARK and the name of each cluster that stays in ``former``, not in $state.
+    """Return shell code that lists the clusters that keep using ``former`` instead of the state folder in $state.
 
-    It applies the rule of stays(), but only checks that pid files exist. Modules check the folder again before use.
+    The code prints one line per cluster: MARK, then the name. It applies the rule of stays(), but counts a node as
+    running if its pid file exists. Modules check the folder again before they use it.
     """
     return (
         'has() { for one in "$1"/*/pid.json; do [ -f "$one" ] && return; done; false; }; '

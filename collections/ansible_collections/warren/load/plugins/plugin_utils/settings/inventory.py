@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from .model import RunningNode
 
 NAMESPACES = "warren.load.netns"  # the connection plugin for network namespaces
-FLEETS = "hollow_workers"  # the group whose hosts run the hollow workers between them
+FLEETS = "hollow_workers"  # the inventory group among whose hosts the hollow workers are divided
 NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # matches a loopback address
 NAMED = 5  # a message lists this many hosts and counts the rest
 

@@ -69,7 +69,8 @@ def _kinds(cluster: Cluster) -> list[Kind]:
         return services_file.parse(around.services_file(path), path, image, replicas, whole_names=not cluster.sandbox)
     except services_file.ServicesFileError as error:
         public.errors.append(str(error))
-        return [Kind("", replicas)]  # modules reject an empty image, in case the file vanished after the check
+        # Modules reject an empty image, so the run still fails if the file vanished after the settings were checked.
+        return [Kind("", replicas)]
 
 
 def deadlines(public: Public, services: int, containers: int, rate: float) -> DeadlineSettings:
@@ -103,7 +104,7 @@ def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySett
         names = ", ".join(f"warren_load_{name}" for name in LATENCY_PLAN)
         public.errors.append(f"{names}: any two of these determine the third, so leave one out.")
     needed, arrivals = window(scale, clock_factor), public.get("latency_arrivals")
-    share = mean_share(arrivals)  # the mean rate as a fraction of the peak rate, which is the one that is set
+    share = mean_share(arrivals)  # the mean rate as a fraction of the peak rate; latency_rate sets the peak
     calls = public.get("latency_calls", FEW_CALLS if scale == "small" else MANY_CALLS)
     seconds = public.get("latency_seconds", needed)
     rate = public.get("latency_rate", calls / seconds / share)

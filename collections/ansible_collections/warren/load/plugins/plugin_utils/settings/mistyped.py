@@ -57,7 +57,7 @@ def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[
 def missing_prefixes(
     typed: Mapping[str, object], given: Mapping[str, object], used: Collection[str], critical: Collection[str]
 ) -> Iterator[Problem]:
-    """Report -e variables that look like a setting without its prefix. They may also be the user's own.
+    """Report -e variables that look like a setting without its prefix, although they may be the user's own variables.
 
     ``given`` has the values of the settings. A missing prefix on one of the ``critical`` settings is fatal.
     """

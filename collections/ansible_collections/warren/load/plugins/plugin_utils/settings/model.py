@@ -38,7 +38,7 @@ class Process(Locators):
 
 
 class Sampler(t.TypedDict):
-    """The sampler of one machine."""
+    """The configuration of the sampler, which records the resource usage of one machine's processes."""
 
     host: str
     dir: str
@@ -50,7 +50,7 @@ class Profiler(Sampler):
 
 
 class Fleet(t.TypedDict):
-    """One process of hollow workers."""
+    """A process that runs ``count`` hollow workers, numbered from ``first``."""
 
     name: str
     first: int
@@ -70,7 +70,7 @@ class ServiceKind(t.TypedDict):
     services: int
     image: str
     replicas: int
-    own: bool  # whether it has an environment or a command
+    own: bool  # whether the entry sets an environment or a command
 
 
 class FaultTarget(t.TypedDict):
@@ -189,7 +189,7 @@ class ApiSettings(t.TypedDict):
     tls: str
     port_base: int
     managers: list[Manager]
-    me: Manager  # empty on a host that is not a manager
+    me: Manager  # the current host's addresses; empty if it is not a manager
     raft_map: str
     connection: dict[str, object]  # the arguments that every module with an API client takes
 
@@ -214,7 +214,7 @@ class WorkloadSettings(t.TypedDict):
     containers: int
     image: str
     images: list[str]
-    kinds: str  # JSON, with the environments and commands
+    kinds: str  # the kinds of service as JSON, including their environments and commands
     kinds_shown: list[ServiceKind]
     kinds_secrets: list[str]
 
@@ -228,7 +228,7 @@ class DeadlineSettings(t.TypedDict):
 
 
 class HoldSettings(t.TypedDict):
-    """What happens while the load is held."""
+    """The settings of a hold, during which the load stays on the cluster."""
 
     replaced: int
     hold_profile_interval: float
@@ -261,7 +261,7 @@ class LoadSettings(WorkloadSettings, DeadlineSettings, HoldSettings, LatencySett
 
 # pylint: disable-next=duplicate-bases
 class Settings(Declared, NodeSettings, HostSettings, PathSettings, ApiSettings, MonitoringSettings, LoadSettings):
-    """The declared settings, and what follows from them and from the inventory."""
+    """The declared settings, plus the values derived from them and from the inventory."""
 
     errors: list[str]
     _flags: dict[str, list[str]]

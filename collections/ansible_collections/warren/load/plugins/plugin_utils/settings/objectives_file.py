@@ -49,7 +49,10 @@ def normalized(given: Row, path: str) -> Row:
 
 
 def unused(changes: list[Row], merged: list[Row], scale: str, scenario: str) -> Iterator[str]:
-    """Yield a warning for each change without effect in this run. ``merged`` has all rows, with the changes."""
+    """Yield a warning for each change to an objective that has no effect in this run.
+
+    ``merged`` has all objectives, with the changes applied.
+    """
     rows = {row["id"]: row for row in merged}
     for change in changes:
         row, scales = rows[change["id"]], change.get("scales")

@@ -54,7 +54,7 @@ class Cluster:
         self.running = self._running_nodes()
         self.found = self._labels()
         self.scale = SCALES[public.get("scale")]
-        if public.get("fault_target") and self.sandbox:  # the leader needs a successor
+        if public.get("fault_target") and self.sandbox:  # three managers can elect a new leader after a fault
             self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
         self.single_manager = self._limited_to_one_manager()
         self.default_managers: int = self.scale["managers"] if self.sandbox else len(self.inventory)
@@ -80,7 +80,7 @@ class Cluster:
         public.errors += [*self._start_errors(), *self._sandbox_conflicts()]
 
     def worker(self, host: str) -> str:
-        """Return the name of a host's worker and its folder. It has a suffix if the host is also a manager."""
+        """Return the name of a host's worker, which also names its folder. On a manager's host it ends in `-worker`."""
         return f"{host}-worker" if host in self.hosts else host
 
     def fleet(self, host: str) -> Fleet:
@@ -181,7 +181,8 @@ class Cluster:
         """
         around = self.around
         left_out = list(around.groups.get("warren_load_companions", ()))
-        if self.generator not in self.inventory:  # inventories/lima lists a manager in case there is no other generator
+        # inventories/lima lists a manager as a fallback generator. Skip managers if the first generator is not one.
+        if self.generator not in self.inventory:
             left_out += self.inventory
         others = [host for host in around.groups.get("generators", [])[1:] if host not in left_out]
         if others and any(NEAR.match(row["api_address"]) for row in self.managers):

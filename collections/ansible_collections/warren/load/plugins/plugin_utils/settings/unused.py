@@ -62,7 +62,7 @@ FAULT_KINDS = {
     "memory_pressure": ("fault_memory",),
     "slow_disk": ("fault_disk_rate", "fault_disk_iops"),
 }
-INSTEAD = {"manager_hosts": "managers", "worker_hosts": "workers"}  # settings that users confuse
+INSTEAD = {"manager_hosts": "managers", "worker_hosts": "workers"}  # pairs of settings that users mix up
 
 Reasons = Iterable[tuple[Collection[str], str]]
 """Pairs of setting names and the reason why those settings have no effect."""

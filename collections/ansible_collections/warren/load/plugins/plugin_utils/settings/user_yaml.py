@@ -232,7 +232,7 @@ class _Builder:
                 inherited += mappings
             else:
                 found[key], found.lines[key] = value, line
-        for other in inherited:  # the mapping's own keys win, then those of the earlier source
+        for other in inherited:  # in a `<<` merge, the mapping's own keys win, then those of earlier mappings
             for key in other:
                 if key not in found:
                     found[key], found.lines[key] = other[key], other.lines[key]

@@ -14,7 +14,7 @@ from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName,
 
 EMPTY = (None, "", "None")
 SHOWN = 100  # maximum characters of a value in a message
-# Empty value of a setting without a default; None for numbers.
+# For each kind of setting, the type whose empty value stands in for a missing default. Other kinds get None.
 UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}
 
 _Default = t.TypeVar("_Default")

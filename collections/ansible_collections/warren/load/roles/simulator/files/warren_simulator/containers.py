@@ -30,8 +30,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 SOCKET = "/run/containerd/containerd.sock"
-STATUS_CHECK = 5.0  # simulated seconds, like STOP_GRACE
-STOP_GRACE = 10.0
+STATUS_CHECK = 5.0  # simulated seconds between checks for exited containers
+STOP_GRACE = 10.0  # simulated seconds from SIGTERM to SIGKILL
 DIAL = 10.0  # timeout for connecting to containerd at startup, in real seconds
 
 
@@ -79,7 +79,7 @@ class Containerd:
 
     async def remove(self, container_id: str) -> None:
         """Delete an exited container along with its task, shim and snapshot."""
-        with contextlib.suppress(RuntimeTrouble):  # ctr exits non-zero if the container did
+        with contextlib.suppress(RuntimeTrouble):  # ctr fails if the container's exit code was not 0
             await self.ask("tasks", "delete", "--force", container_id)
         await self.ask("containers", "delete", container_id)
 

@@ -19,9 +19,9 @@ if t.TYPE_CHECKING:
 
 COST_MODELS = ("ideal", "measured")
 BATCH = 64  # maximum entries that hashicorp/raft appends in one round
-# The managers' control loops scan on the same cores that commits need. This is the added slowdown when the machine
-# spends all its time scanning. The scan load is squared, so medium clusters, whose scans fit within their period, are
-# barely affected.
+# The managers' control loops scan tables on the same cores that commits need.
+# CONTENTION is the added slowdown when the machine spends all its time scanning.
+# The scan load is squared, so medium clusters, whose scans fit within their period, are barely affected.
 CONTENTION = 5.0
 LOAD_MEMORY = 5.0  # time constant of the scan load's moving average, in seconds
 

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Seeded defects, which are off by default, and repairs, which turn off real Warren bugs that are on by default."""
+"""The simulator's defects and repairs. Both are off by default.
+
+A defect is a deliberately seeded bug. A repair turns off a real Warren bug that the simulator otherwise reproduces.
+"""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ One process can host many hollow workers. They differ from real workers as follo
 - A hollow worker forgets a container once its record is deleted. A real worker keeps reporting the container, and the
   manager ignores the reports.
 - If the record of a running container says `failed`, which only a cleanup writes, a hollow worker adopts that state. A
-  real worker reports `running` again, which undoes the purge until the purge happens to win the race.
+  real worker reports `running` again, which undoes the cleanup's write until the cleanup happens to win the race.
 - A hollow worker retries a rejected registration, with the leader if ``managers`` has the leader's API address. A real
   worker exits.
 

@@ -26,7 +26,7 @@ if t.TYPE_CHECKING:
 
 VERSION = "1.1.0"  # every Warren release reports this version
 COMPONENTS = ("api", "containerd", "raft")
-LONGEST_PROFILE = 300.0  # seconds
+LONGEST_PROFILE = 300.0  # maximum duration of a CPU profile, in seconds
 _PPROF = "/debug/pprof/"
 _PROFILES = ("allocs", "block", "cmdline", "goroutine", "heap", "mutex", "profile", "threadcreate")
 

@@ -17,9 +17,9 @@ if t.TYPE_CHECKING:
     from .defects import Defects
     from .store import Store
 
-SLOW_LIST = 0.3  # seconds
-SLOW_TICKS = 6  # with scheduler-limit, the scheduler runs only one in this many ticks
-BALLAST = 100 << 20  # bytes
+SLOW_LIST = 0.3  # seconds by which the list-limit defect delays a list call
+SLOW_TICKS = 6  # with the scheduler-limit defect, the scheduler runs only one in this many ticks
+BALLAST = 100 << 20  # bytes that the memory-limit defect allocates
 
 
 class Limits:
