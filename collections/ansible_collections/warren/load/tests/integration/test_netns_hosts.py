@@ -149,7 +149,7 @@ def test_what_runs_in_hosts_ends_with_them(hosts: Hosts) -> None:
 
 def killed_at(step: int, work: Callable[[], Any]) -> bool:
     """Do the work in a process that SIGKILL ends before its step-th deed; whether it came to that."""
-    child = os.fork()
+    child = namespaces.fork_without_gc()
     if child == 0:
         deeds = itertools.count()
         me = os.getpid()

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import ctypes
 import errno
+import gc
 import os
 import re
 import signal
@@ -43,7 +44,7 @@ def hold(hostname: str, binds: Iterable[tuple[str, str]], mark: str) -> int:
     MARK environment variable only once the setup is complete.
     """
     read_fd, write_fd = os.pipe()
-    child = os.fork()
+    child = fork_without_gc()
     if child == 0:
         _fork_holder(hostname, list(binds), mark, write_fd)
     os.close(write_fd)
@@ -53,6 +54,22 @@ def hold(hostname: str, binds: Iterable[tuple[str, str]], mark: str) -> int:
     if failure or not pid.isdigit():
         raise NamespaceError(failure or pid or "no reason given")
     return int(pid)
+
+
+def fork_without_gc() -> int:
+    """Fork like os.fork(), with the garbage collector disabled in the child.
+
+    Threads do not survive a fork, so a finalizer that waits for one, as gRPC's does, would hang the child.
+    """
+    enabled = gc.isenabled()
+    gc.disable()
+    child = -1
+    try:
+        child = os.fork()
+    finally:
+        if enabled and child != 0:
+            gc.enable()
+    return child
 
 
 def holders(prefix: str) -> dict[str, int]:

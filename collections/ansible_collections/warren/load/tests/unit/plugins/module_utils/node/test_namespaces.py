@@ -4,8 +4,11 @@
 
 from __future__ import annotations
 
+import gc
+
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node import namespaces
 from ansible_collections.warren.load.plugins.module_utils.node.namespaces import mounted_below
 
 MOUNTS = [
@@ -26,3 +29,25 @@ def test_what_is_mounted_in_a_folder_is_told_from_the_inside_out() -> None:
 def test_what_is_shared_with_the_machine_is_never_unmounted() -> None:
     with pytest.raises(OSError, match="the mount is shared with the machine"):
         mounted_below("/run", [*MOUNTS, "27 22 0:9 / /run/lock rw shared:7 - tmpfs tmpfs rw"])
+
+
+def test_the_forked_child_runs_no_finalizer(monkeypatch) -> None:
+    """A finalizer that joins a thread, as gRPC's does, would never return: threads do not survive a fork."""
+    finalized = []
+
+    class Cycle:
+        def __init__(self):
+            self.me = self
+
+        def __del__(self):
+            finalized.append(True)
+
+    def unshare(*_arguments):
+        for _count in range(10 * gc.get_threshold()[0]):
+            Cycle()
+        raise OSError(1, f"{len(finalized)} finalizers ran")
+
+    monkeypatch.setattr(namespaces, "_call_libc", unshare)
+    with pytest.raises(namespaces.NamespaceError, match=r"^0 finalizers ran$"):
+        namespaces.hold("host", [], "mark")
+    assert gc.isenabled()
