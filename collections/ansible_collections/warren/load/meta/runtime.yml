@@ -92,15 +92,17 @@ import_redirection:
   ansible_collections.warren.load.plugins.plugin_utils.results.document: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.document}
   ansible_collections.warren.load.plugins.plugin_utils.results.outcome: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.outcome}
   ansible_collections.warren.load.plugins.plugin_utils.results.places: {redirect: ansible_collections.warren.load.plugins.plugin_utils._common.paths}
+  ansible_collections.warren.load.plugins.plugin_utils.results.sampled: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.sampled}
+  ansible_collections.warren.load.plugins.plugin_utils.results.timeline: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.timeline}
   ansible_collections.warren.load.plugins.plugin_utils.results.unfinished: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.unfinished}
   ansible_collections.warren.load.plugins.plugin_utils.rounds: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.rounds}
-  ansible_collections.warren.load.plugins.plugin_utils.sampled: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.sampled}
+  ansible_collections.warren.load.plugins.plugin_utils.sampled: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.sampled}
   ansible_collections.warren.load.plugins.plugin_utils.scenario.planning: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.planning}
   ansible_collections.warren.load.plugins.plugin_utils.screen: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.screen}
   ansible_collections.warren.load.plugins.plugin_utils.services_file: {redirect: ansible_collections.warren.load.plugins.plugin_utils.settings.services_file}
   ansible_collections.warren.load.plugins.plugin_utils.simulator_archive:
     redirect: ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive
   ansible_collections.warren.load.plugins.plugin_utils.tested_hosts: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts}
-  ansible_collections.warren.load.plugins.plugin_utils.timeline: {redirect: ansible_collections.warren.load.plugins.plugin_utils.results.timeline}
+  ansible_collections.warren.load.plugins.plugin_utils.timeline: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.timeline}
   ansible_collections.warren.load.plugins.plugin_utils.unfinished: {redirect: ansible_collections.warren.load.plugins.plugin_utils._released.unfinished}
   ansible_collections.warren.load.plugins.plugin_utils.wording: {redirect: ansible_collections.warren.load.plugins.plugin_utils.report.wording}

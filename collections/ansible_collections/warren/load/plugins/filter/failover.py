@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import measured
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import measured
 
 
 class FilterModule:

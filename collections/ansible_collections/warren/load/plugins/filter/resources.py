@@ -6,7 +6,7 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import merged
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merged
 
 
 class FilterModule:

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.cpu_conte
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import of_plan
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options
-from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_waits, sampled
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_waits, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
@@ -45,7 +45,7 @@ class Host:
         seconds, phase = settings["latency_seconds"], source.uniform(0.0, EVERY)
         stalls = [(phase + EVERY * (number - 1)) for number in range(int(seconds / EVERY) + 3)]
         resources = self._resources(seconds, stalls, source)
-        audit = {"managers": sampled.disturbance(resources)}
+        audit = {"managers": process_figures.disturbance(resources)}
         measurements = cpu_waits.annotated(
             {"latency": self._latency(settings, stalls, source)},
             cpu_waits.of_managers(resources, {}),

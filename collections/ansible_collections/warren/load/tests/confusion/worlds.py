@@ -38,9 +38,9 @@ from ansible_collections.warren.load.plugins.module_utils.phases.probe_services 
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import SCAN
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
-from ansible_collections.warren.load.plugins.plugin_utils.results.overall_figures import with_probes
-from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import merged
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merged
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
@@ -116,7 +116,9 @@ def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]
         if world.starved:
             audit["managers"] = {"disturbed": world.starved, "disturbance": "the managers waited for a CPU"}
         measurements |= _load(world, scale, source)
-        measurements |= with_probes(measurements, [measurements["latency"]])
+        if probes := probe_figures.of_steps([measurements["latency"]]):
+            measurements["create"] = probe_figures.added_to_creates(measurements["create"], probes)
+            measurements["await"] = probe_figures.added_to_waits(measurements["await"], probes)
         measurements["resources"] = _resources(world, scale, source)
         measurements["cleanup"] = {"services_left": 0, "containers_left": world.left}
         for phase, lock in (("create", world.lock), ("cleanup", world.delete_lock)):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Reads a killed run's journal to decide whether it can be resumed, and which steps have finished. Pure functions."""
+"""Decide from a killed run's journal whether it can be resumed, and which steps have finished."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}
 def resumed(
     run_id: str, events: Iterable[Mapping[str, t.Any]], scenario: str, asked: Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
-    """Return finished_steps() for a built-in scenario. ``asked`` is the create phase's options, as in the journal."""
+    """Return the result of each finished step of a built-in scenario. ``asked`` has the options of its create step."""
     if scenario not in _LAST_PHASE:
         raise ValueError(
             f"Run {run_id} cannot be resumed: only runs of {' and '.join(_LAST_PHASE)} can be resumed, and this is a "
@@ -37,8 +37,10 @@ def finished_steps(
 ) -> dict[str, t.Any]:
     """Return the result of each finished step, by step key. Raises ValueError if the run cannot be resumed.
 
-    Each step is ``{key, phase, beside, resume}`` as in plugin_utils/scenario. A create step also has ``asked``.
+    Each step is ``{key, phase, beside, resume, creates, awaits}``, as in Schedule.resumable. A step that creates
+    services also has ``asked``. Callers of earlier releases omit ``creates`` and ``awaits``.
     """
+    steps = [{"creates": step["phase"] == LOADED[0], "awaits": step["phase"] == LOADED[1], **step} for step in steps]
     results: dict[str, t.Any] = {}
     begun: dict[str, Mapping[str, t.Any]] = {}
     for event in events:
@@ -65,7 +67,7 @@ def finished_steps(
             f"Run {run_id} had a step `{other}`, which this scenario lacks: use the scenario that the run was started "
             "with."
         )
-    for step in (one for one in steps if one["phase"] == "create" and one["key"] in results):
+    for step in (one for one in steps if one["creates"] and one["key"] in results):
         if differ := _differences(begun[step["key"]].get("options") or {}, step["asked"]):
             raise ValueError(
                 f"Run {run_id} created different services from the ones you asked for; these settings differ: "
@@ -82,14 +84,12 @@ def _obstacle(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], end
     waiting = False  # whether services were created but their `await` step has not finished
     for place, group in enumerate(groups):
         if all(step["key"] in ended for step in group):
-            for phase in (step["phase"] for step in group):
-                waiting = phase == "create" or (waiting and phase != "await")
+            for step in group:
+                waiting = step["creates"] or (waiting and not step["awaits"])
             continue
         interrupted = [step for step in group if step["key"] in begun]
         rest = [step for later in groups[place:] for step in later]
-        if any(step["phase"] == "create" for step in interrupted) or (
-            waiting and any(step["phase"] == "await" for step in rest)
-        ):
+        if any(step["creates"] for step in interrupted) or (waiting and any(step["awaits"] for step in rest)):
             return "before all its containers ran, and their startup can be measured only once"
         once = any(step["resume"] != "again" or step["key"] in ended for step in interrupted)
         if once or any(step["key"] in begun for step in rest[len(group) :]):

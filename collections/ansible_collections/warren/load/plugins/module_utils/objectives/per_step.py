@@ -16,6 +16,7 @@ from .trees import Tree, as_tree
 class _Step(t.TypedDict):
     key: str
     id: str
+    phase: str
     stands_for: list[str]
 
 
@@ -42,7 +43,7 @@ def views(
 ) -> Iterator[tuple[Row, Tree, Tree]]:
     """Yield (row, measurements, audit) for judging, once for each step whose measurements the row reads.
 
-    ``steps`` has a ``{key, id, stands_for}`` for each step in ``measurements.steps``. ``stands_for`` lists the
+    ``steps`` has a ``{key, id, phase, stands_for}`` for each step in ``measurements.steps``. ``stands_for`` lists the
     top-level measurement keys that the step writes. If several steps write the same key, it holds only the last step's
     result.
     """
@@ -58,7 +59,9 @@ def views(
     measured, audits = as_tree(measurements.get("steps")), as_tree(audit.get("steps"))
     for step in own:
         found = measured.get(step["key"])
-        view = {key: as_tree(found).get("planned", found) if key == "latency" else found for key in step["stands_for"]}
+        # A step that also stands for another phase has that phase's measurements under "planned".
+        stand_in = as_tree(found).get("planned", found)
+        view = {key: found if key == step.get("phase") else stand_in for key in step["stands_for"]}
         seen: Tree = {"steps": {**measured, named: found}} if named else view
         shared = {name: part for name, part in audit.items() if name != "steps"}
         yield (

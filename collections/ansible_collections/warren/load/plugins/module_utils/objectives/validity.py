@@ -20,15 +20,8 @@ from .trees import Tree, as_tree
 # A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
 _TIMEOUT_EXCUSE_SHARE = 0.5
 
-# Maps a substring of a row's path to the phase whose ``cpu_shortage`` can explain a bad value.
-_CPU_SHORTAGE_PHASES = {
-    "await.": "await",
-    # Memory grows when calls pile up in a manager that is short of CPU.
-    "resources.manager_rss_max": "await",
-    "scale.unconverged": "scale",
-    "rolling_update.unconverged": "rolling_update",
-    "cleanup.containers_left": "cleanup",
-}
+# Paths of the values that the ``cpu_shortage`` of a phase can explain. The group that matches is the phase.
+_UNFINISHED_WORK = re.compile(r"(await)\.|(\w+)\.(?:unconverged|containers_left)\b")
 
 
 def audit_reasons(audit: object) -> list[str]:
@@ -87,7 +80,9 @@ def why_invalid(
 
 def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured) -> str:
     """Return a message if waiting for a CPU explains why the value misses its limit, or "" otherwise."""
-    for phase in (phase for part, phase in _CPU_SHORTAGE_PHASES.items() if part in row.path):
+    # Memory grows when calls pile up in a manager that is short of CPU.
+    path = "await.running" if "resources.manager_rss_max" in row.path else row.path
+    for phase in map("".join, _UNFINISHED_WORK.findall(path)):
         if shortage := search(f"{phase}.cpu_shortage", measurements):
             return str(shortage)
     managers = as_tree(as_tree(audit).get("managers"))

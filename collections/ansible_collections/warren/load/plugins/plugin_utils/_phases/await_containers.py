@@ -11,6 +11,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import only_scheduler
+from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
@@ -30,6 +31,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import probe_services, timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
+from .create import Create
+from .folding import Folding
 from .load import Batch, Load
 
 MOST_TICKS = 20  # the maximum number of scheduler ticks in the report's table
@@ -98,11 +101,12 @@ class Await(Phase):
     settings = ("await_deadline", "probe_services")
     beside = "never"
     probes = "last resort"
-    needs_services = changes_load = merged = True
+    needs_services = awaits_containers = changes_load = merged = True
     sections = {"scheduler": _scheduler_section}
     main_facts = {"scheduler": ("Scheduled", "Scheduling Rate", "Placement")}
     # Runs are not compared by scheduling latency, which depends on when in the scheduler's period the creates arrive.
     comparable = (Measure("scheduling-work", "Time to place", "s", paths=("await.scheduler.placing",), row=90),)
+    begins = (Create.name, "last_acknowledged")
 
     def arguments(self, options: Options) -> Arguments:
         return {
@@ -135,9 +139,13 @@ class Await(Phase):
         return options["containers"]
 
     def describe(self, options: Options) -> Lines:
-        if options["phases"] == ["create", self.name]:  # a run with only these steps tests the scheduler
+        if options["phases"] == [Create.name, self.name]:  # a run with only these steps tests the scheduler
             yield from _describe_burst(options)
         yield from probe_services.describe(options, spread=False)
+
+    def fold(self, run: Folding) -> Measurements:
+        own, probes = tree_at(run.measurements, self.name), probe_figures.of_steps(run.of_all_steps())
+        return {self.name: probe_figures.added_to_waits(own, probes)} if own and probes else {}
 
 
 def _describe_burst(options: Options) -> Lines:

@@ -9,6 +9,7 @@ import typing as t
 from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import Measurement
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
@@ -92,6 +93,7 @@ class Phase:
 
     needs_services = False
     creates_services = False
+    awaits_containers = False
     changes_load = False
     """Whether the load is unsteady while it runs."""
     exclusive = False
@@ -153,6 +155,26 @@ class Phase:
     undecided_advice = ""
     """What to try if an objective of the family with this phase's name is invalid or inconclusive."""
     comparable: Sequence[Measure] = ()
+    begins: tuple[str, str] | None = None
+    """The measurement and its key that hold the start time. Peaks after that time are attributed to this phase."""
+    on_timeline: tuple[str, str] | None = None
+    """The keys of its start and end times, if the timeline of a fault shows the phase."""
+
+    def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
+        """Yield (start time, name) from the run's measurements, for a phase whose starts ``begins`` cannot express."""
+        yield from ()
+
+    def conditions(self, measurements: Measurements) -> dict[str, str | None]:
+        """Return what must be equal in runs that are compared, by name. None removes a condition of that name."""
+        return {}
+
+    def services_created(self, measurements: Measurements) -> int:
+        """Return how many services the phase created."""
+        return 0
+
+    def profile_arguments(self, measurements: Measurements) -> Arguments:
+        """Return the arguments of module profile_report that come from the phase's measurements."""
+        return {}
 
     def timed_calls(self, measurements: Measurements) -> Measurements | None:
         """Return the part of a step's measurements that describes calls sent on a schedule."""

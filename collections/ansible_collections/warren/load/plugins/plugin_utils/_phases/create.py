@@ -8,8 +8,12 @@ from __future__ import annotations
 import collections
 
 from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
     require,
+    tree_at,
+    value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
@@ -17,11 +21,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
-from .folding import Interrupted
+from .folding import Folding, Interrupted
 from .load import Demand, Load
 
 # Before an await step, this step keeps polling for up to this many seconds. Most containers start in that time.
 LINGER = 20.0
+RATE_CAP = "cap on creates per second"
 MOST_KINDS = 5  # the maximum number of kinds of services that a plan lists
 
 
@@ -31,6 +36,8 @@ class Create(Phase):
     settings = ("services", "replicas", "create_concurrency", "create_rate", "create_deadline")
     creates_services = changes_load = merged = True
     comparable = (Measure("create-p50", "Create p50", "ms", paths=("create.service_time.p50",), row=60),)
+    begins = (name, "first_sent")
+    on_timeline = ("first_sent", "last_acknowledged")
 
     def arguments(self, options: Options) -> Arguments:
         return {
@@ -84,6 +91,20 @@ class Create(Phase):
                 f"Services are created at {number(rate)}/s (warren_load_create_rate), which does not exceed the target "
                 "of the Service creation objective: set a higher rate to have that objective judged.",
             )
+
+    def conditions(self, measurements: Measurements) -> dict[str, str | None]:
+        rate = value_at(measurements, "rate_planned")
+        return {RATE_CAP: "none" if rate is None else f"{rate:.10g}"}
+
+    def services_created(self, measurements: Measurements) -> int:
+        return count_at(measurements, "created") or 0
+
+    def profile_arguments(self, measurements: Measurements) -> Arguments:
+        return {"first_create": measurements.get("first_sent")}
+
+    def fold(self, run: Folding) -> Measurements:
+        own, probes = tree_at(run.measurements, self.name), probe_figures.of_steps(run.of_all_steps())
+        return {self.name: probe_figures.added_to_creates(own, probes)} if own and probes else {}
 
     def salvage(self, step: Interrupted) -> Measurements:
         counts = collections.Counter(str(event.get("event")) for event in step.events)

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.units import number
-from ansible_collections.warren.load.plugins.plugin_utils.results import timeline
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
@@ -130,9 +130,12 @@ class Faults(PartOfFault):
         )
         yield from ((NOTE, Remark(sentence)) for sentence in fault_plans.meaning(options["fault"]))
 
+    def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
+        return ((read(fault, "start"), self.name) for fault in rows_at(measurements, "faults.faults"))
+
     def fold(self, run: Folding) -> Measurements:
         if not run.seen.fault_target:
             return {}
         rows = [row for one in run.of_phase(self.name) for row in rows_at(one, "rows")]
         probe, recovery, seen = tree_at(run.measurements, "probe"), tree_at(run.measurements, "recovery"), run.seen
-        return timeline.measured(rows, probe, seen.hosts, seen.generator, recovery, seen.fault_target)
+        return fault_figures.measured(rows, probe, seen.hosts, seen.generator, recovery, seen.fault_target)

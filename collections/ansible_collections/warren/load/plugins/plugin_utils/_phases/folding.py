@@ -9,7 +9,7 @@ import dataclasses
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils.results import timeline
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     tree_at,
 )
@@ -22,7 +22,7 @@ from .step import StepOutline
 class Observations:
     """The data that was collected outside the steps, such as samples and profiles. A killed run has none of it."""
 
-    resources: Measurements = dataclasses.field(default_factory=dict)  # see sampled.merged
+    resources: Measurements = dataclasses.field(default_factory=dict)  # see process_figures.merged
     hollow: Measurements = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
     profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of module profile_report
     samplers: Sequence[Measurements] = ()  # the results of module sampler
@@ -39,7 +39,7 @@ class Observations:
     @property
     def clocks(self) -> dict[str, tuple[float, float]]:
         """The seconds by which each host's clock is ahead of the generator's, and the uncertainty of that offset."""
-        return timeline.offsets(self.hosts, self.generator)
+        return fault_figures.offsets(self.hosts, self.generator)
 
 
 @dataclasses.dataclass(frozen=True)
@@ -50,6 +50,10 @@ class Folding:
     records: Mapping[str, Record]
     seen: Observations
     measurements: Measurements
+
+    def of_all_steps(self) -> list[Measurements]:
+        """Return the measurements of each step."""
+        return [self.records.get(step["key"], {}).get("measurements", {}) for step in self.steps]
 
     def of_phase(self, phase: str) -> list[Measurements]:
         """Return the measurements of each step of a phase."""

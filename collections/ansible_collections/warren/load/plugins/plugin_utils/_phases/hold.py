@@ -14,11 +14,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
     percentiles,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
     read,
     tree_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -69,6 +70,7 @@ class Hold(Phase):
     needs_services = True
     sections = {"hold": _section}
     comparable = (Measure("churn-p95", "Churn to running p95", "s", paths=("hold.churn.to_running.p95",), row=150),)
+    begins = (name, "started")
 
     def arguments(self, options: Options) -> Arguments:
         return {
@@ -125,6 +127,16 @@ class Hold(Phase):
                 "If Warren keeps the container records of deleted services, as v1.6.0 does, each replaced service adds "
                 f"{many(options['replicas'], 'record')} to the load (warren_load_churn_purge is false).",
             )
+
+    def services_created(self, measurements: Measurements) -> int:
+        return count_at(measurements, "churn.created") or 0
+
+    def profile_arguments(self, measurements: Measurements) -> Arguments:
+        return {
+            "held_from": measurements.get("started"),
+            "held_to": measurements.get("ended"),
+            "held_replaced": self.services_created(measurements),
+        }
 
 
 def _replaced(options: Options) -> int:

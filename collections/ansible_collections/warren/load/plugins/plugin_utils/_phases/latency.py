@@ -79,6 +79,7 @@ class Latency(calls.Calls):
     name = module = "latency"
     title = "Measure latency"
     settings = (*calls.Calls.settings, "latency_concurrency")
+    begins = (name, "started")
     sections = {"rates": _rates_section, "generators": _generators_section}
     comparable = (
         Measure("api-latency-p50", "API latency p50", "ms", primary=True, gauged=True, paths=_paths("p50"), row=10),

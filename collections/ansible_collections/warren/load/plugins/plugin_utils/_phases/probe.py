@@ -18,6 +18,7 @@ class Probe(PartOfFault):
     run_settings = ("probe_rate",)
     host = "probes"
     until = (Recovery.name, "probe-end")
+    on_timeline = ("started", "ended")
     yields = ("failover",)
     comparable = (
         Measure("failover-election", "Election of a leader", "s", paths=("failover.election",), row=160),

@@ -18,6 +18,7 @@ class Recovery(PartOfFault):
     title = "Watch workers and containers recover"
     run_settings = ("await_deadline",)
     watches = "load-over"
+    on_timeline = ("started", "ended")
     yields = ("loss",)
     comparable = (
         Measure("worker-detection", "Loss detected", "s", paths=("loss.detection",), row=180),

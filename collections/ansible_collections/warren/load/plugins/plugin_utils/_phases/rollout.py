@@ -14,6 +14,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
     fact,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    Measurement,
+    read,
     require,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
@@ -79,6 +81,9 @@ class Rollout(Phase):
         own = rollout_options(options)
         most = max(own["containers"], own["containers_before"])
         return own["await_deadline"] * max(1.0, most / own["containers_created"])
+
+    def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
+        return ((read(one, "started"), key) for key, one in rollouts.rollouts(measurements).items())
 
     def steady_since(self, measurements: Measurements) -> float | None:
         converged = measurements.get("unconverged") == 0

@@ -20,6 +20,7 @@ class Settle(Phase):
     beside = "never"
     resume = "never"
     needs_services = changes_load = merged = True
+    begins = (name, "started")
 
     def arguments(self, options: Options) -> Arguments:
         return {"seconds": _seconds(options)}

@@ -64,6 +64,7 @@ class Throughput(calls.Calls):
     name = module = "throughput"
     title = "Measure throughput"
     yields = ("latency",)
+    begins = (name, "started")
     sections = {"throughput": _section}
     main_facts = {"throughput": ("Highest Rate",)}
     comparable = (
@@ -104,6 +105,10 @@ class Throughput(calls.Calls):
             f"{CLIENTS} clients x {CALLS_EACH} calls on separate connections; then open-loop calls at half of the "
             "sustained rate",
         )
+
+    def conditions(self, measurements: Measurements) -> dict[str, str | None]:
+        # These follow from the measured rate, so they are results.
+        return {"number of measured calls": None, "planned rate": None}
 
     def timed_calls(self, measurements: Measurements) -> Measurements | None:
         return tree_at(measurements, "planned") or None

@@ -4,8 +4,7 @@
 """Time costs and helper functions for estimating how long each phase takes.
 
 The costs were measured with three managers on one small machine. A sequential create takes 2 to 4 ms. A call takes 0.3
-ms on an idle manager and 10 ms on a busy one. The scheduler's scan takes 7 us per service and container. A purge takes
-20 ms per record.
+ms on an idle manager and 10 ms on a busy one. The scheduler's scan takes 7 us per service and container.
 """
 
 from __future__ import annotations

@@ -31,7 +31,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
     Timeline,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SCHEMA, bounded, moment, plain, run_id
-from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import timeline
+
+from .timeline import timeline
 
 # The version of the measuring method: raise it when a value changes its meaning. Results without it have method 1.
 METHOD = 2

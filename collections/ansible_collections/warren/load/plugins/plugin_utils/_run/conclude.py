@@ -9,8 +9,7 @@ import contextlib
 import datetime
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
-from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import Hold
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
 from .host import Host, StageError, required
 from .outcome import Outcome
@@ -51,19 +50,15 @@ def conclude(run: Run, host: Host) -> None:
 
 def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = Outcome(run), run.state
-    created, held = outcome.of_phase(Create.name), outcome.of_phase(Hold.name)
-    replaced = (held.get("churn") or {}).get("created", 0)
+    measured = [(phase, outcome.of_phase(name)) for name, phase in PHASES.items()]
     # Count the services as removed only if all are gone, because only then is the cluster back in its initial state.
-    removed = 0 if run.settings["keep"] else created.get("created", 0) + replaced
+    removed = 0 if run.settings["keep"] else sum(phase.services_created(own) for phase, own in measured)
     unstarted = [result for one in state.watched.values() for result in one["profilers"] if "pid" not in result]
     return {
         "results": unstarted + [result for one in state.collected.values() for result in one["profilers"]],
         "folder": run.profiles_dir,
         "services": outcome.measurements.get("leaks", {}).get("churned", removed),
-        "held_from": held.get("started"),
-        "held_to": held.get("ended"),
-        "held_replaced": replaced,
-        "first_create": created.get("first_sent"),
+        **{name: value for phase, own in measured for name, value in phase.profile_arguments(own).items()},
         "note": run.settings["profile_note"],
     }
 

@@ -19,9 +19,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cost,
     cpu_shortage,
     cpu_waits,
+    process_figures,
     published_targets,
     replies,
-    sampled,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     rows_at,
@@ -29,8 +29,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Outcome, PhaseRow, Record
-from ansible_collections.warren.load.plugins.plugin_utils.results.overall_figures import with_probes
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
+
+from . import peaks
 
 BEFORE = ("lock", "bring-up", "preflight", "plan")  # the stages that precede a run's steps, in order
 
@@ -53,14 +54,12 @@ def fold(
     }
     separate = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
     folding = Folding(steps, records, seen, measurements)
-    probing = (one for name, phase in PHASES.items() if phase.probes != "never" for one in folding.of_phase(name))
-    measurements |= with_probes(measurements, probing)
     if seen.resources:
         measurements["resources"] = seen.resources
     for phase in PHASES.values():
         measurements |= phase.fold(folding)
     if seen.resources:
-        measurements["resources"] = sampled.located(tree_at(measurements, "resources"), measurements)
+        measurements["resources"] = peaks.located(tree_at(measurements, "resources"), measurements)
     found = {
         "cost": _cost(folding),
         "hollow": seen.hollow,
@@ -82,7 +81,7 @@ def fold(
     measurements |= {name: value for name, value in found.items() if value}
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
     audits = {
-        "managers": sampled.disturbance(seen.resources),
+        "managers": process_figures.disturbance(seen.resources),
         "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
     }
     clocks = seen.clocks

@@ -11,9 +11,8 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
-from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
-from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, model, sampled
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, model, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
 from . import faults, fold, notes
@@ -94,13 +93,15 @@ class Outcome:
     @cached
     def span(self) -> list[float | None]:
         """The Unix times of the first create and the first delete, where they are known."""
-        return [self.of_phase(Create.name).get("first_sent"), self.of_phase("cleanup").get("first_delete")]
+        creating = (self.of_phase(name) for name, phase in PHASES.items() if phase.creates_services)
+        sent = min((one["first_sent"] for one in creating if one.get("first_sent") is not None), default=None)
+        return [sent, self.of_phase("cleanup").get("first_delete")]
 
     @cached
     def resources(self) -> Result:
         results = [result for result in self.started_samplers if "pid" not in result]
         results += [{**result, "started": True} for result in self.stopped_samplers]
-        return sampled.merged(results, len(self._run.settings["managers"]), self.span)
+        return process_figures.merged(results, len(self._run.settings["managers"]), self.span)
 
     @overridable("load_outcome")
     def folded(self) -> model.Outcome:

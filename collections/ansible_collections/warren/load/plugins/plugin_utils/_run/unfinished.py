@@ -17,8 +17,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, FAULT_OVER, read
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
-from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
-from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Interrupted
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
@@ -155,7 +154,8 @@ def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutlin
     """Return the run's steps, each step's last record, and the journal position at which each step last started."""
     marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
     # Older releases stored no steps, and their journal names only the phase. In that case each create starts a round.
-    starts = {place for place, event in marks if (event["phase"], event["event"]) == (Create.name, BEGINS)}
+    creating = [name for name, phase in PHASES.items() if phase.creates_services]
+    starts = {place for place, event in marks if event["phase"] in creating and event["event"] == BEGINS}
     steps = known.get("steps") or built_in_steps(text_at(known, "run.scenario") or "load", {"rounds": len(starts)})
     records: dict[str, Record] = {}
     began: dict[str, int] = {}

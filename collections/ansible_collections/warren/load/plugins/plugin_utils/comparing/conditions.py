@@ -9,8 +9,10 @@ from __future__ import annotations
 import json
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils._phases.create import RATE_CAP
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import host_text
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import list_at, lookup, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import list_at, lookup, tree_at, value_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 if t.TYPE_CHECKING:
@@ -42,14 +44,12 @@ _RECORDED = (
     ("level from which on a run fails", "run.fail_at", "fail_at"),
     ("warren.load", "environment.controller.collection", ""),
 )
-# After a throughput step these values depend on the measured rate, so they are results and not conditions.
-_SET_BY_THROUGHPUT = ("measurements.latency.calls", "measurements.latency.rate_planned")
 # Settings that choose the program under test, or that affect no measurement.
 _IGNORED = frozenset(
     ("binary", "binary_sha256", "seed", "results_dir", "state_dir", "port_base", "confirm", "resume", "wipe", "wheels")
 )
-_CAP, _METHOD, _MANAGERS = "cap on creates per second", "measuring method", "number of managers"
-_CONDITION_OF_SETTING = {"create_rate": _CAP, "managers": _MANAGERS, "profile": "profiles"}
+_METHOD, _MANAGERS = "measuring method", "number of managers"
+_CONDITION_OF_SETTING = {"create_rate": RATE_CAP, "managers": _MANAGERS, "profile": "profiles"}
 _CONDITION_OF_SETTING |= {setting: name for name, _path, setting in _RECORDED if setting}
 _CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING[
     "latency_rate"
@@ -92,13 +92,9 @@ def edited(documents: t.Sequence[Results]) -> str:
 
 def _recorded(document: Results) -> dict[str, str]:
     run, measured = document["run"], document["measurements"]
-    found = {
-        name: _scalar(lookup(document, path))
-        for name, path, _setting in _RECORDED
-        if not (path in _SET_BY_THROUGHPUT and "throughput" in measured)
-    }
-    if "create" in measured:
-        found[_CAP] = _scalar(lookup(measured, "create.rate_planned")) or "none"
+    found = {name: _scalar(lookup(document, path)) for name, path, _setting in _RECORDED}
+    for name in (name for name in PHASES if name in measured):
+        found |= PHASES[name].conditions(tree_at(measured, name))
     found[_METHOD] = _scalar(run.get("method", 1))
     found["profiles"] = "on" if run.get("profiling") else "off"
     if (cold := lookup(measured, "containers.cold")) is not None:

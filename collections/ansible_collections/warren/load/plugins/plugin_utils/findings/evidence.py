@@ -61,6 +61,7 @@ class Evidence:
         self.phases = rows_at(document, "run.phases")
         self.keep = bool(lookup(document, "run.keep"))
         self.scenario = text_at(document, "run.scenario") or "load"
+        self.objectives = [entry["id"] for entry in rows_at(document, "judgement.objectives")]
         self.missed = [entry["id"] for entry in rows_at(document, "judgement.objectives") if entry.get("failing")]
 
     def get(self, path: str) -> object:

@@ -69,13 +69,12 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
         elif low is not None and high is not None and low > 0.1:
             yield Finding(
                 "memory-grows",
-                "warning" if low >= (PLATEAU if "hold" in evidence.measurements else BOUNDED) else "note",
+                "warning" if low >= (PLATEAU if "memory-plateau" in evidence.objectives else BOUNDED) else "note",
                 f"The memory of {row.get('name')} grew by {number(rate)} MB a minute ({number(low)} to {number(high)}) "
                 "while the load was steady",
                 "File-backed memory is not counted.",
             )
-    # Only runs with a latency or hold step have an objective on memory growth.
-    asked = bool({"latency", "hold"} & evidence.measurements.keys())
+    asked = bool({"memory-bounded", "memory-plateau"} & set(evidence.objectives))
     if asked and evidence.get("resources.memory_growth") is None:
         for reason, name in list(reasons.items())[:1]:
             sentence = f"The memory trend of {name} is unknown: {reason}"
@@ -88,7 +87,8 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
 def measuring(evidence: Evidence) -> Iterator[Finding]:
     """Warn if the measurement calls themselves may have caused the managers' memory peak."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
-    if phase not in ("latency", "throughput") or "manager-memory" not in evidence.missed or most is None:
+    sends_calls = evidence.get(f"{phase}.response_time") or evidence.get(f"{phase}.planned")
+    if not sends_calls or "manager-memory" not in evidence.missed or most is None:
         return
     rate = evidence.value("latency.rate_planned")
     asked = f", at {number(rate)} calls a second of {evidence.get('latency.method')}" if rate else ""

@@ -15,6 +15,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
 
+from .fault_figures import offsets
 from .measurement import (
     rows_at,
     texts_at,
@@ -24,7 +25,6 @@ from .measurement import (
 )
 from .model import AnatomyRow, Measurements
 from .rounds import in_rounds
-from .timeline import offsets
 
 Row = Measurements
 Span = tuple[float, float]

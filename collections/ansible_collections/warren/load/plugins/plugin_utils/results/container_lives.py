@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import number, some
 
 from .container_records import RunContainers, Service, Watch
+from .fault_figures import offsets
 from .measurement import (
     count_at,
     require,
@@ -33,7 +34,6 @@ from .measurement import (
     value_at,
 )
 from .model import Measurements
-from .timeline import offsets
 
 Told = t.Mapping[str, object]
 Step = tuple[float, int]  # a Unix time, and a count or a change in the count

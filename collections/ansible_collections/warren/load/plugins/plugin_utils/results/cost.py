@@ -46,7 +46,7 @@ def measured(
     """Return the CPU time and the allocations per call over all ``steps``, or {} if none recorded its ``answers``.
 
     ``managers`` has the samplers' rows, of which there should be ``expected``. ``offsets`` comes from
-    timeline.offsets(). An unknown figure has the value None, and its reason is stored under ``unknown``.
+    fault_figures.offsets(). An unknown figure has the value None, and its reason is stored under ``unknown``.
     """
     if not any("answers" in step for step in steps):  # no calls, a killed step, or an older release
         return {}

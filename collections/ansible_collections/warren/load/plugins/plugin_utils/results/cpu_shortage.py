@@ -28,7 +28,7 @@ STARVED = 0.5
 def marked(
     measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
-    """Return a copy of the measurements with starved phases and steps marked. ``clocks`` is from timeline.offsets()."""
+    """Mark the starved phases and steps in a copy of the measurements. ``clocks`` is Observations.clocks."""
     waits = cpu_waits.of_rows([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
 
     def mark(phase: object) -> object:

@@ -30,7 +30,7 @@ from .measurement import (
     value_at,
 )
 from .model import Measurements
-from .sampled import DISTURBED_LIMIT
+from .process_figures import DISTURBED_LIMIT
 
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
@@ -127,7 +127,7 @@ class Waits:
 
 
 def of_managers(resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
-    """Return the CPU waits of each manager that has a series, by name. ``clocks`` is from timeline.offsets()."""
+    """Return the CPU waits of each manager that has a series, by name. ``clocks`` is from fault_figures.offsets()."""
     return of_rows(rows_at(resources, "managers"), clocks)
 
 

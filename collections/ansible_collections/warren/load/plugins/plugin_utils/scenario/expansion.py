@@ -14,7 +14,6 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.options impor
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Phase, Step
-from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
 from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Load, SettingsError, StepError
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
@@ -165,7 +164,7 @@ def _probing(steps: list[Step]) -> list[Step]:
 def _check_beside(scenario: Scenario) -> None:
     entries = list(scenario.each_step())
     anchors = [one.id for one in entries if not one.beside and not _phase(one).after_failure]
-    first_create = next((one.id for one in entries if _phase(one).creates_services), Create.name)
+    first_create = next((one.id for one in entries if _phase(one).creates_services), None)
     together = sorted(one.phase for one in entries if one.phase in FAULT_PHASES) == sorted(FAULT_PHASES)
     for entry in entries:
         may, item = _phase(entry).beside, entry.source
@@ -181,11 +180,8 @@ def _check_beside(scenario: Scenario) -> None:
                 item, "repeat", f"this step runs whenever {entry.beside} runs: put `repeat` on that step instead."
             )
         if entry.phase in FAULT_PHASES and not (together and entry.beside == first_create):
-            raise scenario.error(
-                item,
-                None,
-                f"a fault needs one step each of {', '.join(FAULT_PHASES)}, all with `beside: {first_create}`.",
-            )
+            where = f"with `beside: {first_create}`" if first_create else "beside a step that creates services"
+            raise scenario.error(item, None, f"a fault needs one step each of {', '.join(FAULT_PHASES)}, all {where}.")
 
 
 class _StepSettings:

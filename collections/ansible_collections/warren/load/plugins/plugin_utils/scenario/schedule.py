@@ -117,6 +117,8 @@ class Schedule:
                 "phase": step["phase"],
                 "beside": step["beside"],
                 "resume": phase_of(step).resume,
+                "creates": phase_of(step).creates_services,
+                "awaits": phase_of(step).awaits_containers,
                 "services": self.options(step)["services"],
                 "replicas": self.options(step)["replicas"],
             }

@@ -23,9 +23,9 @@ from collections import defaultdict
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import offsets
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
-from ansible_collections.warren.load.plugins.plugin_utils.results.timeline import offsets
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator

@@ -4,18 +4,20 @@
 
 from __future__ import annotations
 
+from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import RULES, find
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 
 def sentences(measurements=None, **rest):
@@ -117,10 +119,10 @@ def test_delete_is_blamed_only_for_records_that_outlasted_it(behind, removed, se
     assert sentences({"cleanup": counts}) == [sentence]
 
 
-def measured_by(scenario):
-    """An empty measurement of the scenario's last steps."""
-    phases = {step["phase"] for step in built_in_steps(scenario)}
-    return {name: {} for name in phases & {"hold", "latency"}} | ({"latency": {}} if "throughput" in phases else {})
+def judged_as(scenario):
+    """A judgement that lists the scenario's built-in objectives."""
+    rows = yaml.safe_load(Path(COLLECTION, "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+    return {"judgement": {"objectives": [row for row in rows if scenario in row.get("scenarios", [scenario])]}}
 
 
 def test_a_tick_that_takes_longer_than_a_tick_is_told():
@@ -138,7 +140,7 @@ def test_a_tick_that_takes_longer_than_a_tick_is_told():
 def test_growth_that_is_not_known_is_told_where_an_objective_asks_for_it(scenario):
     growth = {"resources": {"managers": [{"name": "manager-1", "growth": {"why": "it was short"}}]}}
     asked = scenario in ("load", "api-throughput", "soak")
-    assert len(sentences(growth | measured_by(scenario))) == asked
+    assert len(sentences(growth, **judged_as(scenario))) == asked
 
 
 def test_audit_and_shared_host():
@@ -284,7 +286,7 @@ def test_growing_memory():
 def test_memory_that_was_not_watched_for_long_enough():
     why = "the load was steady for only 4 s, and a trend needs 90 s"
     rows = [{"name": name, "growth": {"rate": None, "why": why}} for name in ("manager-1", "manager-2")]
-    (found,) = find({"measurements": watched(*rows) | measured_by("load")})
+    (found,) = find({"measurements": watched(*rows), **judged_as("load")})
     assert found.sentence == f"The memory trend of manager-1 is unknown: {why}."
     assert "warren_load_latency_seconds" in found.because
 
@@ -510,7 +512,7 @@ def test_what_is_wrong_with_an_outage():
 def test_growth_is_a_warning_where_it_misses_its_objective(scenario, rate, severity):
     growth = {"rate": {"value": rate, "unit": "MB/min", "low": rate - 0.1, "high": rate + 0.1}}
     measured = {"resources": {"managers": [{"name": "manager-1", "growth": growth}], "memory_growth": growth["rate"]}}
-    (found,) = find({"measurements": measured | measured_by(scenario)})
+    (found,) = find({"measurements": measured, **judged_as(scenario)})
     assert (found.id, found.severity) == ("memory-grows", severity)
 
 

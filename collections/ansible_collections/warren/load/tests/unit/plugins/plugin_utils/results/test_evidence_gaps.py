@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
-from ansible_collections.warren.load.plugins.plugin_utils.results import container_lives, sampled
+from ansible_collections.warren.load.plugins.plugin_utils.results import container_lives, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
 
 from .test_container_lives import AWAITED, host, living, run
@@ -72,7 +72,7 @@ class Node:
     def collect(self):
         self.sampler.close()
         result = sampler.collect(str(self.folder), "run", (self.begin, None))
-        return {"resources": sampled.merged([result | {"item": {"host": "node-1"}}], managers=1)}
+        return {"resources": process_figures.merged([result | {"item": {"host": "node-1"}}], managers=1)}
 
 
 @pytest.fixture
@@ -282,7 +282,7 @@ def test_steal_time_on_a_manager_is_not_blamed_on_warren(tmp_path, monkeypatch, 
     monkeypatch.setattr(process_table, "read_text", read_text)
     monkeypatch.setattr(process_table, "parse_usage", usage)
     node.tick(30)
-    audit = {"managers": sampled.disturbance(node.collect()["resources"])}
+    audit = {"managers": process_figures.disturbance(node.collect()["resources"])}
     slow = {"await": {"scheduling_latency": {"p99": {"value": 12.0, "unit": "s"}}}}
     assert verdicts(slow, "scheduler-latency", audit=audit) == [verdict]
     said = [f"{one.sentence} {one.because}" for one in find({"audit": audit})]

@@ -28,18 +28,14 @@ from .model import Measurements
 from .rounds import rank, with_gaps
 
 
-def with_probes(measurements: Measurements, steps: Iterable[Measurements]) -> Measurements:
-    """Return the ``create`` and ``await`` measurements with ``overall_*`` keys added, or {} if no probes were sent.
-
-    ``steps`` has the measurements of every step that may create probe services.
-    """
-    probed = [found for step in steps if (found := tree_at(step.get("planned") or step, "probes"))]
-    probed = [one for one in probed if one["sent"]]
-    merge = {"create": _create, "await": _await}
-    return {name: merge[name](tree_at(measurements, name), probed) for name in merge if probed and name in measurements}
+def of_steps(steps: Iterable[Measurements]) -> list[Measurements]:
+    """Return the figures of the probe services, for each step that created any."""
+    probed = (tree_at(step, "planned.probes") or tree_at(step, "probes") for step in steps)
+    return [one for one in probed if one.get("sent")]
 
 
-def _create(create: Measurements, probed: list[Measurements]) -> Measurements:
+def added_to_creates(create: Measurements, probed: list[Measurements]) -> Measurements:
+    """Return the measurements of the creates, with the ``overall_*`` rates."""
     if "rate" not in create:  # the run was killed during the creates
         return create
     # Probe services are created one at a time, so multiply their rate by the load's number of concurrent senders.
@@ -59,7 +55,8 @@ def _times(rate: Measurements, factor: int) -> Measurements:
     return dict(number(value, text_at(rate, "unit"), int(require(rate, "n")), low, high))
 
 
-def _await(waited: Measurements, probed: list[Measurements]) -> Measurements:
+def added_to_waits(waited: Measurements, probed: list[Measurements]) -> Measurements:
+    """Return the measurements of the wait for containers, with ``overall_scheduling_latency``."""
     own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
     period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
     # The confidence interval's width depends on the scheduler's period.

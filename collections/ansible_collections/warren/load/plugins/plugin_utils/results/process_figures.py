@@ -23,21 +23,9 @@ from .measurement import (
     value_at,
 )
 from .model import Measurements
-from .rollouts import rollouts
 
 SLACK = 3.0  # seconds of tolerance for the sampling interval and for clock differences
 
-BEGINS = {
-    "create": ("create", "first_sent"),
-    "await": ("create", "last_acknowledged"),
-    "hold": ("hold", "started"),
-    "settle": ("settle", "started"),
-    "latency": ("latency", "started"),
-    "throughput": ("throughput", "started"),
-    "cleanup": ("cleanup", "first_delete"),
-}
-"""For each phase, the measurement and the key that hold its start time."""
-PEAKS = ("rss", "cpu_share", "goroutines")  # the resources for which a process's row has a <name>_peak_at time
 
 DISTURBED_LIMIT = 200.0  # ms per second that a manager may wait for a CPU before the host counts as busy
 
@@ -238,49 +226,6 @@ def _unbounded(what: str, rates: list[tuple[str, Row]]) -> str:
 
 def _words(name: str) -> str:
     return name.replace("_", " ")
-
-
-def located(resources: Measurements, measurements: Measurements) -> Measurements:
-    """Return a copy of ``resources`` with the phase in which each peak occurred, overall and for each process."""
-    peaks: Measurements = {}
-    found: Measurements = {**resources, "peaks": peaks}
-    for kind in ("manager", "worker"):
-        peak = dict(tree_at(found, f"{kind}_rss_max"))
-        place = _phase_at(value_at(peak.pop("at", None)), measurements)
-        if place:
-            peaks[kind] = place
-            peak["coverage"] = f"{peak['coverage']}, most in {place['phase']} after {place['after']:.0f} s"
-        found[f"{kind}_rss_max"] = peak or None
-        if rows := rows_at(found, f"{kind}s"):
-            found[f"{kind}s"] = [{**_without_series(row), "peaks": _peaks(row, measurements)} for row in rows]
-    if rows := rows_at(found, "others"):
-        found["others"] = [_without_series(row) for row in rows]
-    return found
-
-
-def _without_series(row: Row) -> Row:
-    """Return a process's row without its time series, which are too long for results.json."""
-    return {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
-
-
-def _peaks(row: Row, measurements: Measurements) -> dict[str, Row]:
-    return {name: place for name in PEAKS if (place := _phase_at(value_at(row, f"{name}_peak_at"), measurements))}
-
-
-def _phase_at(moment: float | None, measurements: Measurements) -> Measurements | None:
-    """Return ``{phase, after}`` for a Unix time: the phase that started last, and the seconds since its start."""
-    if moment is None:
-        return None
-    starts = [(read(fault, "start"), "faults") for fault in rows_at(measurements, "faults.faults")]
-    starts += [(read(one, "started"), key) for key, one in rollouts(measurements).items()]
-    for phase, (key, name) in BEGINS.items():
-        measured = tree_at(measurements, key)
-        starts += [(read(one, name), phase) for one in rows_at(measured, "round_times") or [measured]]
-    before = [(start.value, phase) for start, phase in starts if start and start.value <= moment]
-    if not before:
-        return None
-    started, phase = max(before)
-    return {"phase": phase, "after": round(moment - started, 1)}
 
 
 def disturbance(resources: Measurements) -> Measurements:

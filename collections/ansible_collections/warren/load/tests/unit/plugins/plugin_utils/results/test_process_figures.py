@@ -9,7 +9,8 @@ import copy
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import IN_MANAGER
-from ansible_collections.warren.load.plugins.plugin_utils.results.sampled import located, merged
+from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import located
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merged
 
 
 def rate(value, low, high):

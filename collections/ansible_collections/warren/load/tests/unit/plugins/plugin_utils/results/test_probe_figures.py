@@ -12,7 +12,6 @@ from ansible_collections.warren.load.plugins.module_utils.phases.probe_results i
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
-from ansible_collections.warren.load.plugins.plugin_utils.results.overall_figures import with_probes
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 
 
@@ -28,8 +27,17 @@ def step(wait=4.0, create=0.001):
     return {"probes": measurements([Probe("p", 0.0, create, id="a", created=100.0, placed=placed, polled=36.0)])}
 
 
+def with_probes(measured, probing):
+    """Fold a load's measurements with those of steps that may have created probe services."""
+    *loading, last = built_in_steps("load")
+    keys = [f"latency-{place}" for place in range(len(probing))]
+    records = {key: {"measurements": one} for key, one in [*measured.items(), *zip(keys, probing, strict=True)]}
+    found = fold([*loading, *(last | {"key": key} for key in keys)], records, {})["measurements"]
+    return {name: found[name] for name in ("create", "await") if name in found}
+
+
 def test_without_probes_nothing_is_added():
-    assert with_probes(load(), [{}, {"probes": None}, {"planned": None}]) == {}
+    assert with_probes(load(), [{}, {"probes": None}, {"planned": None}]) == load()
     assert with_probes({}, [step()]) == {}
 
 

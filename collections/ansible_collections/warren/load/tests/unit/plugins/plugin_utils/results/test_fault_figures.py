@@ -12,9 +12,10 @@ import jsonschema
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.measurement_schema import MEASUREMENTS
-from ansible_collections.warren.load.plugins.plugin_utils.results import timeline as timelines
+from ansible_collections.warren.load.plugins.plugin_utils._run.timeline import timeline
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_figures
 
-SCHEMA = json.loads((Path(timelines.__file__).parents[3] / "docs/results.schema.json").read_text(encoding="utf-8"))
+SCHEMA = json.loads((Path(fault_figures.__file__).parents[3] / "docs/results.schema.json").read_text(encoding="utf-8"))
 FAULT = {"kind": "pause", "target": "manager-1", "host": "manager-1", "undone_by": "deadline", "outcome": "goes on"}
 HOSTS: list[dict[str, t.Any]] = [
     {"name": "gen", "clock_offset": {"value": 1.0, "low": 0.9, "high": 1.1}},
@@ -43,7 +44,7 @@ def probe(writes=(), reads=(), terms=(), views=()):
 
 def one_clock(**more):
     faults = [{**FAULT, "began": 1032.0, "ended": 1052.0, **more}]
-    return timelines.on_one_clock(faults, timelines.offsets(HOSTS, "gen"))
+    return fault_figures.on_one_clock(faults, fault_figures.offsets(HOSTS, "gen"))
 
 
 def test_a_fault_is_put_on_the_generators_clock():
@@ -60,7 +61,7 @@ def test_everything_is_in_seconds_since_the_run_began_and_fits_the_schema():
         reads=[outage(1040.0, None)],
         terms=[("manager-1", 1000.1, 1030.1), ("manager-2", 1031.2, 1059.9)],
     )
-    told = timelines.timeline(990.0, one_clock(), {"probe": seen})
+    told = timeline(990.0, one_clock(), {"probe": seen})
     assert [(one["kind"], one["what"], one["target"], one["start"], one["end"]) for one in told["intervals"]] == [
         ("phase", "probe", None, 10.0, 70.0),
         ("leader", "acknowledges writes", "manager-1", 10.1, 40.1),
@@ -70,7 +71,7 @@ def test_everything_is_in_seconds_since_the_run_began_and_fits_the_schema():
         ("outage", "reads", "manager-2", 50.0, None),
     ]
     jsonschema.Draft202012Validator(SCHEMA["properties"]["timeline"]).validate(told)
-    assert timelines.timeline(990.0, [], {})["intervals"] == []
+    assert timeline(990.0, [], {})["intervals"] == []
 
 
 def test_phases_nodes_and_replicas_are_on_the_same_clock():
@@ -85,7 +86,7 @@ def test_phases_nodes_and_replicas_are_on_the_same_clock():
         "cleanup": {"first_delete": 1090.0, "last_gone": None},
         "audit_writes": {"acknowledged": 3},
     }
-    told = timelines.timeline(990.0, one_clock(), measured)
+    told = timeline(990.0, one_clock(), measured)
     assert [(one["kind"], one["what"], one["target"], one["start"], one["end"]) for one in told["intervals"]] == [
         ("phase", "create", None, 10.0, 60.0),
         ("phase", "recovery", None, 10.5, 90.0),
@@ -105,7 +106,7 @@ def test_what_a_lost_leader_cost():
         views=[(1000.0, "manager-2", "manager-1"), (1030.9, "manager-2", "manager-2")],
     )
     (fault,) = one_clock()
-    cost = timelines.failover(fault, seen)
+    cost = fault_figures.failover(fault, seen)
     assert (cost["was"], cost["leader"], cost["recovered"]) == ("manager-1", "manager-2", True)
     assert cost["election"]["value"] == pytest.approx(0.9)
     assert (cost["election"]["low"], cost["election"]["high"]) == (pytest.approx(0.55), pytest.approx(1.2))
@@ -117,7 +118,7 @@ def test_what_a_lost_leader_cost():
 
 def test_a_cluster_that_never_recovers():
     (fault,) = one_clock(ended=None)
-    cost = timelines.failover(fault, probe(writes=[outage(1030.0, None)], terms=[("manager-1", 1000.0, 1030.0)]))
+    cost = fault_figures.failover(fault, probe(writes=[outage(1030.0, None)], terms=[("manager-1", 1000.0, 1030.0)]))
     assert (cost["leader"], cost["recovered"]) == (None, False)
     assert (cost["election"]["value"], cost["first_write"]["value"]) == (None, None)
     assert cost["write_outage"]["value"] == 30.0
@@ -128,14 +129,14 @@ def test_an_outage_of_another_time_is_not_the_faults():
     (fault,) = one_clock(ended=None)
     fault["kind"] = "kill"
     near = [outage(1025.8, 1029.5), outage(1030.1, 1031.1), outage(1040.0, 1045.0)]
-    cost = timelines.failover(fault, probe(writes=near))
+    cost = fault_figures.failover(fault, probe(writes=near))
     assert cost["write_outage"]["value"] == pytest.approx(1.0)
     assert (cost["later_outage"]["value"], cost["later_outage"]["n"]) == (5.0, 1)
     assert cost["recovered"] is True
-    assert timelines.failover(fault, probe(writes=[*near, outage(1055.0, None)]))["recovered"] is False
+    assert fault_figures.failover(fault, probe(writes=[*near, outage(1055.0, None)]))["recovered"] is False
     # What only slows a manager down may be missed at any time that it lasts.
     slow = {**fault, "kind": "slow_disk", "end": 1050.0}
-    assert timelines.failover(slow, probe(writes=near))["write_outage"]["value"] == 5.0
+    assert fault_figures.failover(slow, probe(writes=near))["write_outage"]["value"] == 5.0
 
 
 @pytest.mark.parametrize(
@@ -151,20 +152,20 @@ def test_an_outage_of_another_time_is_not_the_faults():
 )
 def test_the_leader_was_meant(terms, views, wrong):
     (fault,) = one_clock()
-    assert timelines.failover(fault, probe(terms=terms, views=views), "leader")["wrong_target"] == wrong
-    assert timelines.failover(fault, probe(terms=terms, views=views), "follower")["wrong_target"] is None
+    assert fault_figures.failover(fault, probe(terms=terms, views=views), "leader")["wrong_target"] == wrong
+    assert fault_figures.failover(fault, probe(terms=terms, views=views), "follower")["wrong_target"] is None
 
 
 def test_a_leader_that_nobody_missed():
     (fault,) = one_clock()
-    cost = timelines.failover(fault, probe(terms=[("manager-1", 1000.0, 1059.0)]))
+    cost = fault_figures.failover(fault, probe(terms=[("manager-1", 1000.0, 1059.0)]))
     assert cost["write_outage"]["value"] == 0
     assert cost["recovered"] is True
 
 
 def test_the_measurements_of_a_run_with_a_fault():
     rows = [{**FAULT, "target": "worker-1", "began": 1031.0}, {**FAULT, "target": "manager-2", "began": 1032.0}]
-    found = timelines.measured(rows, probe(), HOSTS, "gen")
+    found = fault_figures.measured(rows, probe(), HOSTS, "gen")
     assert found["faults"]["count"] == 2
     assert found["failover"]["was"] == "manager-2"
     for name in ("faults", "failover"):  # objectives can ask for all of it
@@ -172,8 +173,8 @@ def test_the_measurements_of_a_run_with_a_fault():
         assert set(found[name]) <= set(shape.of)
     rows_shape: t.Any = MEASUREMENTS.of["faults"]
     assert set(found["faults"]["faults"][0]) <= set(rows_shape.of["faults"].of.of)
-    assert "failover" not in timelines.measured(rows[:1], probe(), HOSTS, "gen")
-    assert "failover" not in timelines.measured(rows)
+    assert "failover" not in fault_figures.measured(rows[:1], probe(), HOSTS, "gen")
+    assert "failover" not in fault_figures.measured(rows)
 
 
 def recovered(**more):
@@ -196,7 +197,7 @@ def recovered(**more):
 
 def test_what_a_lost_worker_cost():
     faults = [{**FAULT, "kind": "kill", "target": "worker-1", "host": "gen", "began": 1030.0, "ended": 1031.0}]
-    found = timelines.measured(faults, probe(), HOSTS, "gen", recovered())
+    found = fault_figures.measured(faults, probe(), HOSTS, "gen", recovered())
     assert found["faults"]["faults"][0]["end"] is None  # to be dead is not undone
     loss = found["loss"]
     shape: t.Any = MEASUREMENTS.of["loss"]
@@ -204,10 +205,12 @@ def test_what_a_lost_worker_cost():
     assert (loss["down"], loss["replaced"], loss["missing"], loss["placed_on_lost"]) == (1, 15, 0, 3)
     assert (loss["detection"]["value"], loss["detection"]["low"]) == (34.5, 33.5)
     assert (loss["replacement"]["value"], loss["restored"]["value"]) == (38.0, 45.0)
-    loss = timelines.measured(faults, None, HOSTS, "gen", recovered(changes=[], replaced=0, restored_at=None))["loss"]
+    loss = fault_figures.measured(faults, None, HOSTS, "gen", recovered(changes=[], replaced=0, restored_at=None))[
+        "loss"
+    ]
     assert (loss["down"], loss["detection"]["value"], loss["replacement"]["value"]) == (0, None, None)
     assert loss["restored"]["value"] is None
-    assert "loss" not in timelines.measured([], None, HOSTS, "gen", recovered())
+    assert "loss" not in fault_figures.measured([], None, HOSTS, "gen", recovered())
 
 
 def test_of_several_workers_each_has_its_own_detection():
@@ -219,7 +222,7 @@ def test_of_several_workers_each_has_its_own_detection():
         {"time": 1064.0, "node": "worker-1", "status": "down"},
         {"time": 1089.0, "node": "worker-2", "status": "down"},
     ]
-    loss = timelines.measured(rows, None, HOSTS, "gen", recovered(changes=changes))["loss"]
+    loss = fault_figures.measured(rows, None, HOSTS, "gen", recovered(changes=changes))["loss"]
     assert loss["detection"]["value"] == 39.0
     assert loss["all_down"]["value"] == 59.0
 
@@ -233,10 +236,10 @@ def test_a_fault_is_known_as_finely_as_its_targets_last_answer():
     """The clocks are known within 0.3 s, the last answer within 0.05 s."""
     rows = [{**FAULT, "kind": "kill", "target": "manager-2", "host": "manager-1", "began": 1032.0, "ended": None}]
     seen = probe(reads=[{**outage(1030.12, None), "within": 0.05}])
-    (fault,) = timelines.measured(rows, seen, HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.measured(rows, seen, HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.12, 0.05)
     seen = probe(reads=[{**outage(1040.0, None), "within": 0.05}])  # that was something else
-    (fault,) = timelines.measured(rows, seen, HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.measured(rows, seen, HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.0, pytest.approx(0.3))
 
 
@@ -244,12 +247,12 @@ def test_whose_clock_was_not_compared_is_known_by_his_outage():
     """The nearest one; of who is killed, the one that does not end."""
     rows = [{**FAULT, "target": "manager-2", "host": "manager-2", "began": 1030.0, "ended": 1050.0}]
     silent = [outage(1005.0, 1005.3), outage(1029.0, 1049.0), outage(1055.0, None)]
-    (fault,) = timelines.measured(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.measured(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1029.0, 0.05)
     rows[0] |= {"kind": "kill"}
-    (fault,) = timelines.measured(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.measured(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1055.0, 0.05)
-    (fault,) = timelines.measured(rows, probe(reads=silent[:2]), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.measured(rows, probe(reads=silent[:2]), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.0, None)
 
 
@@ -265,7 +268,7 @@ def test_whose_clock_was_not_compared_is_known_by_his_outage():
 )
 def test_a_loss_that_nobody_notices(change, undetected):
     rows = [{**FAULT, "kind": "kill", "target": "worker-1", "host": "gen", "began": 1030.0, "ended": None, **change}]
-    found = timelines.measured(rows, probe(), HOSTS, "gen", recovered(changes=[]))
+    found = fault_figures.measured(rows, probe(), HOSTS, "gen", recovered(changes=[]))
     assert found["loss"]["undetected"] == undetected
-    noticed = timelines.measured(rows, probe(), HOSTS, "gen", recovered())
+    noticed = fault_figures.measured(rows, probe(), HOSTS, "gen", recovered())
     assert noticed["loss"]["undetected"] == (undetected and 0)

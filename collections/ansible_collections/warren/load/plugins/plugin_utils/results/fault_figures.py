@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Put faults, phases, outages, leaders, nodes and replicas on one timeline, using the generator's clock.
+"""Measure failovers and worker losses, with all times on the generator's clock.
 
 Faults are timed by the clocks of their hosts. Each host's offset is known as an interval
 (``environment.hosts[].clock_offset``): its midpoint is subtracted, and half its width is reported as the uncertainty.
@@ -17,20 +17,19 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import elected
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
-from .fault_records import Fault, NodeChange, Outage, Period, Probe, Recovery
+from .fault_records import Fault, Outage, Probe, Recovery
 from .measurement import (
     Value,
     read,
     require,
     rows_at,
     text_at,
-    tree_at,
     value_at,
 )
-from .model import Interval, Measurements, Timeline
+from .model import Measurements
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Mapping, Sequence
+    from collections.abc import Iterable, Mapping, Sequence
 
     Row = Mapping[str, object]
 
@@ -66,56 +65,6 @@ def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]
         }
         rows.append(t.cast("Fault", described | times))
     return sorted(rows, key=lambda row: row["start"])
-
-
-def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
-    """Return the results' ``timeline``. Events that were not measured are left out.
-
-    ``zero`` is the run's start in Unix seconds, ``faults`` comes from on_one_clock(), and ``measured`` is the run's
-    measurements.
-    """
-    intervals = [_interval(zero, "fault", text_at(fault, "kind"), text_at(fault, "target"), fault) for fault in faults]
-    for phase, (start, end) in _BOUNDS.items():
-        of_phase = tree_at(measured, phase)
-        if of_phase.get(start) is not None:
-            row = {"start": of_phase[start], "end": of_phase.get(end)}
-            intervals.append(_interval(zero, "phase", phase, None, row))
-    if probe := t.cast("Probe | None", measured.get("probe")):
-        intervals += [_interval(zero, "outage", "writes", None, one) for one in probe["writes"]["outages"]]
-        intervals += [
-            _interval(zero, "outage", "reads", manager["name"], one)
-            for manager in probe["managers"]
-            for one in manager["outages"]
-        ]
-        intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in probe["terms"]]
-    if recovery := t.cast("Recovery | None", measured.get("recovery")):
-        intervals += [_interval(zero, "node", "down", name, row) for name, row in _down(recovery["changes"])]
-        if faults and recovery["touched"]:
-            row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}
-            intervals.append(_interval(zero, "replicas", "not all run", None, row))
-    return {"zero": round(zero, 4), "intervals": sorted(intervals, key=lambda one: (one["start"], one["kind"]))}
-
-
-# For each phase, the keys of its measurements that hold its start and end times.
-_BOUNDS = {
-    "create": ("first_sent", "last_acknowledged"),
-    "probe": ("started", "ended"),
-    "recovery": ("started", "ended"),
-    "cleanup": ("first_delete", "last_gone"),
-}
-
-
-def _down(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
-    """Yield each period in which a node was down, in order of recovery. ``end`` is None if the node stayed down."""
-    since: dict[str, float] = {}
-    for change in changes:
-        name = str(change["node"])
-        if change["status"] == "down":
-            since.setdefault(name, change["time"])
-        elif name in since:
-            yield name, {"start": since.pop(name), "end": change["time"]}
-    for name, start in since.items():
-        yield name, {"start": start, "end": None}
 
 
 def failover(fault: Fault, probe: Probe, role: str = "") -> Measurements:
@@ -272,20 +221,6 @@ def _refined_start(fault: Fault, probe: Probe) -> tuple[float, float] | None:
         if low - finest <= one["start"] <= high and finest < within:
             return round(max(low, one["start"]), 4), round(finest, 4)
     return None
-
-
-def _interval(zero: float, kind: str, what: str, target: str | None, row: Row) -> Interval:
-    start, end = require(row, "start"), value_at(row, "end")
-    found: Interval = {
-        "kind": kind,
-        "what": what,
-        "target": target,
-        "start": round(start - zero, 4),
-        "end": None if end is None else round(end - zero, 4),
-    }
-    if "uncertainty" in row:
-        found["uncertainty"] = value_at(row, "uncertainty")
-    return found
 
 
 def _duration_with_bounds(seconds: float | None, finest: float, uncertainty: float | None) -> Number:

@@ -1,0 +1,60 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the phase in which each process had its peak of memory, CPU and goroutines."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import read, rows_at, tree_at, value_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
+Row = Measurements
+BEGINS = {name: phase.begins for name, phase in PHASES.items() if phase.begins} | {
+    "cleanup": ("cleanup", "first_delete")
+}
+"""For each phase, the measurement and the key that hold its start time."""
+
+PEAKS = ("rss", "cpu_share", "goroutines")  # the resources for which a process's row has a <name>_peak_at time
+
+
+def located(resources: Measurements, measurements: Measurements) -> Measurements:
+    """Return a copy of ``resources`` with the phase in which each peak occurred, overall and for each process."""
+    peaks: Measurements = {}
+    found: Measurements = {**resources, "peaks": peaks}
+    for kind in ("manager", "worker"):
+        peak = dict(tree_at(found, f"{kind}_rss_max"))
+        place = _phase_at(value_at(peak.pop("at", None)), measurements)
+        if place:
+            peaks[kind] = place
+            peak["coverage"] = f"{peak['coverage']}, most in {place['phase']} after {place['after']:.0f} s"
+        found[f"{kind}_rss_max"] = peak or None
+        if rows := rows_at(found, f"{kind}s"):
+            found[f"{kind}s"] = [{**_without_series(row), "peaks": _peaks(row, measurements)} for row in rows]
+    if rows := rows_at(found, "others"):
+        found["others"] = [_without_series(row) for row in rows]
+    return found
+
+
+def _without_series(row: Row) -> Row:
+    """Return a process's row without its time series, which are too long for results.json."""
+    return {key: value for key, value in row.items() if key not in ("cpu_wait", "counters")}
+
+
+def _peaks(row: Row, measurements: Measurements) -> dict[str, Row]:
+    return {name: place for name in PEAKS if (place := _phase_at(value_at(row, f"{name}_peak_at"), measurements))}
+
+
+def _phase_at(moment: float | None, measurements: Measurements) -> Measurements | None:
+    """Return ``{phase, after}`` for a Unix time: the phase that started last, and the seconds since its start."""
+    if moment is None:
+        return None
+    starts = [start for phase in PHASES.values() for start in phase.other_starts(measurements)]
+    for phase, (key, name) in BEGINS.items():
+        measured = tree_at(measurements, key)
+        starts += [(read(one, name), phase) for one in rows_at(measured, "round_times") or [measured]]
+    before = [(start.value, phase) for start, phase in starts if start and start.value <= moment]
+    if not before:
+        return None
+    started, phase = max(before)
+    return {"phase": phase, "after": round(moment - started, 1)}

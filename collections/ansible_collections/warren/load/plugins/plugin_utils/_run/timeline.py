@@ -1,0 +1,78 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Put faults, phases, outages, leaders, nodes and replicas on one timeline, using the generator's clock."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Iterator, Mapping, Sequence
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_records import (
+    NodeChange,
+    Period,
+    Probe,
+    Recovery,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, text_at, tree_at, value_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Interval, Timeline
+
+Row = Mapping[str, object]
+CLEANUP = {"cleanup": ("first_delete", "last_gone")}
+
+
+def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
+    """Return the results' ``timeline``. Events that were not measured are left out.
+
+    ``zero`` is the run's start in Unix seconds, ``faults`` comes from on_one_clock(), and ``measured`` is the run's
+    measurements.
+    """
+    bounds = {name: phase.on_timeline for name, phase in PHASES.items() if phase.on_timeline} | CLEANUP
+    intervals = [_interval(zero, "fault", text_at(fault, "kind"), text_at(fault, "target"), fault) for fault in faults]
+    for phase, (start, end) in bounds.items():
+        of_phase = tree_at(measured, phase)
+        if of_phase.get(start) is not None:
+            row = {"start": of_phase[start], "end": of_phase.get(end)}
+            intervals.append(_interval(zero, "phase", phase, None, row))
+    if probe := t.cast("Probe | None", measured.get("probe")):
+        intervals += [_interval(zero, "outage", "writes", None, one) for one in probe["writes"]["outages"]]
+        intervals += [
+            _interval(zero, "outage", "reads", manager["name"], one)
+            for manager in probe["managers"]
+            for one in manager["outages"]
+        ]
+        intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in probe["terms"]]
+    if recovery := t.cast("Recovery | None", measured.get("recovery")):
+        intervals += [_interval(zero, "node", "down", name, row) for name, row in _down(recovery["changes"])]
+        if faults and recovery["touched"]:
+            row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}
+            intervals.append(_interval(zero, "replicas", "not all run", None, row))
+    return {"zero": round(zero, 4), "intervals": sorted(intervals, key=lambda one: (one["start"], one["kind"]))}
+
+
+def _down(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
+    """Yield each period in which a node was down, in order of recovery. ``end`` is None if the node stayed down."""
+    since: dict[str, float] = {}
+    for change in changes:
+        name = str(change["node"])
+        if change["status"] == "down":
+            since.setdefault(name, change["time"])
+        elif name in since:
+            yield name, {"start": since.pop(name), "end": change["time"]}
+    for name, start in since.items():
+        yield name, {"start": start, "end": None}
+
+
+def _interval(zero: float, kind: str, what: str, target: str | None, row: Row) -> Interval:
+    start, end = require(row, "start"), value_at(row, "end")
+    found: Interval = {
+        "kind": kind,
+        "what": what,
+        "target": target,
+        "start": round(start - zero, 4),
+        "end": None if end is None else round(end - zero, 4),
+    }
+    if "uncertainty" in row:
+        found["uncertainty"] = value_at(row, "uncertainty")
+    return found
