@@ -39,7 +39,7 @@ help:
 	@echo "make test ONLY=unit,molecule   some of them: $(AREAS)"
 	@echo "make test ONLY=second-leg      unit tests and one load test on the oldest Python at hand"
 	@echo "make contract WARREN_BINARY=PATH   the contract suite against the real Warren program"
-	@echo "make test-long    what takes too long for make test; PART=contract, survival, clouds, hosts, manual or runs for one part"
+	@echo "make test-long    what takes too long for make test; PART=contract, survival, clouds, hosts, manual, molecule or runs for one part"
 	@echo "make test-second-leg       all tests on the oldest Python at hand"
 	@echo "make test-pythons lint and sanity on the oldest and the newest supported Python, pylint on those between"
 	@echo "make test ONLY=macos           unit, contract and survival tests in a stand-in for macOS; needs root on Linux"

@@ -93,7 +93,7 @@ LONG_SCENARIOS = ("interrupted", "load-small", "verdict-flips")
 
 
 def molecule(scenario: str) -> None:
-    tags = ["long"] if scenario in LONG_SCENARIOS else ["test", "molecule"]
+    tags = ["long", "long-molecule"] if scenario in LONG_SCENARIOS else ["test", "molecule"]
 
     @nox.session(name=f"molecule-{scenario}", python=False, tags=tags, allow_parallel=scenario not in LONG_SCENARIOS)
     def session_of_scenario(session: nox.Session) -> None:
@@ -216,10 +216,12 @@ def ruff(session: nox.Session) -> None:
 
 def long_part(name: str, *paths: str) -> None:
     """Defines the session long-NAME."""
+    # In these parts one file has most of the tests, so the workers must share it.
+    spread = "worksteal" if name in ("survival", "clouds") else "loadfile"
 
     @nox.session(name=f"long-{name}", python=False, tags=["long"], allow_parallel=False)
     def session_of_part(session: nox.Session) -> None:
-        pytest(session, "-n3", "--dist=loadfile", *paths, "-m=long", timeout=LONG_TIMEOUT)
+        pytest(session, "-n3", f"--dist={spread}", *paths, "-m=long", timeout=LONG_TIMEOUT)
 
 
 def integration_files(names: Sequence[str]) -> list[str]:
