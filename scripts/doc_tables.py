@@ -85,22 +85,21 @@ def _judged(*, advisory: bool = False) -> list[tuple[list[str], list[str]]]:
     for row in yaml.safe_load((ROLES / "load/files/objectives.yml").read_text(encoding="utf-8")):
         if row.get("advisory", False) != advisory:
             continue
-        source = row["source"].removeprefix("load testing guide, ")
         limits = [limit(row, level) for level in ("target", "acceptable", "critical")]
-        found.append((row.get("scenarios") or [], [f"`{row['id']}`", row["statistic"], *limits, plain(source)]))
+        found.append((row.get("scenarios") or [], [f"`{row['id']}`", row["statistic"], *limits]))
     return found
 
 
 def objectives() -> str:
     """A row for each objective of the load test."""
     rows = [cells for scenarios, cells in _judged() if not scenarios or "load" in scenarios]
-    return table(["objective", "statistic", "target", "acceptable", "critical", "source"], rows)
+    return table(["objective", "statistic", "target", "acceptable", "critical"], rows)
 
 
 def advisory_objectives() -> str:
     """A row for each objective that counts only on request."""
-    rows = [[*cells[:3], cells[-1]] for _scenarios, cells in _judged(advisory=True)]
-    return table(["objective", "statistic", "target", "source"], rows)
+    rows = [cells[:3] for _scenarios, cells in _judged(advisory=True)]
+    return table(["objective", "statistic", "target"], rows)
 
 
 def scenario_objectives() -> str:
@@ -110,7 +109,7 @@ def scenario_objectives() -> str:
         for scenarios, cells in _judged()
         if scenarios and "load" not in scenarios
     ]
-    return table(["objective", "scenario", "statistic", "target", "acceptable", "critical", "source"], rows)
+    return table(["objective", "scenario", "statistic", "target", "acceptable", "critical"], rows)
 
 
 def _paths(path: str, shape: schema.Shape) -> t.Iterator[tuple[str, str, str]]:

@@ -30,10 +30,9 @@ argument_specs:
         type: str
       warren_load_binary:
         description: >-
-          The Warren program for managers and real workers: a file on the controller or a URL. C({arch}) in the path or
-          URL is replaced by each host's architecture, V(amd64) or V(arm64). See role P(warren.load.binary#role). If no
-          program is given, the sandbox runs the simulator. Give V(simulator) to run the simulator in network
-          namespaces.
+          The Warren program, as a file on the controller or a URL; see role P(warren.load.binary#role). C({arch}) is
+          replaced by each host's V(amd64) or V(arm64). Without it, the sandbox runs the simulator. In network
+          namespaces, give V(simulator) for that.
         type: str
       warren_load_binary_sha256:
         description: >-
@@ -42,40 +41,37 @@ argument_specs:
         type: raw
       warren_load_worker_kind:
         description: >-
-          The kind of worker that runs on the hosts in the group C(workers). V(real) runs C(warren_load_binary), which needs containerd and runc. V(hollow) runs
-          a stand-in that registers with the name and address of the host and runs no containers. The kind can be set for each host. With the simulator all
-          workers are hollow. One of V(real), V(hollow).
+          What runs on the hosts in the group C(workers). V(real) needs containerd and runc. V(hollow) runs no
+          containers. Can be set for each host. With the simulator all workers are hollow. One of V(real), V(hollow).
         type: str
         default: real
       warren_load_install_runtime:
         description: >-
-          Whether to install the distribution's C(containerd) and C(runc) packages on real workers that lack them. The default is true on hosts that the
-          playbook C(hosts_up) created, and false on all others. The playbook C(cluster_down) does not uninstall the packages. Boolean.
+          Whether to install the distribution's C(containerd) and C(runc) on real workers that lack them. By default
+          only on hosts that C(hosts_up) created. They are never uninstalled. Boolean.
         type: raw
       warren_load_missing_workers:
         description: >-
-          Percentage of the hosts in the group C(workers) that may be unreachable or down. The run reports those hosts
-          and continues without them. If more are missing, C(cluster_up) fails and load tests are refused. Number, 0 to
-          100.
+          Percentage of the hosts in the group C(workers) that may be unreachable or down. If more are missing,
+          C(cluster_up) fails and load tests are refused. Number, 0 to 100.
         type: float
         default: 10
       warren_load_wipe:
         description: >-
-          Whether to delete the nodes' data and logs. If true, C(cluster_down) deletes these files after it stops the
-          cluster, and C(cluster_up) deletes the files that an earlier cluster left. Warren cannot start with a data
-          directory that was used before. Boolean. Short name C(wipe).
+          Whether C(cluster_down) deletes the nodes' data and logs, and C(cluster_up) those of an earlier cluster.
+          Warren cannot start on old data. Boolean. Short name C(wipe).
         type: raw
         default: false
       warren_load_managers:
         description: >-
-          Number of managers, V(1), V(3) or V(5). In the sandbox the default is the number of managers already running. If none are running,
-          C(warren_load_scale) sets the default. Outside the sandbox, the default is the number of managers in the inventory. With Warren v1.1 or later,
-          which can have only one manager, the default is 1. Integer, 1 or more.
+          Number of managers, V(1), V(3) or V(5). By default 1 for Warren v1.1 or later, and otherwise those of the
+          inventory. In the sandbox, the default is those that are running, or else depends on the scale. Integer, 1 or
+          more.
         type: raw
       warren_load_workers:
         description: >-
-          Number of hollow workers. In the sandbox, C(warren_load_scale) sets the default. Outside the sandbox, the default is 0. The workers run on the
-          generator, or are divided evenly among the hosts of the group C(hollow_workers). Integer, 0 or more.
+          Number of hollow workers, on the generator or divided among the group C(hollow_workers). By default 0, but in
+          the sandbox it depends on the scale. Integer, 0 or more.
         type: raw
       warren_load_provider:
         description: >-
@@ -108,8 +104,8 @@ argument_specs:
         default: 2
       warren_load_netns_range:
         description: >-
-          Private network for hosts in network namespaces. The range must not already be in use on the controller. The
-          controller gets the last address in the range. By default the first free /16 network from 10.213.0.0 on.
+          Unused private network for hosts in network namespaces. The controller gets its last address. By default the
+          first free /16 from 10.213.0.0 on.
         type: str
       warren_load_netns_latency:
         description: >-
@@ -123,8 +119,8 @@ argument_specs:
         default: 0
       warren_load_generator_hosts:
         description: >-
-          Number of load generator hosts that the playbook C(hosts_up) creates in a cloud or in network namespaces. In network namespaces, V(1) creates no host,
-          and the controller acts as the generator. Integer, 0 or more. Short name C(generators).
+          Number of generator hosts that C(hosts_up) creates in a cloud or in network namespaces. In namespaces, V(1)
+          means the controller. Integer, 0 or more. Short name C(generators).
         type: raw
         default: 1
       warren_load_machine_types:
@@ -186,11 +182,10 @@ argument_specs:
       # Size of the load
       warren_load_scale:
         description: >-
-          Size of the load. V(small) creates 50 services with 1 manager and 2 workers. V(medium) creates 200 services
-          with 3 managers and 5 workers. V(large) creates 1000 services with 3 managers and 10 workers. At these three
-          scales, each service has 3 containers. V(massive) creates 1000 services of 10 containers with 3 managers and
-          100 workers. V(custom) uses C(warren_load_services) and C(warren_load_replicas) with 3 managers and 10
-          workers. One of V(small), V(medium), V(large), V(massive), V(custom). Short name C(scale).
+          Size of the load, as services x containers, with the sandbox's managers and workers. V(small) is 50 x 3 (1 and
+          2), V(medium) 200 x 3 (3 and 5), V(large) 1000 x 3 (3 and 10), and V(massive) 1000 x 10 (3 and 100). V(custom)
+          takes your own numbers (3 and 10). One of V(small), V(medium), V(large), V(massive), V(custom). Short name
+          C(scale).
         type: str
         default: small
       warren_load_services:
@@ -207,12 +202,10 @@ argument_specs:
           Short name C(scenario_file).
         type: str
       warren_load_services_file:
-        description:
-          - A YAML file on the controller that describes your own services. The file is a list of service definitions,
-            called kinds, which the run uses in rotation.
-          - Each kind may have C(image), C(replicas), C(env), C(command) and C(weight). A kind of weight V(2) gets twice
-            as many services as one of weight V(1). A kind without C(image) or C(replicas) uses C(warren_load_image) or
-            C(warren_load_replicas). See C(examples/services.yml) in the repository. Short name C(services_file).
+        description: >-
+          A YAML list of kinds of services, which the run uses in rotation; see C(examples/services.yml). A kind may
+          have C(image), C(replicas), C(env), C(command) and C(weight), its relative share of the services. Image and
+          replicas default to the run's. Short name C(services_file).
         type: str
       # Containers
       warren_load_image:
@@ -221,23 +214,22 @@ argument_specs:
         default: registry.k8s.io/pause:3.9
       warren_load_container_memory:
         description: >-
-          Memory in MB that each container of a real worker needs, including its containerd shim process. A run is
-          refused if a worker has too little memory for the containers that Warren would place there. V(0) switches this
-          check off. Number, 0 or more.
+          Memory in MB that a real container needs, with its shim. A run is refused if a worker has too little. V(0)
+          disables this check. Number, 0 or more.
         type: float
         default: 8
       warren_load_image_archive:
         description: >-
-          An image archive on the controller, as written by C(docker save), C(podman save) or C(ctr images export). Each real worker pulls the archive's images
-          from a registry on its own host, where they have names such as C(127.0.0.1:5000/nginx:alpine). If the archive has only one image, you can omit
-          O(warren_load_image).
+          An archive from C(docker save), C(podman save) or C(ctr images export). Each real worker pulls its images from
+          a local registry, under names such as C(127.0.0.1:5000/nginx:alpine). With only one image, omit
+          C(warren_load_image).
         type: str
       # Connection and folders
       warren_load_dialect:
         description: >-
-          Version of Warren's API. V(tasks) is the API before Warren v1.1, and V(containers) the API since then. V(auto)
-          detects the version. In the sandbox, the default is V(containers) if there is one manager and the scale is
-          V(small), and V(tasks) otherwise. One of V(auto), V(tasks), V(containers).
+          Version of Warren's API, V(tasks) before v1.1 and V(containers) since. The simulated sandbox defaults to
+          V(containers) with one manager at scale V(small), and otherwise to V(tasks). One of V(auto), V(tasks),
+          V(containers).
         type: str
         default: auto
       warren_load_tls:
@@ -266,10 +258,9 @@ argument_specs:
         default: 17000
       warren_load_state_dir:
         description: >-
-          Folder for the files of clusters and runs, on the controller and on hosts. By default C(/var/lib/warren-load)
-          for root, and C($XDG_STATE_HOME/warren-load) or C(~/.local/state/warren-load) for other users. No other user
-          may have write access. Each remote host uses its own subfolder, because several hosts may share one file
-          system. On each host, C(~/) means the home folder of the user that tasks run as.
+          Folder for the files of clusters and runs; C(docs/security.md) has its defaults. No other user may have write
+          access. Each remote host uses a subfolder, because hosts may share a file system. V(~/) is the home of the
+          user that tasks run as.
         type: str
       warren_load_results_dir:
         description: >-
@@ -285,9 +276,7 @@ argument_specs:
         default: missed
       warren_load_all_targets:
         description: >-
-          Whether the advisory objectives count towards the verdict. These are Warren's published targets for the spread
-          of containers over workers, request rate, delete latency, CPU, Raft apply and reconciliation. They are
-          reported either way. Boolean.
+          Whether the advisory objectives, Warren's other published targets, count towards the verdict. Boolean.
         type: raw
         default: false
       warren_load_objectives_file:
@@ -327,22 +316,20 @@ argument_specs:
         type: raw
       warren_load_latency_seconds:
         description: >-
-          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by C(warren_load_clock_factor). 60 s cover four cycles of
-          Warren's 15 s metrics timer, and 120 s cover four cycles of its 30 s health check. A shorter measurement can miss periodic stalls, so a p99 objective
-          can then fail but cannot pass. Duration in seconds, 1 or more.
+          How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by
+          C(warren_load_clock_factor). A shorter time can miss periodic stalls, so a p99 cannot pass. Duration in
+          seconds, 1 or more.
         type: raw
       warren_load_latency_rate:
         description: >-
-          Planned calls per second while latency is measured. You can set the rate in place of one of the two settings C(warren_load_latency_calls) and
-          C(warren_load_latency_seconds). By default the rate is the number of calls divided by the duration. If C(warren_load_latency_arrivals) is V(ramp) or
-          V(steps), this is the final rate. The playbook C(api_throughput) determines the rate itself. Number, 0.001 or more.
+          Planned calls per second, or the final rate of V(ramp) and V(steps). Set any two of rate, calls and seconds.
+          C(api_throughput) finds the rate itself. Number, 0.001 or more.
         type: raw
       warren_load_latency_arrivals:
         description: >-
-          How the measured calls are spaced in time. V(poisson) sends calls at random times, as independent users would. V(constant) spaces the calls evenly.
-          V(ramp) raises the rate steadily up to C(warren_load_latency_rate), and V(steps) raises it in five equal steps. With V(ramp) or V(steps), the report
-          shows the latency at each rate. That latency is not judged, because the limits assume a constant rate. One of V(poisson), V(constant), V(ramp),
-          V(steps).
+          How the calls are spaced. V(poisson) is random, as with independent users. V(ramp) raises the rate steadily,
+          and V(steps) in five steps. With a rising rate, latency is reported for each rate but not judged. One of
+          V(poisson), V(constant), V(ramp), V(steps).
         type: raw
         default: poisson
       warren_load_latency_warm_up:
@@ -351,20 +338,17 @@ argument_specs:
           the measurement's duration, whichever is shorter. Duration in seconds, 0 or more.
         type: raw
       warren_load_latency_methods:
-        description:
-          - RPCs to call, by their names in Warren v1.1 and later. Weights set the mix, as in
-            V(ListServices:8,GetService:1,UpdateService:1).
-          - Reads are V(GetClusterInfo), V(GetService), V(ListContainers), V(ListNodes), V(ListSecrets), V(ListServices) and V(ListVolumes).
-          - Writes are V(UpdateService) and V(DeleteSecret). V(UpdateService) sets the replica count of a service to its
-            current value, and V(DeleteSecret) names a secret that does not exist. Each write costs one Raft commit and
-            changes nothing. List, or separated by commas.
+        description: >-
+          RPCs to call, by their names since Warren v1.1, with weights as in
+          V(ListServices:8,GetService:1,UpdateService:1). Reads are V(GetClusterInfo), V(GetService), V(ListContainers),
+          V(ListNodes), V(ListSecrets), V(ListServices) and V(ListVolumes). The writes V(UpdateService) and
+          V(DeleteSecret) cost one Raft commit and change nothing. List, or separated by commas.
         type: raw
         default: ListServices
       warren_load_latency_concurrency:
         description: >-
-          Number of callers that measure latency in a closed loop. With V(0), calls are sent at planned times instead
-          (open loop). A closed loop hides stalls of the server, so its latency is reported but not judged. Integer, 0
-          or more.
+          Number of callers in a closed loop, whose latency is reported but not judged. With V(0), calls are sent at
+          planned times. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_give_up:
@@ -375,9 +359,8 @@ argument_specs:
         default: true
       warren_load_probe_services:
         description: >-
-          Number of probe services. These are extra services with one replica, created at random times while latency is
-          measured. They sample the scheduler latency and the creation rate. V(0) disables them. The default is one
-          probe service for every 3 s of the measurement, up to 40. Integer, 0 to 1000.
+          Number of extra services that sample scheduler latency and creation rate while latency is measured. By default
+          one for every 3 s, up to 40. Integer, 0 to 1000.
         type: raw
       warren_load_seed:
         description: >-
@@ -387,14 +370,13 @@ argument_specs:
       # Permissions
       warren_load_follow_unlisted:
         description: >-
-          Whether to send the load to the leader even if that manager is neither in the inventory nor at the address in C(warren_load_endpoint). The certificate
-          of such a leader is trusted on first use, but only if the first contact happens before the load starts. Boolean.
+          Whether to send the load to a leader that is neither in the inventory nor in C(warren_load_endpoint). Its
+          certificate is trusted on first use only before the load starts. Boolean.
         type: raw
         default: false
       warren_load_allow_foreign:
         description: >-
-          Whether to allow a run on a cluster that has foreign services, which are services that no load test created.
-          Boolean.
+          Whether to test a cluster that has services that no load test created. Boolean.
         type: raw
         default: false
       # Profiles
@@ -406,8 +388,7 @@ argument_specs:
         default: false
       warren_load_profile_seconds:
         description: >-
-          Length of CPU profiles. A load test profiles the managers' CPU from the start of the load. The playbook
-          C(capture_profiles) profiles the CPU of all processes. Duration in seconds, 1 or more.
+          Length of CPU profiles. Duration in seconds, 1 or more.
         type: raw
         default: 30
       warren_load_profile_interval:
@@ -417,13 +398,10 @@ argument_specs:
         type: raw
         default: 30
       warren_load_memory_profile_rate:
-        description:
-          - Heap sampling rate of the managers and workers that the playbooks start. Go samples one allocation per this
-            many bytes. V(0) keeps the default of Go, 512 KB.
-          - V(4096) finds much smaller leaks than the default, but costs CPU, so do not use it to measure latency.
-            V(65536) is a compromise that costs little. C(docs/profiles.md) has the measured costs.
-          - If the playbook C(leak_detection) starts the sandbox itself, it uses V(4096). The setting has no effect on a cluster that is already running.
-            Integer, 0 or more.
+        description: >-
+          Bytes per heap sample in the nodes that the playbooks start. V(0) keeps Go's 512 KB. Lower rates find smaller
+          leaks but cost CPU; see C(docs/profiles.md). A sandbox that C(leak_detection) starts uses V(4096). Integer, 0
+          or more.
         type: raw
         default: 0
       # Scaling and rolling updates
@@ -452,18 +430,15 @@ argument_specs:
         default: 1800
       warren_load_capacity_start:
         description: >-
-          The first size that the capacity search tries. The default depends on the dimension. It is the run's number of services, the run's number of replicas,
-          25 nodes, or 200 calls per second. Integer, 1 or more.
+          The first size that the search tries; see C(docs/capacity.md) for the defaults. Integer, 1 or more.
         type: raw
       warren_load_capacity_max:
         description: >-
-          The largest size that the capacity search tries. Depending on the dimension, the default is 20000 services, 2000 replicas, 5000 nodes, or 50000 calls
-          per second. Integer, 1 or more.
+          The largest size that the search tries. Integer, 1 or more.
         type: raw
       warren_load_capacity_predict:
         description: >-
-          A size in the dimension of the capacity search, such as a number of services. The report estimates how much memory and CPU a manager would use at that
-          size. Integer, 1 or more. Short name C(predict).
+          A size for which the report estimates a manager's memory and CPU. Integer, 1 or more. Short name C(predict).
         type: raw
       # Soak and leak detection
       warren_load_hold:
@@ -508,20 +483,17 @@ argument_specs:
         default: kill
       warren_load_fault_target:
         description: >-
-          Target of the fault: the V(leader), a V(follower), or the V(worker) with the most containers. The node is
-          chosen when the fault is due. By default V(leader) for C(leader_loss) and V(worker) for C(worker_loss). If you
-          pass this setting to C(cluster_up), the sandbox gets at least 3 managers. If the value is V(worker), each
-          worker of that sandbox also runs in a separate process. One of V(leader), V(follower), V(worker).
+          The fault's target. V(worker) is the one with the most containers. By default V(leader) for C(leader_loss) and
+          V(worker) for C(worker_loss). With this setting, C(cluster_up) gives the sandbox at least 3 managers, and for
+          V(worker) a process for each worker. One of V(leader), V(follower), V(worker).
         type: str
       warren_load_fault_after:
         description: Time from the first create to the fault. By default 30 s for a manager and 60 s for a worker. Duration in seconds, 0 or more.
         type: raw
       warren_load_fault_seconds:
         description: >-
-          How long a fault lasts. A killed process stays down until the end of the run. The default is 20 s. If a worker
-          is paused or cut off, the default is 90 s, because Warren takes 30 to 40 s to notice that a worker is gone. If
-          there are several targets, the fault is injected on one after another, and lasts this long on each. Duration
-          in seconds, 0.1 or more.
+          How long a fault lasts on each target. A killed process stays down. For a paused or cut-off worker the default
+          is 90 s, because Warren notices its loss only after 30 to 40 s. Duration in seconds, 0.1 or more.
         type: raw
         default: 20
       warren_load_fault_count:
@@ -536,9 +508,8 @@ argument_specs:
         default: false
       warren_load_fault_anyway:
         description: >-
-          Whether to inject faults that are normally refused. A fault is refused if the cluster cannot recover from it,
-          as when the only manager is killed. V(clock_step) and V(memory_pressure) are also refused on hosts that share
-          one machine. Boolean.
+          Whether to inject a fault that the cluster cannot recover from, or a V(clock_step) or V(memory_pressure) on
+          hosts that share one machine. Boolean.
         type: raw
         default: false
       warren_load_fault_loss:
@@ -572,8 +543,8 @@ argument_specs:
         default: 0
       warren_load_probe_rate:
         description: >-
-          Rate of the calls that measure outages in a run with a fault. Each manager receives this many writes, this
-          many reads and this many leader lookups per second. Number, 10 or more.
+          Writes, reads and leader lookups per second that each manager gets during a run with a fault, of each kind.
+          Number, 10 or more.
         type: raw
         default: 20
       # Start and end of a run
@@ -583,9 +554,8 @@ argument_specs:
         default: false
       warren_load_resume:
         description: >-
-          Id of a killed run to continue. The run keeps its services, and continues with the first phase that has no
-          result. Use the same playbook and settings. A run can be resumed only if it was killed after all its
-          containers were running and before its cleanup started. Short name C(resume).
+          Id of a killed run to continue, with the same playbook and settings. Its containers must all have run, and its
+          cleanup must not have started. Short name C(resume).
         type: str
       warren_load_confirm:
         description: >-
@@ -595,22 +565,20 @@ argument_specs:
         default: false
       warren_load_image_pull:
         description: >-
-          How the image is pulled on real workers. With V(by-warren), Warren pulls the image for all containers in parallel, so the first run on a host takes
-          longer. With V(before), the run pulls the image once, before the measurement. If that pull fails on a host, the run ends before anything is created.
-          One of V(by-warren), V(before).
+          How real workers get the image. With V(by-warren), Warren pulls it for all containers in parallel. With
+          V(before), the run pulls it once beforehand, and ends if that fails. One of V(by-warren), V(before).
         type: str
         default: by-warren
       warren_load_left_containers:
         description: >-
-          What to do with the run's containers that Warren leaves behind on worker hosts. V(remove) removes them after
-          cleanup. V(keep) only counts them, and playbook C(cleanup) removes them later. One of V(remove), V(keep).
+          What to do with the run's containers that Warren leaves on worker hosts. With V(keep) they are counted, and
+          stay until playbook C(cleanup). One of V(remove), V(keep).
         type: str
         default: remove
       warren_load_orphans:
         description: >-
-          What playbook C(cleanup) does with containers that appear neither in Warren's records nor in a run's journal.
-          V(keep) only lists these containers. V(remove) lists and removes them. One of V(keep), V(remove). Short name
-          C(orphans).
+          What playbook C(cleanup) does with containers that neither Warren nor a run's journal knows. V(keep) only
+          lists them. One of V(keep), V(remove). Short name C(orphans).
         type: str
         default: keep
       # Simulator and hollow workers
@@ -626,10 +594,9 @@ argument_specs:
         default: 1
       warren_load_repairs:
         description: >-
-          Known Warren bugs to switch off in the simulator. With V(orphans), the simulator stops the containers of
-          deleted services. With V(placement), it spreads replicas over the workers. With V(register-crash), it survives
-          a malformed node registration. With V(rolling-update), an update waits for each replacement container. List,
-          or separated by commas.
+          Known Warren bugs to fix in the simulator. V(orphans) stops the containers of deleted services, V(placement)
+          spreads replicas, V(register-crash) survives a malformed registration, and V(rolling-update) waits for each
+          replacement. List, or separated by commas.
         type: raw
       warren_load_defects:
         description: >-
