@@ -28,7 +28,7 @@ CPU_WAIT_LIMIT = 20.0  # maximum percent of the time that a manager may wait for
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
 # Warren's load testing guide sets targets for the numbers of nodes, services and containers.
-# Each maps to a pair: the search dimension that varies this number, and the setting that holds it constant otherwise.
+# TARGETS maps each number to the search dimension that varies it, and to the setting that fixes it in other searches.
 TARGETS = {
     "nodes": ("nodes", "warren_load_workers"),
     "services": ("services", "warren_load_services"),

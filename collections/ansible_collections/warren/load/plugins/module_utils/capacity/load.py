@@ -28,13 +28,14 @@ if t.TYPE_CHECKING:
     from .options import Options
 
 CREATES_AT_ONCE = 4
-# Seconds to wait for deleted services and their records to go; any that remain show up in the recovery check.
+# Seconds to wait for deleted services and their container records to disappear.
+# Any leftovers show up when the search checks whether the cluster has recovered.
 REMOVAL_TIMEOUT = 300.0
 
 
 @dataclasses.dataclass(frozen=True)
 class Shape:
-    """The load at one size of the search: a value for each of the four dimensions."""
+    """The load at one size of the search: the numbers of services, replicas and nodes, and the call rate."""
 
     services: int
     replicas: int
@@ -66,8 +67,8 @@ class Load:
 
     async def resize(self, shape: Shape, reporter: Reporter) -> str:
         """Change the load to ``shape`` without waiting for containers. Return an error message if creates failed."""
-        # Recreate services instead of scaling them. Warren puts added replicas on other nodes, so with scaling the
-        # placement would depend on the order in which sizes are tried.
+        # To change the replica count, recreate the services instead of scaling them.
+        # Warren puts added replicas on other nodes, so scaling would make placement depend on the sizes tried before.
         kept = list(self.replicas)[: shape.services if shape.replicas == self._replicas_per_service else 0]
         if len(kept) < len(self.replicas):
             self.replicas = {name: self.replicas[name] for name in kept}
@@ -76,7 +77,7 @@ class Load:
                 await self._cleanup(reporter).run()
         elif kept:
             # Start purging the records of earlier probe services, so that they do not pile up.
-            # There is no need to wait, because Warren finishes in the background.
+            # Do not wait for the purge, because Warren finishes it in the background.
             await self._cleanup(reporter).step()
         self._replicas_per_service = shape.replicas
         await self.resize_fleets(shape.nodes)

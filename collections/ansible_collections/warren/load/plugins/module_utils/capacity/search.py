@@ -15,7 +15,7 @@ if t.TYPE_CHECKING:
 # The unit of each search dimension.
 DIMENSIONS = {"services": "services", "replicas": "replicas", "nodes": "nodes", "rate": "calls/s"}
 # Each step multiplies the load size by this factor.
-# It is small so that Warren recovers quickly from an overshoot, and so that two bisections reach PRECISION.
+# The growth factor is small, so that Warren recovers quickly from an overload and two bisections reach PRECISION.
 GROWTH = math.sqrt(2)
 PRECISION = 1.1  # bisection stops when the size that failed is within this factor of the size that passed
 

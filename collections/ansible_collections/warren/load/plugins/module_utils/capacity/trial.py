@@ -138,7 +138,7 @@ class Trials:
             if failed_calls(snapshot) > failed_calls(last):
                 healthy_from = (
                     now + 1 + 2 * max(1.0, HEARTBEAT / factor)
-                )  # allow for the next heartbeat and its deadline
+                )  # wait long enough to see whether the next heartbeat fails too
             last = snapshot
             if not state.left and now >= healthy_from:
                 break
@@ -178,7 +178,7 @@ class Trials:
         return failures
 
     async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
-        """Time calls for one window. Return the result row, and whether a failure is certain without a rerun."""
+        """Time API calls at one load size. Return the result row, and whether it fails too clearly to need a rerun."""
         options = self._options
         seconds = min(options.seconds, MOST_PLANNED / shape.rate)
         calls = latency.Options(

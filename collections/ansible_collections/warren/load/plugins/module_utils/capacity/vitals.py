@@ -22,7 +22,11 @@ OWN = "-"
 
 
 class _Reading(t.NamedTuple):
-    """One sample of a process: Unix time, memory in MB, and cumulative seconds. ``machine`` is host-wide CPU time."""
+    """One reading of a process: the Unix time, its memory in MB, and counters in seconds.
+
+    ``cpu`` and ``waited`` are the time that the process has used a CPU and waited for one. ``machine`` is the CPU time
+    of the whole host, and ``stolen`` its steal time.
+    """
 
     time: float
     memory: float
@@ -104,8 +108,8 @@ class Vitals:
         if len(inside) < 2 or inside[-1].time <= inside[0].time:
             return None
         spent = _Reading(*(last - first for first, last in zip(inside[0], inside[-1], strict=True)))
-        # A process's threads also wait for each other.
-        # The wait that is blamed on other programs is therefore capped at the CPU time that those programs used.
+        # The CPU wait of a process includes the time that its threads wait for each other.
+        # Other programs are blamed for no more CPU wait than the CPU time that they used.
         waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
             1.0, spent.cpu / spent.time
         )

@@ -16,8 +16,8 @@ if t.TYPE_CHECKING:
     from .calls import Recording
 
 # The maximum number of reply timestamps to keep. A kept timestamp is called a mark.
-# Marks are evenly spaced by reply count rather than by time.
-# This keeps interpolation accurate even when a stalled server sends many replies at once.
+# The kept timestamps are evenly spaced by reply count rather than by time.
+# Spacing by count keeps interpolation accurate even when a stalled server sends many replies at once.
 MARKS = 300
 
 

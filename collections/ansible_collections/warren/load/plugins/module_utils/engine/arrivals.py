@@ -72,11 +72,12 @@ def parts(kind: str, rate: float, seconds: float) -> list[Part]:
 
 
 def _time_fraction(kind: str, share: float) -> float:
-    """Return the fraction of a schedule's duration by which the fraction ``share`` of its calls is due."""
+    """Return how far through a schedule (0 to 1) the given ``share`` of its calls has become due."""
     if kind == "ramp":
         return math.sqrt(share)
     if kind == "steps":
-        due = share * STEPS * (STEPS + 1) / 2  # in units of the first step's number of calls
+        # Step k has k times the calls of step 1, so count the calls that are due in multiples of step 1.
+        due = share * STEPS * (STEPS + 1) / 2
         for step in range(1, STEPS + 1):
             if due <= step:
                 return (step - 1 + due / step) / STEPS

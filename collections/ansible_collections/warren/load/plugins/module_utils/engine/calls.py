@@ -36,7 +36,7 @@ if t.TYPE_CHECKING:
 LEAD = 0.02  # seconds between calling open_loop() and offset 0, so that the first call is not late
 WATCH_PERIOD = 0.25  # seconds between progress reports and checks for a stop
 AGAIN = 0.01  # seconds to pause after a failed call, so that instant connection failures do not cause a busy loop
-# A call that is skipped because too many are in flight is blamed on the server after this many seconds without a reply.
+# A call skipped at the in-flight limit is blamed on the server if the oldest call has waited this many seconds.
 UNANSWERED = 1.0
 BATCH = 512  # calls that flush() converts at a time; larger batches would allocate new memory each time
 EDGE = 0.1  # seconds of unstalled time that the generator needs to send a request or read a whole reply
@@ -74,7 +74,7 @@ class Recording:
         self.outcome = array.array("l")  # 0 if answered, otherwise the index of the error message in `texts`
         self.texts = [""]
         self.failed = 0
-        # (index, intended) of calls that were not sent because too many earlier calls were still unanswered
+        # The number and planned time of each call that was skipped because the server left earlier calls unanswered.
         self.unanswered: list[tuple[int, float]] = []
         self.refused = 0  # calls not sent because of the generator's own limit on outstanding calls
         self.left_out = 0  # calls not sent because the phase was stopped
@@ -84,7 +84,7 @@ class Recording:
         self.clock_error = 0.0  # maximum error of `origin` relative to the journal's clock, in seconds
         self.sending = 0.0  # seconds from the start until the last call was sent
         self.duration = 0.0
-        # flat (index, sent, done) triples of answered closed-loop calls that flush() has not yet moved to the columns
+        # Answered closed-loop calls wait in this flat list (index, sent, done, index, ...) until flush() stores them.
         self.queued: list[float] = []
         self.replies = Replies()  # replies to answered LeanClient calls, kept for validation
         self._text_indexes: dict[str, int] = {}
@@ -343,7 +343,7 @@ class _TimedCaller:
                 index, ready = after, now
                 try:
                     then, reply = reply.then, call(index)
-                    # referring to this function by name would create a reference cycle that keeps every reply alive
+                    # Reuse the callback: naming it here would create a reference cycle that keeps all replies alive.
                     reply.then = then
                     if not reply.over:
                         return
@@ -366,7 +366,7 @@ class _TimedCaller:
             raise
         except Exception as error:
             failure = self._describe(error)
-            # break the reference cycle, or garbage collection would run just when the server fails
+            # Drop the traceback: its reference cycle would trigger garbage collection just when the server fails.
             error.__traceback__ = None
         finally:
             done = self._clock() - self._start
@@ -466,7 +466,8 @@ async def closed_loop(
 
     def until_stop() -> Iterator[int]:
         for first in range(0, calls, BATCH):
-            asyncio.get_running_loop().call_soon(recording.flush)  # deferred, because a call is being timed now
+            # Flush the recording later, so as not to delay the call that is being timed.
+            asyncio.get_running_loop().call_soon(recording.flush)
             for index in range(first, min(first + BATCH, calls)):
                 if watch.stop:
                     return

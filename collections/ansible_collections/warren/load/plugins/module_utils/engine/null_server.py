@@ -74,7 +74,7 @@ def serve(listener: socket.socket, reply_bytes: int) -> None:
             if end > len(received):
                 break
             if kind in (HEADERS, DATA) and flags & END_STREAM:
-                # send now; buffering many replies would use too much memory
+                # Send each reply at once, because buffering many replies would use too much memory.
                 connection.sendall(_reply(stream, message))
             elif kind in (SETTINGS, PING) and not flags & ACK:
                 connection.sendall(_frame(kind, ACK, 0, bytes(received[end - 8 : end]) if kind == PING else b""))

@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 MAX_BYTES = 16 << 20
 MAX_REPLIES = 4000  # maximum distinct replies to store, which bounds the time to decode them
 RECENT = 3  # a new reply is compared with this many stored replies of the same length
-# Scales down the rank of a reply with a new length, such as an empty or short list, so that it is likely to be kept.
+# This factor favours keeping a reply whose length has not been seen before, such as an empty or short list.
 NEW_LENGTH = 0.01
 FRAME = 5  # size of the prefix before a gRPC message, in bytes
 

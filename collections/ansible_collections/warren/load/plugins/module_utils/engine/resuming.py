@@ -14,14 +14,14 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
 LOADED = ("create", "await")  # phases that cannot be measured twice on the same services
-# the final phase of each built-in scenario, for resumed()
+# The final phase of each built-in scenario that can be resumed.
 _LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}
 
 
 def resumed(
     run_id: str, events: Iterable[Mapping[str, t.Any]], scenario: str, asked: Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
-    """Return the result of each finished step of a built-in scenario. ``asked`` has the options of its create step."""
+    """Return the result of each finished step of a built-in scenario. ``asked`` describes the services to create."""
     if scenario not in _LAST_PHASE:
         raise ValueError(
             f"Run {run_id} cannot be resumed: only runs of {' and '.join(_LAST_PHASE)} can be resumed, and this is a "
@@ -35,10 +35,13 @@ def resumed(
 def finished_steps(
     run_id: str, events: Iterable[Mapping[str, t.Any]], steps: Sequence[Mapping[str, t.Any]]
 ) -> dict[str, t.Any]:
-    """Return the result of each finished step, by step key. Raises ValueError if the run cannot be resumed.
+    """Return the result of each step that a killed run finished, by step key.
 
-    Each step is ``{key, phase, beside, resume, creates, awaits}``, as in Schedule.resumable. A step that creates
-    services also has ``asked``. Callers of earlier releases omit ``creates`` and ``awaits``.
+    ``events`` are the run's journal entries, and ``steps`` are the scenario's steps in the form of Schedule.resumable.
+    A step that creates services also has the key ``asked``, which describes the services now requested. If a step lacks
+    the flags ``creates`` and ``awaits``, as in earlier releases, they follow from its phase.
+
+    Raises ValueError if the run cannot be resumed.
     """
     steps = [{"creates": step["phase"] == LOADED[0], "awaits": step["phase"] == LOADED[1], **step} for step in steps]
     results: dict[str, t.Any] = {}

@@ -37,7 +37,7 @@ class Table:
         self._packed = Path(f"{self.path}.gz")
         self._file: int | None = None
         try:
-            self._packed.unlink(missing_ok=True)  # left over if this phase is being repeated in a resumed run
+            self._packed.unlink(missing_ok=True)  # a resumed run that repeats this phase may find an old .gz file
             self._file = os.open(self.path, os.O_WRONLY | os.O_CREAT | os.O_TRUNC | os.O_CLOEXEC, 0o644)
         except OSError as error:
             self._record_error(error)

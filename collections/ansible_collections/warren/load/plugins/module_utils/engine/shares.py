@@ -28,8 +28,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
 READY, SENT = "ready", "sent"  # the stages at which a load engine waits for the controller
-START, OUTCOME = "shared-start.json", "shared-outcome.json"  # the files with the controller's replies at those stages
-LARGEST = 512 * untrusted.MEGABYTE  # maximum uncompressed size of a part: about 5 million calls
+# The files in which the controller answers a load engine that has reported READY or SENT, respectively.
+START, OUTCOME = "shared-start.json", "shared-outcome.json"
+LARGEST = 512 * untrusted.MEGABYTE  # maximum uncompressed size of one generator's results: about 5 million calls
 _UNREADABLE = (EOFError, OSError, RecursionError, zlib.error)
 _DAMAGED = (*_UNREADABLE, ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 _COLUMNS = ("index", "intended", "ready", "sent", "done", "outcome")
@@ -59,7 +60,7 @@ def samples_file(step: str, place: int) -> str:
 
 @dataclasses.dataclass
 class Part:
-    """One generator's recording, stalls and audit. For ``audit``, see Audit.report()."""
+    """One generator's results: its recorded calls, its own stalls, and the report of its audit."""
 
     recording: Recording
     stalls: Stalls

@@ -94,10 +94,11 @@ def writes(events: Iterable[Mapping[str, t.Any]]) -> dict[str, Write]:
 
 
 def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: float) -> WriteAudit:
-    """Compare the journal's outcomes ``said`` with ``there``, the ``(name, id)`` of the run's services after the fault.
+    """Compare the creates in the journal with the services that exist after a fault.
 
-    An acknowledged service that exists only under a different id counts as lost. ``settles`` is the minimum number of
-    seconds before a write with an unknown outcome is retried.
+    ``said`` has the outcome of each create, by service name, and ``there`` has the ``(name, id)`` of each existing
+    service. An acknowledged service that exists only under a different id counts as lost. ``settles`` is the minimum
+    number of seconds before a write with an unknown outcome is retried.
     """
     listed: dict[str, list[str]] = {}
     for name, service_id in there:

@@ -55,7 +55,7 @@ def conclude(
     if verdict == "pass" and audit_reasons(audit):
         summary = summary.replace("pass:", "pass, but the generator was not fit to measure:", 1)
     if broken:
-        # The earlier measurements remain valid, but the rest of the run might have been worse.
+        # A run with a failed phase cannot pass, because the part that was not measured might have been worse.
         failed = f"the phase{'s' if len(broken) > 1 else ''} {' and '.join(broken)} failed"
         so_far = summary.partition(": ")[2]  # drop the verdict prefix
         summary = f"{summary}; and {failed}" if verdict == "fail" else f"error: {failed}; {so_far}"

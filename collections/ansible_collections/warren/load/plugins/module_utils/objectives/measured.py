@@ -55,8 +55,7 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
         return "was not measured"
     if given.get("unjudged"):
         return str(given["unjudged"])
-    # An expression such as "a == b && c" yields false if its condition does not hold. Reject booleans, so that false
-    # cannot pass as 0.
+    # Reject booleans: the expression "a == b && c" yields false if a differs from b, which must not pass as 0.
     if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
         return "is not a number"
     factor = convert(1.0, str(given.get("unit") or row.measured_in or row.unit), row.unit)
@@ -106,7 +105,10 @@ def is_sampled(row: Row, measured: Measured) -> bool:
 
 
 def format_value(row: Row, measured: Measured) -> str:
-    """Format a value with its interval and sample size for all reports: ``164 ms (96 to –, worth 102 calls)``."""
+    """Format a measured value for reports, followed by its confidence interval and effective sample size.
+
+    An example is ``164 ms (96 to 210, worth 102 calls)``. An unknown bound is shown as a dash.
+    """
     text = number(measured.value) if dimension(row.unit) == "count" else quantity(measured.value, row.unit)
     text = f"≥ {text}" if measured.at_least else text
     parts = []

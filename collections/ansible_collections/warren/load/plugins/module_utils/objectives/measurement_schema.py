@@ -699,7 +699,7 @@ def shape_of(node: dict[str, t.Any], within: Shape = MEASUREMENTS) -> Shape:
         return within
     if kind == "multi_select_list" and len(children) == 1:
         return Items(shape_of(children[0], within))
-    # Comparisons, functions, literals and multi-selects: check their operands; the result's shape is unknown.
+    # For any other expression, such as a comparison or a function, only check the operands: its shape is unknown.
     for child in children:
         shape_of(child, None if kind == "expref" else within)
     return None

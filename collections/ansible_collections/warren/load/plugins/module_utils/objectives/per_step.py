@@ -41,11 +41,11 @@ def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added:
 def views(
     row: Row, measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]
 ) -> Iterator[tuple[Row, Tree, Tree]]:
-    """Yield (row, measurements, audit) for judging, once for each step whose measurements the row reads.
+    """Yield (row, measurements, audit) once for each step whose measurements the objective ``row`` reads.
 
-    ``steps`` has a ``{key, id, phase, stands_for}`` for each step in ``measurements.steps``. ``stands_for`` lists the
-    top-level measurement keys that the step writes. If several steps write the same key, it holds only the last step's
-    result.
+    Each step is judged separately, because a top-level key of the measurements holds only the result of the last step
+    that wrote it. ``steps`` has a ``{key, id, phase, stands_for}`` for each step, where ``stands_for`` lists the
+    top-level keys that the step writes.
     """
     outlines = t.cast("Sequence[_Step]", steps)
     named = next((step["id"] for step in outlines if row.reads(f"steps.{step['id']}")), None)
@@ -59,7 +59,7 @@ def views(
     measured, audits = as_tree(measurements.get("steps")), as_tree(audit.get("steps"))
     for step in own:
         found = measured.get(step["key"])
-        # A step that also stands for another phase has that phase's measurements under "planned".
+        # A throughput step keeps its latency measurements under the key "planned".
         stand_in = as_tree(found).get("planned", found)
         view = {key: found if key == step.get("phase") else stand_in for key in step["stands_for"]}
         seen: Tree = {"steps": {**measured, named: found}} if named else view

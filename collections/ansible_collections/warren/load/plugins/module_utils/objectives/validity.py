@@ -20,7 +20,7 @@ from .trees import Tree, as_tree
 # A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
 _TIMEOUT_EXCUSE_SHARE = 0.5
 
-# Paths of the values that the ``cpu_shortage`` of a phase can explain. The group that matches is the phase.
+# Matches the paths of values that a CPU shortage during a phase can explain, and captures the phase's name.
 _UNFINISHED_WORK = re.compile(r"(await)\.|(\w+)\.(?:unconverged|containers_left)\b")
 
 
@@ -66,7 +66,7 @@ def why_invalid(
     if verdict == "pass":
         missing_load = shortfalls(audit) if row.best else []
         return f"less load was sent than planned: {'; '.join(missing_load)}" if missing_load else ""
-    if isinstance(best, str):  # the generator's contribution to the value is unknown
+    if isinstance(best, str):  # there is no usable value without the generator's delay
         reasons = audit_reasons(audit) if check.fails(measured.value) else []
         return "the generator was not fit to measure: " + "; ".join(reasons) if reasons else ""
     best_verdict = check.verdict(best)[0]
@@ -80,7 +80,7 @@ def why_invalid(
 
 def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured) -> str:
     """Return a message if waiting for a CPU explains why the value misses its limit, or "" otherwise."""
-    # Memory grows when calls pile up in a manager that is short of CPU.
+    # Judge high memory like unfinished container starts, because calls pile up in a manager that is short of CPU.
     path = "await.running" if "resources.manager_rss_max" in row.path else row.path
     for phase in map("".join, _UNFINISHED_WORK.findall(path)):
         if shortage := search(f"{phase}.cpu_shortage", measurements):

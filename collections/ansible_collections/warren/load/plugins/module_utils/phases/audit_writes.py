@@ -34,7 +34,8 @@ if t.TYPE_CHECKING:
     from .messages import ServiceRecord
 
 LEADER_PATIENCE = 30.0  # maximum seconds to wait for a leader to acknowledge a write
-SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK  # seconds until a pending write can no longer take effect and may be resent
+# A pending write can take effect for up to this many seconds. After that, it is safe to send again.
+SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK
 
 
 @dataclasses.dataclass(frozen=True)

@@ -37,7 +37,7 @@ LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's durat
 DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
 HOPELESS = 60.0  # seconds without a ready worker before giving up; Warren takes 40 s to mark a worker down
-CLOCKS = 5.0  # seconds of clock skew that are tolerated
+CLOCKS = 5.0  # seconds by which a duration may exceed the total wait, to allow for clock skew
 ATTEMPTS = 3  # give up after this many failed attempts per container
 COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
@@ -115,13 +115,13 @@ class _ContainerTracker:
         self._options = options
         self.records: dict[str, ContainerRecord] = {}  # the latest record of each container
         self.running_at = early.running_at  # Unix time of the first poll that saw each container running
-        # Unix time of the last poll before each container was seen running
+        # For each container, the Unix time of the last poll at which it was not yet running.
         self.not_running_at = early.not_running_at
-        self.records_read = 0  # total over all polls, including other runs' records
+        self.records_read = 0  # number of container records that all polls returned, including other runs'
         self.grew_at = time.monotonic()  # when a poll last returned a new record
         # The service name and error of each container that has ended, by container id.
-        # An entry stays even after Warren's reconciler has deleted the container's record.
-        # Only these two fields are kept, because a protobuf record keeps the whole list reply in memory.
+        # An ended container is remembered even after Warren's reconciler has deleted its record.
+        # The container's record itself is not kept, because it would keep the whole list reply in memory.
         self._ended: dict[str, tuple[str, str]] = {}
         self._known: set[str] = set()
         self._ran: set[str] = set()
@@ -159,7 +159,7 @@ class _ContainerTracker:
         return all(running[name] >= service.replicas for name, service in wanted.items())
 
     def lost(self, wanted: dict[str, _ExpectedService]) -> str | None:
-        """Return a reason to give up if no container runs and all have repeatedly failed with the same error."""
+        """Return a reason to stop waiting if no container is running and every service keeps failing with one error."""
         failures = self._ended.values()
         ended = Counter(name for name, _error in failures)
         if self.running or not all(ended[name] >= ATTEMPTS * service.replicas for name, service in wanted.items()):
@@ -214,7 +214,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     for service in await retries(observer.services):
         if options.owns(service.name):
             wanted.setdefault(service.name, _ExpectedService(service.replicas))
-            if service.id in rolled_out:  # scaled or updated, so its containers cannot be timed from its create
+            # A service that was scaled or updated has containers that cannot be timed from its creation.
+            if service.id in rolled_out:
                 wanted[service.name] = _ExpectedService(rolled_out[service.id])
             stamps[service.name] = nanoseconds(service.created_at)
     expected = options.expected or sum(one.replicas for one in wanted.values())
@@ -231,7 +232,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     settled = False
     slowest = options.interval
     # Write a sample row as each container starts, so that a killed run still leaves samples.
-    # If the phase finishes, it replaces these rows with the final state of every container.
+    # If the phase finishes, it overwrites the samples with the final state of every container.
     with reporter.table(COLUMNS) as table:
         while True:
             poll_started = time.monotonic()
@@ -266,7 +267,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     rows = _tick_rows(wanted, stamps, sightings)
     scheduler = _scheduler_summary(wanted, stamps, sightings)
     creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
-    if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:  # the scheduler mostly waited for creates
+    # If the rate-limited creates took half of the scheduler's time or more, the rate limit determined its speed.
+    if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:
         scheduler["rate"]["capped"] = CAP
     sentences = []
     if not settled:
@@ -315,10 +317,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 
 def _clock_caveats(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
-    """Return overrides for the measurements in ``found``, given the number of ``impossible`` durations.
+    """Return the entries to replace in the measurements ``found`` if any container's timing is impossible.
 
-    A clock adjustment can make a duration negative or too long. If any is, the timings are flagged so that they cannot
-    pass.
+    ``impossible`` counts the durations that are negative or too long, as after a clock adjustment. If there are any,
+    the timings are marked so that they cannot pass an objective.
     """
     overrides: dict[str, t.Any] = {"impossible": impossible}
     if impossible:
@@ -398,7 +400,7 @@ class _Times:
     scheduling: list[float] = dataclasses.field(default_factory=list)
     to_running: list[float] = dataclasses.field(default_factory=list)
     earliest: list[float] = dataclasses.field(default_factory=list)  # the lower bound of each to_running time
-    # Seconds between the polls around each container's start.
+    # For each container, the seconds between the last poll before it was running and the first poll after.
     gaps: list[float] = dataclasses.field(default_factory=list)
     unscheduled: int = 0
     not_running: int = 0
@@ -409,11 +411,11 @@ class _Times:
 
     @property
     def resolution(self) -> float | None:
-        """The median poll gap in seconds: at least half of the create-to-running times are this precise."""
+        """The precision of the create-to-running times in seconds: the median gap between the polls around a start."""
         return statistics.median_high(self.gaps) if self.gaps else None
 
     def keep_running(self, taken: float, earliest: float, waited: float) -> None:
-        """Record a create-to-running time that lies between ``earliest`` and ``taken``."""
+        """Record that a container took between ``earliest`` and ``taken`` seconds from create to running."""
         self.keep(self.to_running, taken, waited)
         if len(self.earliest) < len(self.to_running):
             self.earliest.append(min(earliest, taken))

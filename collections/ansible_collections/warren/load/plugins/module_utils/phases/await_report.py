@@ -25,10 +25,10 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord, NodeRecord
 
-ROW = 5.0  # seconds that a row of ticks() covers
+ROW = 5.0  # seconds per row of the timeline that ticks() returns
 QUIET = 10.0  # report a node's heartbeat as late after this many seconds
 RECENT = 5.0  # the scheduler counts as busy for this many seconds after its last new record
-MOST_TICKS = 200  # maximum number of rows; for a longer wait, each row of ticks() covers more time
+MOST_TICKS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
 MOST_NODES = 3  # maximum number of nodes that are reported individually
 PAUSE = 1.0  # a gap of this many seconds separates two scheduler ticks; records within a tick are ms apart
 
@@ -36,7 +36,7 @@ Row = dict[str, float]
 
 
 class TickRow(t.TypedDict):
-    """One scheduler tick. See scheduler_ticks()."""
+    """One scheduler tick: its start, its duration, and the containers that it placed."""
 
     t: float
     duration: float
@@ -47,7 +47,7 @@ class TickRow(t.TypedDict):
 
 
 class SchedulerTicks(t.TypedDict):
-    """The result of scheduler_ticks()."""
+    """The scheduler's ticks: their number, the largest, the mean time to place a container, and a row per tick."""
 
     count: int
     largest: int
@@ -56,7 +56,7 @@ class SchedulerTicks(t.TypedDict):
 
 
 def tick_length(seconds: float) -> float:
-    """Return the seconds per row: the smallest multiple of ROW that covers ``seconds`` in at most MOST_TICKS rows."""
+    """Return the seconds per timeline row: the smallest multiple of ROW that fits ``seconds`` in MOST_TICKS rows."""
     return ROW * max(1, math.ceil(seconds / ROW / MOST_TICKS))
 
 
@@ -120,11 +120,11 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
 
 
 def by_ticks(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
-    """Set the confidence intervals of the scheduling latency, counting ``count`` scheduler ticks as the sample size.
+    """Set the confidence intervals of the scheduling latencies in ``spread``, and return it.
 
-    A container waits for up to one tick ``period`` (in seconds), depending only on when its create fell between two
-    ticks. Each interval is therefore one period wide, and starts at ``value - period``, or at 0 if that is negative. If
-    the period was not measured, there is no interval.
+    The effective sample size is ``count``, the number of scheduler ticks. A container waits up to one tick ``period``
+    (in seconds) for the next tick, purely by chance. Each interval is therefore one period wide, and starts one period
+    below the value, but not below 0. If the period was not measured, there is no interval.
     """
     for one in spread.values():
         if one["value"] is not None:

@@ -44,11 +44,11 @@ if t.TYPE_CHECKING:
 LEADER_PATIENCE = 15.0  # seconds to wait for a leader to be found
 LATE = 1.0  # seconds by which sending may overrun the schedule (plus 5 %) before a shortfall is reported
 HOPELESS = 0.2  # once this fraction of the planned calls has failed or gone unanswered, p95 and p99 cannot pass
-TOLERANCE = 0.98  # measuring for this fraction of the required window is enough, because call rates are rounded
+TOLERANCE = 0.98  # fraction of the required measuring time that is enough, because call rates are rounded
 COLUMNS = (*engine.COLUMNS, "method")
 _BREAKDOWN_KEYS = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
-# slow_spans() uses the slowest TAIL fraction of the calls, which includes those that set the lower bound of p99.
-# It returns at most TAIL_SPANS periods.
+# TAIL is the fraction of calls that count as the slowest. It includes the calls that set the lower bound of p99.
+# TAIL_SPANS is the maximum number of periods with slow calls that slow_spans() returns.
 TAIL, TAIL_SPANS = 0.02, 30
 SLOWEST = 10  # number of slowest calls that are listed in the results
 GAVE_UP = "the verdict was already certain (to send all calls anyway, set warren_load_give_up=false)"
@@ -133,7 +133,7 @@ async def encoded_requests(client: Client, run_id: str, mix: Mix) -> dict[str, l
     """Encode the requests for the run's services. Raise ValueError if a method needs a service and there is none."""
     updates: list[list[bytes]] = []
     # Repeat the list call until its reply is usable.
-    # One wrong reply must not fail the phase, or make UpdateService write a wrong replica count.
+    # One wrong service list must not fail the phase, or make UpdateService write a wrong replica count.
     for _attempt in range(TRIES):
         services = (await client.call("ListServices")).services
         encoded = requests(run_id, [one for one in services if run_id_of(one.name) == run_id])
@@ -162,9 +162,9 @@ async def _first_reply(call: Callable[[], Awaitable[t.Any]], retries: Retries) -
 class Calls:
     """A sequence of calls to a mix of methods, with all requests encoded and shuffled before the first is sent.
 
-    ``encoded`` comes from encoded_requests(). through() sets ``reply_bytes`` (the size of the first method's reply),
-    ``streams`` (the server's limit of concurrent calls per connection), and ``closed`` (the connections that the server
-    closed, counted by reason).
+    ``encoded`` holds each method's encoded requests. The method through(), which opens a connection, sets three
+    attributes. ``reply_bytes`` is the size of the first method's reply, ``streams`` is the server's limit of concurrent
+    calls per connection, and ``closed`` counts the connections that the server closed, by reason.
     """
 
     def __init__(self, mix: Mix, calls: int, seed: int, encoded: dict[str, list[bytes]]) -> None:
@@ -210,9 +210,9 @@ class Calls:
     def by_method(
         self, recording: Recording, options: CallOptions, seconds: float | None, stalls: Stalls | None = None
     ) -> list[dict[str, t.Any]]:
-        """Summarize the calls of each method, for ``latency.methods`` in the results. See of_plan().
+        """Summarize the calls of each method, for ``latency.methods`` in the results.
 
-        ``seconds`` is None for a closed loop.
+        ``seconds`` is the planned duration of an open loop, or None for a closed loop.
         """
         found = []
         counts = Counter(self.plan)
@@ -345,11 +345,12 @@ def totals(
     planned: bool = True,
     regular: Collection[int] = (),
 ) -> dict[str, t.Any]:
-    """Summarize a recording of ``calls`` intended calls. ``timeout`` is in seconds; for ``regular``, see summary().
+    """Return the counts, rate and latency summaries of a recording in which ``calls`` calls were to be sent.
 
     In a closed loop (``planned`` is false), a stalled server also delays the requests, so only service time is
-    reported. Failed and unanswered calls count in ``response_time`` as at least the timeout. ``server_time`` is a lower
-    bound: it excludes the generator's delay, and counts calls that the generator did not send as instant.
+    reported. In ``response_time``, a failed or unanswered call counts as at least ``timeout`` seconds. ``server_time``
+    is a lower bound on the response time: it excludes the generator's delay, and counts calls that the generator did
+    not send as instant. ``regular`` holds the indexes of the calls that a periodic stall delayed.
     """
     service_time, errors = recording.service_time(), Counter(recording.errors())
     answered = len(service_time)

@@ -141,7 +141,7 @@ class _Search:
         return f"{text} ({', '.join(known)}): " if known else f"{text}: "
 
     def _landmarks(self) -> list[int]:
-        """Return the load sizes that objectives set as limits for the searched dimension, such as a number of nodes."""
+        """Return the load sizes that objectives name as limits, such as the node counts in a search over nodes."""
         options = self._options
         each = options.services if options.dimension == "replicas" else 1
         paths = [

@@ -54,23 +54,17 @@ WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader cha
 HURRY = 0.1  # seconds between polls while workers keep resetting records to "running"
 LOOK_SHARE = 10  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
 # Seconds between the signals that tell hollow workers to leave container states out of their heartbeats.
-# The workers obey each signal for only 60 s, so that they return to normal if this process is killed.
+# Hollow workers obey a signal for only 60 s, so that they return to normal if the cleanup is killed.
 ASK_AGAIN = 20.0
 # The steps of purging a record, numbered in order to measure progress.
-# The record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
+# A purged record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
 REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
 QUIET = 1.0  # seconds after the last delete before an empty list is trusted: a scheduler tick may still be writing
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Select what to delete: the run ``run_id``, the runs listed in ``runs``, or ``all_runs``.
-
-    ``all_runs`` includes runs that start during the cleanup. ``outstanding`` is the number of concurrent writes, and
-    ``interval`` the seconds between polls. ``claim_only`` releases the run's exclusive claim on the cluster and deletes
-    nothing else. ``losses_judged`` means that another phase judges vanished services. ``hollow_workers`` is the pid
-    file of the hollow workers, if any. ``tell_containers`` adds the run's containers to the result.
-    """
+    """The options of the ``cleanup`` module, whose documentation describes each one."""
 
     run_id: str | None
     all_runs: bool = False
@@ -171,7 +165,7 @@ class Cleanup:
         self.services: dict[str, ServiceRecord] = {}  # every owned service seen so far, by id
         self.containers: dict[str, Known] = {}  # every owned container record seen so far, by id
         self.services_left: set[str] = set()
-        self.claims: set[str] = set()  # the services that only reserve the cluster for a run (see ownership/claims.py)
+        self.claims: set[str] = set()  # services that only mark the cluster as reserved by a run
         self.containers_left: dict[str, ContainerRecord] = {}
         self.orphans = 0
         self.failed_once: set[str] = set()
@@ -244,7 +238,7 @@ class Cleanup:
                 reply = await self._cluster.read("GetService", message("GetServiceRequest")(id=service_id))
             except NotFound:
                 reply = None
-            except WarrenError as error:  # the listed services can still be deleted
+            except WarrenError as error:  # carry on, because the other services can still be deleted
                 self.failures[str(error)] += 1
                 break
             if reply is not None and reply.service.id == service_id and self._options.owns(reply.service.name):
@@ -342,7 +336,7 @@ class Cleanup:
             elif one.desired_state != "running" and one.actual_state != "complete":
                 state = "complete"
             else:
-                continue  # waiting for the reconciler
+                continue  # the reconciler must act on this record first
             updates.append(
                 message("UpdateContainerStatusRequest")(
                     container_id=one.id,
@@ -462,7 +456,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             0, 0, "records", "the services are kept, and the cluster is released for other runs", now=True
         )
         return {"services_vanished": vanished}
-    probes = cleanup.probes if options.one_run else set()  # a single run's counts exclude its probe services
+    probes = cleanup.probes if options.one_run else set()  # the counts of a single run leave out probe services
     orphans = sum(
         one.service_id not in cleanup.services_left for one in cleanup.containers_left.values() if one.id not in probes
     )

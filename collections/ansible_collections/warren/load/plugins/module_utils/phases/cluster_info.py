@@ -143,8 +143,8 @@ def _ended_containers(containers: list[ContainerRecord], services: set[str]) -> 
 def _node_rows(nodes: list[NodeRecord], containers: list[ContainerRecord]) -> list[NodeRow]:
     """Return one row per node, with its heartbeat age (seconds, by this host's clock) and container counts by state.
 
-    ``held`` counts the containers that should be running. Warren also keeps records of other containers, and some of
-    those still claim to be running.
+    ``held`` counts the containers whose desired state is "running". The count by actual state can be higher, because
+    Warren keeps the records of unwanted containers, and some of those still say "running".
     """
     now = time.time()
     rows: list[NodeRow] = []

@@ -12,7 +12,7 @@ import typing as t
 
 
 class ManagerRow(t.TypedDict):
-    """One manager. ``voters`` maps names to Raft addresses as this manager sees them; None if it is unreachable."""
+    """One manager. ``voters`` has the Raft address of each voter that it knows, or is None if it is unreachable."""
 
     name: str
     api_address: str
@@ -28,7 +28,11 @@ class ManagerRow(t.TypedDict):
 
 
 class NodeRow(t.TypedDict):
-    """One registered node. ``containers`` counts its records by state, and ``held`` those that should run."""
+    """One registered node.
+
+    ``containers`` counts the node's container records by actual state. ``held`` is the number of containers that should
+    be running on the node.
+    """
 
     name: str
     role: str

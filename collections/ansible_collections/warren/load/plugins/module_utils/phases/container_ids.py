@@ -22,12 +22,12 @@ if t.TYPE_CHECKING:
 
 EVENT = "containers"
 RECORDS = "records"  # the journal event that record_watch.py writes
-# The folder of the cleanup playbook. Its journal lists the containers that appeared after their run was killed.
+# The name of the cleanup playbook's folder, whose journal lists containers that appeared after their run was killed.
 CLEANUP = "cleanup"
 
 
 class ServiceRow(t.TypedDict, total=False):
-    """The journal's history of one service and its containers. See of_run()."""
+    """The history of one service and its containers, according to the journal. of_run() describes the fields."""
 
     id: str
     sent: float | None
@@ -41,10 +41,9 @@ class ServiceRow(t.TypedDict, total=False):
 
 
 class Roll:
-    """Journals each of the run's containers the first time a poll returns its record.
+    """Writes each of the run's containers to a journal the first time a poll returns its record.
 
-    Entries go to the phase's own journal by default. A phase whose journal is separate from the run's passes the run's
-    journal as ``into``.
+    ``into`` is the journal to write to. The default is the phase's own journal.
     """
 
     def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:
@@ -72,7 +71,7 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
     scaled or updated service also has ``rollouts``, as [began, converged, replicas], and may have ``retired``, the
     containers that the rollouts stopped. A probe service has ``probe``. Times are Unix times, or None if unknown.
     """
-    sent: dict[str, ServiceRow] = {}  # by name
+    sent: dict[str, ServiceRow] = {}  # the services whose create was sent, by name
     rows: dict[str, ServiceRow] = {}
     for event in events:
         name, kind, when = str(event.get("service", "")), event.get("event"), event.get("t")

@@ -25,15 +25,15 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord
 
-Bounded = dict[str, t.Any]  # a measured value with bounds: a Number without a sample count
-# If two polls are at most this many seconds apart, a starting replica counts as replacing a stopped one without a gap.
-# So short a gap could not be measured anyway, because workers report a start up to 5 s late.
+Bounded = dict[str, t.Any]  # a measured value with lower and upper bounds, but no sample count
+# Between two polls at most this many seconds apart, a starting replica is assumed to replace a stopped one at once.
+# An outage shorter than HANDOVER could not be measured anyway, because workers report a start up to 5 s late.
 HANDOVER = 1.0
 
 
 @dataclasses.dataclass
 class Target:
-    """A service that is changing from ``before`` to ``replicas`` replicas. A new ``image`` replaces all of them."""
+    """A service whose replica count changes from ``before`` to ``replicas``, or that is updated to ``image``."""
 
     id: str
     before: int
@@ -44,7 +44,7 @@ class Target:
     starting: frozenset[str] = frozenset()
     retired: set[str] = dataclasses.field(default_factory=set)  # containers stopped by the scale or update
     died: set[str] = dataclasses.field(default_factory=set)
-    updated: int = 0  # available replicas that match the request
+    updated: int = 0  # available replicas that already match the scale or update request
     stopping: int = 0  # replicas marked for shutdown but still reported as running
     fewest: int = 0
     fewest_bound: int = 0
@@ -112,7 +112,7 @@ def time_to_converge(targets: Sequence[Target], waited: float) -> Bounded:
 
 
 def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
-    """Return the worst availability across services. Values are as polled; intervals allow for gaps between polls."""
+    """Return the worst availability of any service, as polls saw it, with bounds for what they may have missed."""
     fewest = min(one.fewest for one in targets)
     missing = max(min(one.before, one.replicas) - one.fewest for one in targets)
     missing_bound = max(min(one.before, one.replicas) - one.fewest_bound for one in targets)

@@ -40,19 +40,14 @@ STATUSES = ("created", "found", "failed", "ambiguous")
 COLUMNS = ("origin_unix_s", "service", "sent_s", "done_s", "status", "attempts", "id", "error")
 LEAST_DEADLINE = 0.1
 CAP = "warren_load_create_rate"
-CAPPED = "capped"  # the journal event for creates that kept up with the rate cap
+CAPPED = "capped"  # journal event: the create rate was limited by the user's setting, not by Warren
 ON_PLAN = 1.05  # creates are on schedule if they take at most this multiple of the planned duration
 DRAIN = 30.0  # seconds to wait for in-flight creates after the last one is sent
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Create ``services`` services with ``replicas`` containers each, or as set by ``kinds`` (see workload.py).
-
-    Up to ``concurrency`` creates are in flight, each with a timeout of ``service_deadline`` seconds. ``rate`` is the
-    number of evenly spaced creates per second; 0 sends them as fast as ``concurrency`` allows. ``first`` is the number
-    of the first service, above 1 if the run has already created some. For ``linger``, see Poller.linger().
-    """
+    """The options of the ``create`` module, whose documentation describes each one."""
 
     run_id: str
     services: int

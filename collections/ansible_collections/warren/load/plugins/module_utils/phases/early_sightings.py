@@ -31,8 +31,8 @@ if t.TYPE_CHECKING:
 EVENT = "polled"
 INTERVAL = 1.0  # minimum seconds between polls
 SHARE = 20  # the poll interval is at least this multiple of the time that a poll keeps the manager busy
-RECORD_COST = 50e-6  # seconds of manager work per record; any further poll time is waiting, not load
-# Poller.linger() stops polling this many seconds before the phase's deadline
+RECORD_COST = 50e-6  # estimated seconds of manager work per listed record, to judge the load of a poll
+# Polling after the last create stops this many seconds before the phase's deadline.
 DEADLINE_MARGIN = 2.0
 SLICE = 200  # records to process before yielding to the timed calls
 
@@ -44,7 +44,7 @@ def poll_interval(took: float, records: int) -> float:
 
 @dataclasses.dataclass
 class Seen:
-    """Poll times (Unix): when each container was first seen running and last seen not running, and the latest poll."""
+    """The Unix times at which polls saw each container first running and last not running, and of the last poll."""
 
     running_at: dict[str, float] = dataclasses.field(default_factory=dict)
     not_running_at: dict[str, float] = dataclasses.field(default_factory=dict)
@@ -71,7 +71,7 @@ class Poller:
         self._reporter = reporter
         self._observer = Observer(cluster)
         self._known = set(from_journal(journal.read(reporter.journal.path), lambda _name: True).running_at)
-        self._running = Counter[str]()  # by service name
+        self._running = Counter[str]()  # number of running containers, by service name
         self._task: asyncio.Task[None] | None = None
 
     async def __aenter__(self) -> Poller:
@@ -89,9 +89,10 @@ class Poller:
         return self._observer.looks
 
     async def linger(self, replicas: Mapping[str, int], seconds: float) -> None:
-        """If some of these services' containers are running, keep polling until all are, for at most ``seconds``.
+        """Keep polling for up to ``seconds`` until all containers run. Return at once if none is running yet.
 
-        Otherwise the remaining containers would start unobserved, while Ansible launches the next module.
+        ``replicas`` has the replica count of each service, by name. Without these polls, the remaining containers would
+        start unobserved while Ansible launches the next module.
         """
         reporter, total = self._reporter, sum(replicas.values())
         end = time.monotonic() + min(seconds, reporter.time_left() - DEADLINE_MARGIN)

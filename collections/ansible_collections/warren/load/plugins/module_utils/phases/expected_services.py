@@ -26,10 +26,11 @@ FAULT_PHASES = ("fault_target", "recovery")
 
 @dataclasses.dataclass
 class Service:
-    """An acknowledged service. ``fields`` holds the values known from the journal; its ``env`` has only the names.
+    """A service whose create Warren acknowledged.
 
-    ``fields`` never has ``command``, which Warren accepts but does not store. ``resent`` means that the create was sent
-    more than once, so a duplicate of this service may not be Warren's fault.
+    ``fields`` holds the values that the service should have, as far as the journal tells. It omits the values of
+    environment variables, and ``command``, which Warren accepts but does not store. ``resent`` means that the create
+    was sent more than once, so a duplicate of this service may not be Warren's fault.
     """
 
     name: str
@@ -42,9 +43,10 @@ class Service:
 
 
 class Expected:
-    """The services that should exist according to the journal, in ``services`` by id.
+    """The services that should exist according to the journal. ``services`` holds them by id.
 
-    Their fields may differ after the time ``updates_began``. ``faults`` is true if the run injects faults.
+    ``updates_began`` is the time at which the run began to change services, so later replies may show other field
+    values. ``faults`` is true if the run injects faults.
     """
 
     def __init__(self, events: Iterable[Mapping[str, t.Any]]) -> None:

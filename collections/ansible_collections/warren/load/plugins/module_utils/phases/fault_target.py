@@ -50,8 +50,9 @@ class Chosen(t.TypedDict):
 class Options:
     """Choose ``count`` nodes with the given ``role`` (one of ROLES) to receive a fault of this ``kind`` in turn.
 
-    ``hit`` lists the nodes that already received the fault. ``anyway`` turns refusals into notes. If ``beside`` is set,
-    the choice is made ``after`` seconds after the first create in that folder's journal.
+    ``hit`` lists the nodes that already received the fault. With ``anyway``, a reason to refuse the fault is only
+    reported. ``beside`` is the folder of a create phase's journal: if it is set, the choice is made ``after`` seconds
+    after the first create.
     """
 
     role: str

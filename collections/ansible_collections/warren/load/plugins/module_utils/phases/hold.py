@@ -110,7 +110,7 @@ class _Hold:
         # A deleted service stays in ``live``, and so counts as missing, until its replacement is created.
         self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
         self.gone: list[str] = []  # services that are confirmed deleted and not yet replaced
-        # Services to delete in the next cycle too: those whose create had an unknown outcome, or whose records remain.
+        # The next churn cycle also deletes these services, whose create had an unknown outcome or whose records remain.
         self.rest: set[str] = set()
         # If purging is off, this maps the id of each leftover record to the time at which its service was deleted.
         self.orphans: dict[str, float] = {}

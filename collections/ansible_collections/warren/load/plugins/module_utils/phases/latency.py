@@ -54,7 +54,7 @@ if t.TYPE_CHECKING:
 class Options(CallOptions):
     """Send ``calls`` calls at ``rate`` per second, or from ``concurrency`` callers in a closed loop.
 
-    With rising arrivals, ``rate`` is the peak rate. For ``probes``, see probe_services.py.
+    If the rate rises over time, ``rate`` is its peak. ``probes`` is the number of probe services to create meanwhile.
     """
 
     calls: int = 1000
@@ -62,7 +62,7 @@ class Options(CallOptions):
     concurrency: int = 0
     probes: int = 0
     probe_image: str = ""
-    # The generators that share the calls: see sharing.py.
+    # The names of the generators that each send a share of the calls.
     generators: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
 

@@ -18,8 +18,10 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord
 
 
-CANARY_TIMEOUT = 60.0  # seconds to wait for the canary record to change; a real worker may keep resetting its state
-SOON = 10.0  # a record that vanishes mid-purge within this many seconds of a delete counts as removed by Warren
+# Seconds to wait for the first purged record (the canary) to change, which a real worker may prevent by resetting it.
+CANARY_TIMEOUT = 60.0
+# If a record vanishes within this many seconds of a delete, it counts as removed by Warren, even during its purge.
+SOON = 10.0
 
 
 class Leftovers:
@@ -32,8 +34,8 @@ class Leftovers:
     def __init__(self) -> None:
         self.waiting = True
         self._canary: str | None = None
-        self._reconciler_ran = False  # whether the previous poll already showed the reconciler's pass
-        self._warren_active = False  # whether the last poll showed Warren acting on more records
+        self._reconciler_ran = False  # whether an earlier poll showed that Warren's reconciler has run
+        self._warren_active = False  # whether the last poll showed more records stopped or removed by Warren
         self._deleted_at: float | None = None
         self._present: dict[str, ContainerRecord] = {}
         self._seen: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
@@ -52,7 +54,7 @@ class Leftovers:
     def observe(self, records: dict[str, ContainerRecord], services: set[str]) -> None:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
         handled = len(self._handled)
-        self._vanished -= records.keys()  # these reappeared, so a lagging follower had omitted them
+        self._vanished -= records.keys()  # a record that reappears was only omitted by a lagging follower
         for one in records.values():
             before = self._seen.get(one.id)
             if one.service_id in services:
@@ -60,7 +62,7 @@ class Leftovers:
             elif before is None and self._deleted_at is None:
                 self._orphaned.add(one.id)
             elif before is None:
-                # The record appeared between the last poll and the delete, so its desired state was "running".
+                # A new record of a deleted service was created just before the delete, and so was meant to run.
                 before = True
             stopped = before and not _should_run(one) and one.actual_state != "failed"
             if stopped and one.id not in self._reported:
@@ -86,7 +88,7 @@ class Leftovers:
                 self._canary = wanted[-1] if wanted else None
             canary = self._present.get(self._canary or "")
             passed = canary is None or not _should_run(canary)
-            # Wait one more poll after the canary changes: the reconciler may not have reached the other records yet.
+            # After the first purged record changes, wait one more poll: the reconciler may still be at work.
             done = (self._reconciler_ran and not self._warren_active) or self._since_delete() >= CANARY_TIMEOUT
             self.waiting = self._canary is not None and not done
             self._reconciler_ran = passed
@@ -101,7 +103,8 @@ class Leftovers:
         """The ids of the records that no longer exist, and that Warren removed or stopped by itself."""
         handled = self._handled
         if self._canary and handled and self._seen.keys() - self._orphaned - handled == {self._canary}:
-            handled.add(self._canary)  # Warren handled all other records, so it would have handled the canary too
+            # Warren removed or stopped every other record, so it would have done the same to the one purged as a test.
+            handled.add(self._canary)
         return handled - self._present.keys()
 
     @property

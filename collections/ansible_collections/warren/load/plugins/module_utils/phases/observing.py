@@ -31,7 +31,7 @@ if t.TYPE_CHECKING:
 try:
     import grpc
 except ImportError:
-    grpc = None  # the modules report the missing package before this code runs
+    grpc = None  # the Ansible modules report that grpc is missing before they call this file
 
 LEADER_PATIENCE = 1.0  # seconds to search for the leader before reading from another manager
 ELECTION = 10.0  # seconds to allow for a leader election

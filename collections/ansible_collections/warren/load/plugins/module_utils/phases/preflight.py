@@ -31,7 +31,7 @@ if t.TYPE_CHECKING:
 class Options(Wanted):
     """The run's requirements, and ``leader_timeout``, the seconds to wait for a leader.
 
-    With a ``run_id``, the cluster is reserved (claimed) for that run: see Claimant.
+    If ``run_id`` is given, the cluster is reserved (claimed) for that run, so that other runs are refused.
     """
 
     leader_timeout: float = 15.0
@@ -53,7 +53,10 @@ class Options(Wanted):
 
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, object]:
-    """Return the result of look() with ``memory``, ``findings`` and ``retries``. Raises WarrenError or ValueError."""
+    """Check the cluster, and return its state with ``memory``, ``findings`` and ``retries`` added.
+
+    Raise WarrenError or ValueError if the load test cannot start.
+    """
     query = Query(options.leader_timeout)
     retries = Retries(query, patient=False)
     try:

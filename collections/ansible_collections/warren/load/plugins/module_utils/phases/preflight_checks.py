@@ -205,7 +205,7 @@ def _services(found: ClusterView, wanted: Wanted) -> Iterator[str]:
 
 def _hosts(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     """Yield a refusal for each host that has too little disk space or too few open files for the run."""
-    # Concurrent calls share a connection, and so do the hollow workers of one process.
+    # Hollow workers are not counted, because all those in one process share a connection. So do concurrent calls.
     connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
     needed = round(disk_needed(wanted.containers, wanted.workers, wanted.hold))
     for answer in wanted.hosts:
@@ -254,7 +254,7 @@ def _memory(found: ClusterView, wanted: Wanted) -> Iterator[str]:
 
 
 def _if_spread(found: ClusterView, wanted: Wanted) -> str:
-    """Return advice for a Warren that spreads containers evenly, if the load would then fit on every worker."""
+    """Return advice for the case that Warren spreads containers evenly, if every worker then has enough memory."""
     ready = set(found["workers_ready"])
     each = math.ceil(wanted.containers / len(ready))
     free = [

@@ -198,8 +198,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         figures = LiveFigures()
 
         def progress(done: int) -> None:
-            # The total number of probes is unknown (0), because the step that runs alongside decides when to stop.
-            # The text says "refused or failed" because followers refuse every write, which is not an error.
+            # Report a total of 0 (unknown), because a concurrent step decides when probing stops.
+            # The progress text says "refused or failed" because followers refuse every write, which is not an error.
             text = f"{done} probes of {many(len(managers), 'manager')}{figures.percentiles()}"
             reporter.progress(done, 0, "probes", f"{text}, {figures.errors} refused or failed")
 

@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 
 SPACING = 3.0  # default seconds between probe services, on Warren's clock
 MOST = 40  # default maximum number of probe services per window
-ENOUGH = 20  # with fewer probes than this, all of them may miss the scheduler's longest wait
+ENOUGH = 20  # with fewer probe services than this, possibly none meets the scheduler's longest wait
 EXTRA = 2  # maximum number of extra probes that are created to find the scheduler's longest wait
 CLOCK_SLACK = 5.0  # seconds by which a wait on the leader's clock may exceed the wait measured on this host
 
@@ -86,7 +86,8 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         latency["p99"] = number(value, "s", len(waits), value / factor, value * factor)
     for figure in latency.values():
         figure["coverage"] = f"probe services, {len(unplaced)} never placed" if unplaced else "probe services"
-        if len(waits) < len(created):  # no poll was answered, or the leader's clock was adjusted
+        # Some probe services could not be timed, because no poll was answered or the leader's clock was adjusted.
+        if len(waits) < len(created):
             figure |= {"complete": False, "coverage": f"{len(waits)} of {many(len(created), 'probe')} timed"}
     return {
         "sent": len(probes),
@@ -103,7 +104,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
 
 
 def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Add the number of scheduler ticks to the window's coverage text, if the probes found the scheduler's period."""
+    """Add the number of scheduler ticks that the measurement covered to its description, if their period is known."""
     period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
     if period and (window := calls.get("window")):
         before = window["sees"]

@@ -40,10 +40,10 @@ CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader
 PLACEMENT_TIMEOUT = 35.0  # seconds; longer than the guide's critical limit for scheduler latency
 POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, on Warren's clock
 # Seconds between polls once the timed calls are over.
-# This affects only how soon the phase ends, because placement times come from the leader's timestamps.
+# The final poll interval does not affect the results, because placement times come from the leader's timestamps.
 FINAL_POLL_INTERVAL = 0.2
 POLL_PAUSE = 20  # pause for this multiple of the last polls' duration, so that polling adds little load
-LONGEST_POLL_PAUSE = 5.0  # upper limit in seconds on the pause that POLL_PAUSE gives
+LONGEST_POLL_PAUSE = 5.0  # maximum seconds of the pause that follows slow polls
 
 
 def check_probes(count: int, image: str) -> None:
@@ -76,7 +76,7 @@ class ProbeOptions(t.Protocol):
 class ProbeServices:
     """Creates ``options.probes`` probe services during a measurement window, except in check mode.
 
-    If fewer than ENOUGH were created, finish() adds up to two more.
+    If there were too few to sample the scheduler's longest wait, finish() creates up to two more.
     """
 
     def __init__(self, cluster: Cluster, options: ProbeOptions, reporter: Reporter) -> None:

@@ -42,8 +42,7 @@ SLICE = 50  # records to process before yielding to the timed calls
 class Changes:
     """Writes to a journal what changed in a run's container records from one poll to the next.
 
-    Entries go to the phase's own journal by default. A phase whose journal is separate from the run's passes the run's
-    journal as ``into``.
+    ``into`` is the journal to write to. The default is the phase's own journal.
     """
 
     def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:

@@ -47,7 +47,7 @@ FAULT_OVER = journal.FAULT_OVER  # deprecated
 LOAD_OVER, HIT = "load-over", "hit-"
 LOOK_SHARE = 20  # polling uses at most 1/20 of the time
 # The seconds that Warren v1.6.0 needs after a fault to mark a silent worker down.
-# The cluster never counts as recovered before this time has passed.
+# The cluster never counts as recovered until Warren has had time to notice a silent worker.
 KNOWN = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
 NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK  # give up after this long without a ready worker, on Warren's clock
 DETECTION_TIMEOUT = 240.0  # seconds to wait for a slower Warren to mark a silent worker down
@@ -300,7 +300,7 @@ def _measurements(sightings: Sightings, wanted: dict[str, int], over: Over) -> _
         records[one.service_name].append(one)
     touched, on_lost, replacements = set(), 0, []
     for name, replicas in wanted.items():
-        # Sort by when a poll first saw each record: its timestamp may come from either of two leaders' clocks.
+        # Sort records by when a poll first saw them, because their timestamps may come from different leaders' clocks.
         ordered = sorted(records[name], key=lambda one: (sightings.first_seen[one.id], nanoseconds(one.created_at)))
         replacements += [sightings.first_seen[one.id] for one in ordered[replicas:]]
         # Only containers placed before their node came back were affected by the fault.

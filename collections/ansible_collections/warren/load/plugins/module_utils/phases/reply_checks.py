@@ -62,7 +62,7 @@ class ReplySummary(t.TypedDict):
 
 
 class Defect(t.NamedTuple):
-    """A defect in a reply. It applies only to calls sent after the time ``after`` and finished before ``before``."""
+    """A defect in a reply. It counts only for calls that ran entirely between the times ``after`` and ``before``."""
 
     kind: str
     detail: str
@@ -174,7 +174,7 @@ def _defects(
 ) -> Iterator[tuple[Reply, list[Defect]]]:
     """Check the replies, and yield each with its list of defects."""
     lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
-    keys: dict[str, str] = {}  # interns the keys, so that all sets share the same strings
+    keys: dict[str, str] = {}  # stores each item key once, so that the replies' key sets share their strings
     for reply in replies:
         try:
             content = decoded(reply.method, reply.data)

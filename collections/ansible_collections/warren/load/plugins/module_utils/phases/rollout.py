@@ -117,8 +117,8 @@ class Rollout:
             try:
                 await self._cluster.write(method, request(target), REQUEST_TIMEOUT)
             except OutcomeUnknown as error:
-                # Do not retry, because a second update would replace the new containers.
-                # Later polls show whether the request took effect.
+                # Do not retry a failed request, because a second update would replace the new containers.
+                # Later polls show whether a failed request took effect anyway.
                 self._reporter.problems.append(f"a request may not have arrived ({error})")
             except WarrenError as error:
                 self._refused[target.id] = error
@@ -187,7 +187,7 @@ class Rollout:
 
 
 def _totals(targets: Sequence[Target]) -> tuple[int, int, int, int, int]:
-    """Return the values for the last five COLUMNS: desired, running, updated, stopping, and fewest per service."""
+    """Return the total desired, running, updated and stopping replicas, and the fewest that any service runs."""
     available = [len(one.available) for one in targets]
     return (
         sum(one.replicas for one in targets),

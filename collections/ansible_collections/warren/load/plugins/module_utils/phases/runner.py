@@ -113,7 +113,10 @@ def sentence(error: Exception) -> str:
 
 
 def connect(params: dict[str, t.Any], may_pin: bool = False) -> Awaitable[Cluster]:
-    """Call Cluster.connect() with a module's options. ``may_pin`` is passed on to Security."""
+    """Connect to the cluster that a module's options describe.
+
+    ``may_pin`` allows trusting, on first use, the certificate of a leader that is not among the listed managers.
+    """
     if params["pin_file"]:
         state_folder.check(os.path.dirname(os.path.abspath(params["pin_file"])))
     security = Security(

@@ -50,7 +50,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     cleanup = Cleanup(cluster, options, reporter, silent=True)
     await cleanup.first_look()
     # Journal which containers are still alive before any service is deleted.
-    # Only containers that end after this point are then attributed to the deletes.
+    # A container that had already ended must not be counted as stopped by the deletes.
     Changes(reporter).take(cleanup.containers_left.values(), time.time())
     async with cleanup.deletes.measuring():
         while cleanup.services_left and not (reporter.stopped() or cleanup.retries.gone()):

@@ -102,7 +102,7 @@ class Sender:
         return offsets[self.share.place :: self.share.of] if self.shared else offsets
 
     def part(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> Part:
-        """Bundle this generator's recording, stalls and audit report into a Part."""
+        """Return this generator's results: its recorded calls, its own stalls and its audit report."""
         own = self.own(offsets)
         short = shortfall(recording, own) if own else ""
         return Part(recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short))
@@ -188,7 +188,7 @@ class Sender:
 
 @dataclasses.dataclass(frozen=True)
 class Options(CallOptions):
-    """The full schedule (``calls`` at ``rate`` per second), and this generator's index ``place`` in ``generators``."""
+    """The schedule that all ``generators`` share: ``calls`` at ``rate`` per second. This one has index ``place``."""
 
     calls: int = 1
     rate: float = 1.0

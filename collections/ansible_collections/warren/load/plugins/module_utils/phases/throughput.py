@@ -72,8 +72,8 @@ WIDER = 4  # factor by which each further closed loop raises the concurrency
 STEPS = 2  # maximum number of further closed loops with higher concurrency
 GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by this factor
 BUSY = 90.0  # the generator is saturated if it uses or waits for a CPU for this percentage of the time
-# If the generator waits for a CPU for this percentage of the time, its host is busy.
-# A server on the same host is then delayed too.
+# If the generator waits for a CPU for this percentage of the time, its busy host is reported as the bottleneck.
+# A busy generator host also delays a server that runs on it.
 WAITED = 20.0
 
 
@@ -81,9 +81,9 @@ WAITED = 20.0
 class Options(CallOptions):
     """The sizes of the two closed loops, and the duration of the open loop.
 
-    One closed loop sends ``calls`` calls at ``concurrency``; in the other, ``clients`` clients send ``calls_each``
-    each. The open loop runs for ``seconds``, or for ``planned_calls`` calls (deprecated). ``probes`` probe services are
-    created during the open loop: see probe_services.py.
+    The first closed loop sends ``calls`` calls, ``concurrency`` at a time. In the second, each of ``clients`` clients
+    sends ``calls_each`` calls. The open loop runs for ``seconds``, or for ``planned_calls`` calls (deprecated).
+    ``probes`` is the number of probe services to create during the open loop.
     """
 
     calls: int = 1000
@@ -94,7 +94,7 @@ class Options(CallOptions):
     planned_calls: int | None = None
     probes: int = 0
     probe_image: str = ""
-    # The generators that share the calls: see sharing.py.
+    # The names of the generators that each send a share of the calls.
     generators: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
 
@@ -240,9 +240,10 @@ class _ThroughputTest:
         self._table = table
         self._retries = Retries(reporter)
         self._mix = parse_mix(options.methods)
-        self._done = self._reported = 0  # calls in the finished parts; calls shown in the progress line
+        # `_done` counts the calls of the finished loops, and `_reported` the calls that the progress line shows.
+        self._done = self._reported = 0
         self._total = options.calls + options.clients * options.calls_each
-        self._figures = LiveFigures()  # live statistics of the current part
+        self._figures = LiveFigures()  # live statistics of the loop that is running
         self._checked = table.tell()  # the position in the samples file up to which replies have been checked
         self.left_out = 0
         self.sender = Sender(options.generators, 0, options, reporter)
@@ -390,7 +391,7 @@ class _ThroughputTest:
         return self._figures.watching(calls_into(self._table, method, part))
 
     async def _check(self, recording: Recording, method: Callable[[int], str], part: str) -> None:
-        """Check the replies of the part that has just ended, and rewrite its samples if any reply was wrong."""
+        """Check the replies of the loop that has just ended, and rewrite its samples if any reply was wrong."""
         failed = recording.failed
         await self._checks.apply(recording)
         if recording.failed > failed:
@@ -398,7 +399,7 @@ class _ThroughputTest:
         self._checked = self._table.tell()
 
     def _rewrite(self, recording: Recording, method: Callable[[int], str], part: str) -> None:
-        """Replace the samples of the part that has just ended."""
+        """Replace the samples of the loop that has just ended."""
         self._table.truncate(self._checked)
         calls_into(self._table, method, part)(recording)
 
@@ -435,7 +436,7 @@ class _ThroughputTest:
             self._total = self._done
 
     def _progress_callback(self, label: str) -> Callable[[int], None]:
-        """Return a progress callback for the next part. It reports the highest count among concurrent callers."""
+        """Return a progress callback for the next loop. The count never drops, even if callers report out of order."""
         self._figures = LiveFigures()
 
         def report(done: int) -> None:

@@ -44,8 +44,8 @@ MIN_RATE, MAX_RATE = 2.0, 25.0  # reads per second
 CONNECT_ATTEMPTS = 3
 STOP_POLL = 0.1  # seconds between checks for a stop while waiting for the last reads
 # If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
-# After a read slower than SLOW, reading therefore continues until both MIN_SECONDS and MIN_READS are reached.
-# A server that is slow throughout still misses its target.
+# After a slow read, reading continues for at least MIN_SECONDS and MIN_READS, so that one stall cannot dominate.
+# The extra reads do not hide a server that is always slow, because they are slow too.
 SLOW = 0.05  # seconds: the target for median latency in Warren's load testing guide
 MIN_SECONDS, MIN_READS = 1.0, 10
 
@@ -143,7 +143,7 @@ class TimedReads:
             sending = asyncio.create_task(self._send(call, start))
             try:
                 yield
-                await asyncio.sleep(0)  # let the first read start, even if the block never awaited
+                await asyncio.sleep(0)  # let the first read start, even if the caller's block awaited nothing
                 while self._needs_more() and not self._reporter.stopped():  # noqa: ASYNC110 - time-based condition
                     await asyncio.sleep(STOP_POLL / 10)
                 sending.cancel()

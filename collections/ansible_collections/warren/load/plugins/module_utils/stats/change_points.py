@@ -96,7 +96,10 @@ def rank_chance(first: Sequence[float], second: Sequence[float]) -> float:
 
 
 def explained(values: Sequence[float]) -> dict[int, float]:
-    """Return the fraction of variance that a step at each split explains: t² / (t² + n - 2), with Student's t."""
+    """Return, for each split index, the fraction of the variance of ``values`` that a level shift there explains.
+
+    The fraction equals t² / (t² + n - 2), where t is Student's two-sample statistic.
+    """
     n = len(values)
     mean = math.fsum(values) / n
     centred = [value - mean for value in values]
@@ -106,11 +109,10 @@ def explained(values: Sequence[float]) -> dict[int, float]:
 
 
 def chance(share: float, n: int) -> float:
-    """Return an upper bound on the probability that any split explains ``share`` of the variance of n normal values.
+    """Return an upper bound on the probability that some split of n normal values explains ``share`` of the variance.
 
-    This is the Hunter-Worsley bound: the probability for the first split, plus, for each later split, the probability
-    that it reaches ``share`` and the previous split does not. Both terms integrate the same function, the latter up to
-    half the angle between adjacent splits.
+    This is the Hunter-Worsley bound. It adds up, over all splits, the probability that a split reaches ``share`` while
+    the previous split does not.
     """
 
     def integral(angle: float, steps: int) -> float:

@@ -19,7 +19,8 @@ if t.TYPE_CHECKING:
 
 FEWEST_CORRELATED = 20  # below this effective size, the estimate for a correlated series is itself unreliable
 MOST = 5000  # longer series are averaged in blocks before computing autocorrelations
-UNSEEN = 8.0  # bias correction: a short series underestimates its autocorrelation time by about UNSEEN * time / n
+# Corrects a bias: a series of n samples underestimates its autocorrelation time T by about UNSEEN * T / n.
+UNSEEN = 8.0
 
 
 def _autocorrelation_time(correlation: Callable[[int], float], n: int) -> float:

@@ -70,9 +70,10 @@ def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
 
 
 def elected(views: Iterable[tuple[float, str, str]], was: str, since: float) -> tuple[float, str] | None:
-    """Return ``(time, leader)`` of the first view since ``since`` with a leader other than ``was``, or None.
+    """Return ``(time, leader)`` of the first report of a new leader at or after the time ``since``, or None.
 
-    Each view is ``(time, reporting manager, leader)``. Views from ``was`` itself, or without a leader, are ignored.
+    ``views`` holds the reports as ``(time, reporting manager, leader)``. ``was`` is the old leader, whose own reports
+    are ignored.
     """
     later = (
         (moment, leader)

@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
 
 CONFIDENCE = 0.95
 # The tail of a distribution looks less correlated than its middle.
-# So the effective sample size of a tail quantile is capped at this multiple of the median's.
+# The effective sample size of a tail quantile is therefore capped at this multiple of the median's.
 TAIL = 2.0
 # If samples are numerous but correlated, the largest one serves as the upper bound if it gives this confidence.
 LEAST_CONFIDENCE = 0.90
@@ -76,7 +76,7 @@ def interval_ranks(n: int, q: float, confidence: float = CONFIDENCE) -> Ranks:
     if n < 1:
         return Ranks(None, None)
     tail = (1 - confidence) / 2
-    below = _binomial_cutoff(n, q, tail)  # P(fewer than `below` + 1 samples lie under the quantile) <= tail
+    below = _binomial_cutoff(n, q, tail)
     above = _binomial_cutoff(n, 1 - q, tail)
     return Ranks(below + 1 if below >= 0 else None, n - above if above >= 0 else None)
 

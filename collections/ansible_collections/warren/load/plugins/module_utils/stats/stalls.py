@@ -29,8 +29,8 @@ WIDTHS = (0.1, 0.3)  # tolerances for known periods, in seconds; a mere slowdown
 CHANCE = 5e-3  # significance level: the probability that random stalls would look this periodic
 KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
 EVERY = 0.75  # fraction of cycles that must contain a stall for the stall to count as steady
-MOST = 0.8  # fraction of the stalls that must fit a multiple of a period for that multiple to be preferred
-# For each N here, the search tries the N longest stalls: periodic stalls may be the longest, or be mixed with others.
+MOST = 0.8  # a multiple of a period replaces the period if it fits this fraction of the stalls
+# The period search runs on the N longest stalls for each of these N, because shorter random stalls can hide a period.
 LONGEST = (2, 4, 5, 10, 20, 40)
 
 
@@ -57,9 +57,9 @@ class Cycle(t.NamedTuple):
 
     @property
     def steady(self) -> bool:
-        """Whether nearly every cycle has a stall.
+        """Whether nearly every cycle has a stall, however few cycles there are.
 
-        No minimum count is needed: cycle() has already ruled out chance, and two stalls can confirm a known timer.
+        A minimum number of stalls is not needed, because cycle() has already ruled out coincidence.
         """
         return self.seen >= EVERY * self.cycles
 
@@ -102,7 +102,7 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
     return Cycle(
         period=period,
         length=statistics.median(stall.end - stall.start for stall in members),
-        # A stall starts before the first call it delays, so the earliest start within the cycle is the best estimate.
+        # A stall is seen only once it delays a call, so take the earliest start seen in any cycle.
         first=first + min((stall.start - first + period / 2) % period - period / 2 for stall in members),
         seen=len(members),
         cycles=max(len(members), round(seconds / period)),

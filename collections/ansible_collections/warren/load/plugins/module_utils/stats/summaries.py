@@ -92,7 +92,7 @@ def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
     if not ordered or ordered[-1] <= since:
         return number(None, unit, len(ordered))
     rate = len(ordered) / (ordered[-1] - since)
-    # rounding can make a gap negative
+    # Clamp the gaps at 0, because rounded times can make one negative.
     gaps = [max(later - before, 0.0) for before, later in pairwise([since, *ordered])]
     _gap, shortest, longest = mean_interval(gaps)
     if not shortest or not longest:
