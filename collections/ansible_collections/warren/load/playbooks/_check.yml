@@ -1,12 +1,12 @@
 ---
-# Private. Refuses what is wrong before anything is touched, and locks the cluster.
+# Private. Checks the run's preconditions before anything is changed, and locks the cluster.
 - name: Start a new run
   hosts: all:localhost
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [always]
   tasks:
-    # A run that is refused or killed keeps these stats and this report.
+    # Publish an error verdict and a placeholder JUnit report first, so that a run that is refused or killed still has both.
     - name: Publish error as the preliminary verdict
       ansible.builtin.set_stats:
         aggregate: false

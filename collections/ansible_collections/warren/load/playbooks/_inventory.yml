@@ -1,5 +1,5 @@
 ---
-# Private. Ansible only warns about an inventory that it cannot parse, and the run would then test the simulator.
+# Private. Fails if Ansible cannot parse the inventory. Ansible itself only warns, and the run would then test the simulator.
 - name: Check the inventory
   # With --limit and an empty inventory no task would run, and Ansible would exit with 0.
   hosts: >-

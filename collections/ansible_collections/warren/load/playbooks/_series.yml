@@ -1,5 +1,5 @@
 ---
-# Private. Several runs of one load test, each in an ansible-playbook of its own.
+# Private. Runs one load test several times, each time in a separate ansible-playbook process.
 - name: Begin the series
   hosts: localhost
   strategy: ansible.builtin.linear

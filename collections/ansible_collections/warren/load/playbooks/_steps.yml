@@ -1,5 +1,5 @@
 ---
-# Private. The plan, the steps of the scenario, and the cleanup.
+# Private. Prints the plan, runs the steps of the scenario, and cleans up.
 - name: Prepare the load
   hosts: generators[0]
   strategy: ansible.builtin.linear
@@ -18,8 +18,8 @@
         tasks_from: run/add_hosts
         rolespec_validate: false
 
-# A step that runs beside another gets a companion, which is a second inventory name of the generator. With the free strategy, neither the
-# companions nor the other generators wait for each other.
+# Each step that runs in parallel with another runs on a companion, which is an inventory alias of the generator.
+# The free strategy keeps the companions and the other generators from waiting for each other.
 - name: Run the steps
   hosts: >-
     {{ (groups['generators'] | default([]))[:1] + groups['warren_load_companions'] | default([]) + groups['warren_load_sharers'] | default([])
@@ -42,7 +42,8 @@
         rolespec_validate: false
       when: "'warren_load_sharers' in group_names"
 
-    # Ansible drops a host if one of the user's tasks cannot reach another one. Only a host in the same play, the bystander, can bring it back.
+    # Ansible drops a host from the play if one of the user's tasks on it cannot reach another host.
+    # Only another host in the same play can restore a dropped host, so the play has an idle extra host, the bystander.
     - name: Wait for the other hosts, and record which were dropped
       ansible.builtin.import_role:
         name: warren.load.load

@@ -1,5 +1,5 @@
 ---
-# Private. Unlocks the cluster, and fails unless the run is green.
+# Private. Unlocks the cluster, and fails the playbook unless the run's verdict counts as a success.
 - name: Check the verdict
   hosts: generators[0]
   strategy: ansible.builtin.linear

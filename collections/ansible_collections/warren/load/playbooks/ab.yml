@@ -1,5 +1,6 @@
 ---
-# -e base_binary=PATH -e new_binary=PATH; also runs, threshold, playbook, profile and resume. See docs/compare.md.
+# Compares two Warren binaries: -e base_binary=PATH -e new_binary=PATH.
+# The optional variables are runs, threshold, playbook, profile and resume. See docs/compare.md.
 - name: Compare two Warren programs
   ansible.builtin.import_playbook: _series.yml
   vars:

@@ -1,6 +1,6 @@
 ---
 # Starts the missing nodes of the sandbox, or of a cluster with warren_load_binary. Other clusters are left alone.
-# In a load test (bring_up_run) an error is kept for the verdict, so that what was started is stopped again.
+# In a load test (bring_up_run), an error is deferred until the verdict, so that the nodes that were started are still stopped.
 - name: Prepare the generator
   hosts: generators[0]
   strategy: ansible.builtin.linear
@@ -87,7 +87,7 @@
               '; its log is in ' ~ cluster_seen.fetched if (cluster_seen | default({})).fetched is defined else '' }}.
           when: not (bring_up_run | default(false) or bring_up_restore | default(false))
 
-# One play for each kind of worker, because a skipped task costs as much as a short one.
+# Each kind of worker has its own play, because skipping a task takes as long as running a short one.
 - name: Start hollow workers on their hosts
   hosts: "{{ groups['workers'] | default([]) }}"
   strategy: ansible.builtin.linear
@@ -191,7 +191,7 @@
   vars:
     bring_up_cluster: "{{ lookup('warren.load.cluster') }}"
     bring_up_wanted: "{{ not bring_up_restore | default(false) or lookup('warren.load._run', 'restores') }}"
-    # A fleet that a run started for itself stops when that run ends.
+    # This is true if a run started the hollow workers only for itself, so that they stop when that run ends.
     bring_up_fleet_leaves: >-
       {{ ([hollow_workers_start | default({})] + (hollow_workers_start | default({})).results | default([])) | selectattr('labels', 'defined')
          | selectattr('labels.run', 'equalto', 'yes') | list | length > 0 }}
@@ -204,7 +204,7 @@
         or bring_up_restore | default(false) and bring_up_fleet_leaves
         or groups['all'] | map('extract', hostvars) | selectattr('bring_up_trouble', 'defined') | list | length > 0
 
-    # With several managers the leader may have moved, and the fleet has to move with it.
+    # Keep the running hollow workers only with a single manager. With several, the leader may have changed, and the workers must follow it.
     - name: Keep hollow workers that cluster-up started
       ansible.builtin.meta: end_host
       when:
@@ -217,7 +217,7 @@
 
     - name: Start the missing fleet
       block:
-        # A simulated sandbox installed the simulator together with its managers.
+        # A sandbox with simulated managers needs no installation here, because the simulator was installed with the managers.
         - name: Install the simulator for hollow workers
           ansible.builtin.import_role:
             name: warren.load.simulator

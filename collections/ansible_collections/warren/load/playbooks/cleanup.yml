@@ -38,7 +38,7 @@
       ansible.builtin.meta: end_host
       when: inventory_hostname not in load_cluster.samplers | map(attribute='host')
 
-    # This comes first, because a paused process ignores SIGTERM and a disconnected host does not answer.
+    # Undo faults first, because a paused process ignores SIGTERM and a disconnected host does not answer.
     - name: Undo the faults of earlier runs
       ansible.builtin.import_role:
         name: warren.load.load
@@ -74,7 +74,7 @@
           ansible.builtin.debug:
             msg: "{{ inventory_hostname }} was not cleaned. The cleanup continues without it."
 
-# This comes first, because stopping a run's own sandbox removes its services too.
+# Stop the nodes before cleaning the cluster, because stopping a run's own sandbox removes its services too.
 - name: Stop the nodes that earlier runs started
   ansible.builtin.import_playbook: take_down.yml
   vars: {take_down_left: true}
@@ -104,7 +104,7 @@
           ansible.builtin.set_fact:
             cleanup_trouble: "{{ (ansible_failed_result | default({})).msg | default('unknown', true) }}"
 
-# This follows the cluster's cleanup, because Warren restarts containers while their services exist.
+# Clean the hosts after the cluster, because Warren restarts containers while their services exist.
 - name: Clean the workers' hosts
   hosts: "{{ groups['workers'] | default([]) }}"
   strategy: ansible.builtin.linear

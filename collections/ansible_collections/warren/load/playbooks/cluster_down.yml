@@ -24,7 +24,7 @@
   gather_facts: false
   tags: [take_down]
   tasks:
-    # Skipped after an error: the pid files are still needed, and one of our own nodes may still answer.
+    # Skip the rest of the play if stopping a node failed: the pid files are still needed, and one of our own nodes may still answer.
     - name: Skip this if something was not stopped
       ansible.builtin.meta: end_play
       when: groups['all'] | map('extract', hostvars) | selectattr('take_down_trouble', 'defined') | list | length > 0

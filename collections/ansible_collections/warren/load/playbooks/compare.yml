@@ -1,5 +1,6 @@
 ---
-# -e base=… -e new=…: run ids, latest, previous, paths or folders of runs, separated by commas. Needs no cluster.
+# Compares the results of runs, and needs no cluster: -e base=RUNS -e new=RUNS.
+# RUNS is a comma-separated list of run ids, `latest`, `previous`, paths or folders of runs.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
   vars: {settings_needs_hosts: false}

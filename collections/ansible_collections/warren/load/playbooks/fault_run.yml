@@ -1,5 +1,5 @@
 ---
-# load.yml for a scenario that may inject faults: it also restores the nodes that they hit.
+# Runs a scenario that may inject faults. Unlike load.yml, this playbook also restores the nodes that the faults hit.
 - name: Begin the run
   ansible.builtin.import_playbook: run_begin.yml
 

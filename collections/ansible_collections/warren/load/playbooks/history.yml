@@ -1,5 +1,5 @@
 ---
-# Shows like runs over time with their change points, and exports them. Needs no cluster.
+# Shows comparable runs over time, marks where their results changed, and exports the data. Needs no cluster.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
   vars: {settings_needs_hosts: false}

@@ -1,5 +1,5 @@
 ---
-# Waits until booting hosts answer by SSH. Some may stay silent if the rest is enough for a cluster.
+# Waits until booting hosts answer over SSH. Hosts that never answer are tolerated if enough remain for a cluster.
 - name: Wait for the hosts
   hosts: "{{ (groups['managers'] | default([])) + (groups['workers'] | default([])) + (groups['generators'] | default([])) }}"
   strategy: ansible.builtin.linear

@@ -1,5 +1,5 @@
 ---
-# Lists hosts by the role of the inventory's provider.
+# Lists the hosts, using the Ansible role for the inventory's provider, such as aws_hosts.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
   vars: {settings_needs_hosts: false}

@@ -1,5 +1,6 @@
 ---
-# What a profile says, without Go: -e file=..., and as wanted view, function, base, diff_base, sample_type, rows. Needs no cluster.
+# Prints a view of a Go profile, and needs neither Go nor a cluster: -e file=PATH.
+# The optional variables are view, function, base, diff_base, sample_type and rows.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
   vars: {settings_needs_hosts: false}

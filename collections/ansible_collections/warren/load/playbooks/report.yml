@@ -1,5 +1,6 @@
 ---
-# Regenerates the reports of a run: -e run=<run id>, latest or a path. Needs no cluster; of a run that was killed, its generator.
+# Regenerates the reports of a run: -e run=<run id>, latest or a path.
+# No cluster is needed, but reporting on a killed run needs access to that run's generator.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
   vars: {settings_needs_hosts: false}
@@ -22,7 +23,7 @@
         run: "{{ run | default('latest', true) }}"
         results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
       register: report_made
-      # Asked only for what is left of a run that was killed.
+      # The generator is contacted only to fetch the data that a killed run left there.
       delegate_to: "{{ report_generator }}"
       connection: "{{ 'local' if report_generator == 'localhost' else 'ssh' }}"
       vars:

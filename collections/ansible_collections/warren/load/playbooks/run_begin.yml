@@ -1,5 +1,5 @@
 ---
-# The part of load.yml before the steps.
+# Runs the part of load.yml that comes before the scenario's steps.
 - name: Check
   ansible.builtin.import_playbook: _check.yml
 

@@ -1,5 +1,5 @@
 ---
-# The part of load.yml after the steps.
+# Runs the part of load.yml that comes after the scenario's steps.
 - name: Collect the results
   ansible.builtin.import_playbook: _collect.yml
 

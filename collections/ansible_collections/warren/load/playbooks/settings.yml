@@ -1,5 +1,5 @@
 ---
-# First in every playbook: checks inventory and settings, and makes the sandbox's hosts where there is no inventory.
+# Checks the inventory and the settings at the start of a playbook, and adds the sandbox's hosts if there is no inventory.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
 

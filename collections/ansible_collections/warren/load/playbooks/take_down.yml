@@ -1,15 +1,17 @@
 ---
-# Stops the nodes of a cluster that these playbooks manage. After a load test (take_down_run) it stops only what that test started, and in a cleanup
-# (take_down_left) only what any test started. Errors are reported at the end, so that one unreachable host does not leave the others running.
+# Stops the nodes of a cluster that these playbooks manage.
+# After a load test (take_down_run), only the nodes that this test started are stopped.
+# In a cleanup (take_down_left), only the nodes that any load test started are stopped.
+# Errors are reported at the end, so that one unreachable host does not leave the others running.
 - name: Stop the fleets of hollow workers
   hosts: "{{ (groups['hollow_workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [take_down]
   vars: &stays
-    # Nodes that were restored after a fault stay, and so does the cluster of a load that is kept (warren_load_keep).
+    # Keep the nodes running if they were restored after a fault, or if the user keeps the load (warren_load_keep).
     take_down_stays: "{{ lookup('warren.load._run', 'restores') or take_down_keeps }}"
-    # Another run has claimed the cluster: a cleanup found that, or this run was refused.
+    # This is true if another run has reserved the cluster: either a cleanup found the reservation, or this run was refused because of it.
     take_down_in_use: >-
       {{ take_down_left | default(false) and hostvars[groups['generators'][0]].cluster_claimed.in_use is defined
          or take_down_run | default(false) and lookup('warren.load._run', 'claimed_by_another') }}

@@ -1,5 +1,5 @@
 ---
-# The last play of the playbooks that stop nodes. It inherits their tags.
+# Reports the nodes that could not be stopped. This play ends each playbook that stops nodes, and inherits that playbook's tags.
 - name: Report what could not be stopped
   hosts: localhost
   strategy: ansible.builtin.linear

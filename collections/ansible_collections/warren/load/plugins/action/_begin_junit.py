@@ -19,7 +19,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Write the report, and return its path for the tasks that replace it."""
+        """Write a placeholder junit.xml, and return its path so that later tasks can replace it."""
         if self._task.check_mode:
             return {"changed": False, "path": ""}
         path = Path(options["results_dir"] or results_home()).absolute() / "junit.xml"

@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
 STARTING = ("run", "repeat", "ab", "cluster-up")  # playbooks that start hollow workers
-READ_ONLY = ("report", "compare", "history", "profile-view")  # playbooks in which no mistake is fatal
+READ_ONLY = ("report", "compare", "history", "profile-view")  # these playbooks only warn about invalid settings
 
 
 class ActionModule(_fail.ActionModule):
@@ -76,7 +76,7 @@ class _Check:
 
     def _mistyped(self) -> Iterator[Problem]:
         scopes = [self.variables, *(raw for raw, _template in self.raw.values())]
-        # In `warren_load_binary: "{{ binary }}"`, binary is the user's own variable, and it takes effect.
+        # Do not report a variable that a setting refers to, such as `binary` in `warren_load_binary: "{{ binary }}"`.
         values = (scope[name] for scope in scopes for name in scope if name.startswith(PREFIX))
         templates = {value for value in values if isinstance(value, str) and "{{" in value}
         referenced = {word for template in templates for word in re.findall(r"\w+", template)}
@@ -135,7 +135,7 @@ class _Check:
             holds = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
             churns = [step.given.get("churn", cluster["churn"]) for step in holds]
             reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
-            if self.playbook == "cluster-up":  # a run shows these notes in its plan
+            if self.playbook == "cluster-up":  # a load test prints the notes on the cluster in its plan instead
                 yield from cluster["_notes"]
         yield from unused.warnings(typed, reasons)
         for name, value in self.hosts["localhost"].items():

@@ -35,7 +35,7 @@ SLEEP = 1.0  # seconds between checks that ansible-playbook is still running
 
 
 class ActionModule(ProgressAction):
-    """Runs a stage, and gives it access to Ansible by implementing the interface _run.host.Host."""
+    """Runs one stage of a load test, and gives the stage access to Ansible through the interface _run.host.Host."""
 
     def act(self, task_vars: Result) -> Result:
         options = self.validate_argument_spec(SPEC)[1]

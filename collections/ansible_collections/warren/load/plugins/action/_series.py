@@ -84,7 +84,7 @@ class ActionModule(ControllerAction):
         variables |= dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
         disposable = cluster["sandbox"] and not cluster["kept_nodes"]
         # A quick run skips the cleanup if its sandbox is discarded anyway.
-        # Removing Warren's container records would take a third of the run's time.
+        # The cleanup of Warren's container records would take a third of a quick run's time.
         variables["load_discards_cluster"] = disposable and scenario == request.QUICK
         if not cluster["resume"]:
             series.save()
@@ -105,7 +105,8 @@ class ActionModule(ControllerAction):
             def play(own: dict[str, object], log: Path, progress: Progress) -> int:
                 return start(playbook, own, log, functools.partial(display.on_output, progress))
 
-            if {node.get("labels", {}).get("run") for node in running} == {"yes"}:  # a new run would reuse these nodes
+            # Remove nodes that a killed run started for itself, because the next run would otherwise reuse them.
+            if {node.get("labels", {}).get("run") for node in running} == {"yes"}:
                 display.say("removing the nodes that a killed run left")
                 base = programs["base"].variables() if programs else {}
                 start(supervisor.CLEANUP, base, series.folder / "cleanup.log", lambda _line: None)

@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Send a generator's share of the calls that the first generator planned. Documented in plugins/modules/_share.py."""
+"""Send this load generator's part of the API calls that the first load generator planned.
+
+Documented in plugins/modules/_share.py.
+"""
 
 from __future__ import annotations
 

@@ -13,4 +13,4 @@ class ActionModule(ProgressAction):
     phase = "cleanup"
     runs_in_check_mode = True
     deadline_moves = True
-    takes_lease_back = True  # the cleanup playbook reuses its work folder, even after an interruption
+    takes_lease_back = True  # run even if the work folder's lease was revoked, because every cleanup reuses the folder

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory imp
 
 SPEC: dict[str, dict[str, object]] = {
     "requirements": {"type": "list", "elements": "str", "required": True},
-    "dest": {"type": "str", "required": True},  # expanded on the host, not here
+    "dest": {"type": "str", "required": True},  # a str, not a path, so that it is expanded on the target host
     "cache": {"type": "path", "required": True},
     "wheels": {"type": "path"},
     "python": {"type": "str"},
@@ -25,7 +25,7 @@ SPEC: dict[str, dict[str, object]] = {
 
 class ActionModule(DeliveringAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Use the playbook's Python if it has the libraries. Otherwise upload them, unless the host has them."""
+        """Provide the load engine's libraries, uploading them only if the playbook's Python and the host lack them."""
         options = self.validate_argument_spec(SPEC)[1]
         wanted = options["requirements"]
         here = getattr(self._connection, "transport", "") in ("local", NAMESPACES)

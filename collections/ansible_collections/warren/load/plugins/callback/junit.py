@@ -140,7 +140,7 @@ class CallbackModule(CallbackBase):
         self._logged: dict[str, PhaseLog] = {}
         self._default_path_checked = False
 
-    # Ansible's hooks. They must not raise: Ansible would only print a warning, and the report would be lost.
+    # Ansible calls the hooks below. An exception in a hook would only print a warning, and the report would be lost.
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         self._safely(self._on_playbook_start, playbook)
@@ -241,8 +241,8 @@ class CallbackModule(CallbackBase):
             return
         if action == "judge" and "judgements" not in data:
             if not data.get("msg"):
-                return  # this call only validated the objectives
-            # Judging failed. The role continues so that it can write the results, but this is still an error.
+                return  # the judge module only validated the objectives, so there is nothing to record
+            # Record a failure of the judge module as an error, although the role continues and writes the results.
             self._record_phase(result, phase, "error", _message(self._masked_result(result)))
             return
         self._record_phase(result, phase, "passed")
@@ -261,7 +261,7 @@ class CallbackModule(CallbackBase):
         if phase is not None:
             self._record_phase(result, phase, "error", message)
             if action == "report":
-                # If templating the arguments failed, they name a folder that does not exist, so ignore them.
+                # Use the task's arguments only if their results folder exists, because templating may have failed.
                 run = _run_from_arguments(result)
                 self._record_run(action, {**data, **run} if os.path.isdir(run.get("results_path", "")) else data)
                 self._write()
@@ -270,7 +270,7 @@ class CallbackModule(CallbackBase):
             return
         red = [case.message for case in self._cases.values() if case.state in RED and case is not self._playbook]
         if action in _VERDICT_ACTIONS and red and (self._green is False or message in red):
-            return  # this task only fails the run, for reasons already in the objective and phase cases
+            return  # the failure is already reported in the test case of an objective or a phase
         task = str(result.task.get_name())
         name = f"[{host_of(result)}] {task}"
         self._add_case(Case(TASKS, name, "error", self._seconds(result), "task-failed", message, _details(data)))
@@ -333,7 +333,7 @@ class CallbackModule(CallbackBase):
             self._green = data.get("green")
             self._properties["verdict"] = str(data.get("verdict"))
             for judgement in data["judgements"]:
-                if _MASKED not in str(judgement):  # masked judgements are read from results.json later
+                if _MASKED not in str(judgement):  # a judgement that Ansible redacted is read from results.json later
                     self._add_case(objective_case(judgement), write=False)
 
     def _record_phase(
@@ -379,7 +379,8 @@ class CallbackModule(CallbackBase):
         for case in cases:
             existing = self._cases.get((case.classname, case.name))
             if existing is None:
-                self._cases[case.classname, case.name] = case  # already masked, except for the paths of attachments
+                # The test case's secrets are already masked, and the paths of its attachments must stay unchanged.
+                self._cases[case.classname, case.name] = case
             elif existing.state not in RED:
                 # A phase can stop early without failing its task, so take the failure from results.json.
                 if case.state in RED:

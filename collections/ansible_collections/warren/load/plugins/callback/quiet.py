@@ -92,10 +92,10 @@ TALKING = (
     *STEPS,
     *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
 )
-# These stages of action _run print no progress lines, so they do get a "still running" line.
+# These stages of a load test print no progress lines, so a "still running" line is printed for them.
 SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "prepare", "collect", "conclude", "finish")
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
-# Without `interpreter_python = auto_silent`, Ansible prints this once for every host.
+# Matches the warning that Ansible prints for every host unless `interpreter_python = auto_silent` is set.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
 SIGNS = (3.0, 10.0, 30.0)  # a task is reported as still running after these seconds, then once a minute
 FEW = 3  # maximum hosts to list by name; beyond this, only the count is shown
@@ -149,8 +149,8 @@ class CallbackModule(Default):
         logging.getLogger("ansible").addFilter(self._filter_log)
         self._play: Any = None
         self._already_shown: set[str] = set()
-        # The start time and task object of each running task, by (host, task id). A SIGALRM handler reports slow tasks,
-        # because a printing thread would be unsafe in the process that forks Ansible's workers.
+        # _running_tasks maps (host, task id) to the start time and task object of each running task.
+        # A SIGALRM handler reports slow tasks, because a thread is unsafe in the process that forks Ansible's workers.
         self._running_tasks: dict[tuple[str, str], tuple[float, Any]] = {}
         self._last_alarm = 0.0  # when the SIGALRM handler last ran
         signal.signal(signal.SIGALRM, self._on_alarm)
@@ -288,7 +288,7 @@ class CallbackModule(Default):
             )
             if text not in self._already_shown:
                 self._display.display(text, color=C.COLOR_CHANGED)
-            if result.task.check_mode:  # check mode changes nothing, so a repeated task would report this again
+            if result.task.check_mode:  # in check mode, a repeated task would report the same change again
                 self._already_shown.add(text)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
@@ -303,7 +303,7 @@ class CallbackModule(Default):
             return
         self._print_task_line("FAILED", self.host_label(result), result.task, C.COLOR_ERROR)
         message = untrusted.lines(str(result.result.get("msg", "")).strip()).replace("\n", "\n  ")
-        # A run that defers a failure until after cleanup raises it again, so do not repeat the message.
+        # Print each failure message only once, because a run raises a deferred failure again after its cleanup.
         self._display.display(f"  {'as above' if message in self._already_shown else message}", color=C.COLOR_ERROR)
         self._already_shown.add(message)
         extra = {

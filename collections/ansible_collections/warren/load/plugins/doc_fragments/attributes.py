@@ -6,7 +6,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """The attributes of every module, and sections that several modules add to them."""
+    """Documentation of the Ansible attributes that all modules share, plus fragments for groups of modules."""
 
     DOCUMENTATION = r"""
 attributes:

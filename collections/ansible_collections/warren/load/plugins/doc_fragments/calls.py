@@ -6,7 +6,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """What every module that measures calls is told about them."""
+    """Documentation of the options shared by the modules that send API calls and measure their latency."""
 
     DOCUMENTATION = r"""
 options:

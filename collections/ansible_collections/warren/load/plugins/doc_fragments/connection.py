@@ -6,7 +6,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """How every module that talks to a cluster is told where it is."""
+    """Documentation of the options for connecting to a cluster: manager addresses, API version and TLS."""
 
     DOCUMENTATION = r"""
 requirements:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 
 class ModuleDocFragment:
-    """What every phase of a run is told."""
+    """Documentation of the options that all phases of a load test share, such as the run id and the work folder."""
 
     DOCUMENTATION = r"""
 options:

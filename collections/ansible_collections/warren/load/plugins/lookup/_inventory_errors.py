@@ -47,7 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources, magic
 
 DEFAULT = "/etc/ansible/hosts"
-# If one of these is set, a run needs no inventory hosts, or a later check explains their absence better.
+# With any of these settings, an inventory without hosts is either valid or better explained by a later check.
 TARGETS = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox")
 
 
@@ -82,8 +82,8 @@ class LookupModule(LookupBase):
             return [f"Inventory {source} contains no inventory file: add one, or correct the path."]
         failed = [file for file in files if file not in parsed]
         if not needs_hosts and failed != files:
-            # Ignore a failing inventory plugin: the provider's role queries the cloud itself, and must still be able to
-            # remove hosts.
+            # Ignore a failing inventory plugin, so that the user can still remove cloud hosts.
+            # The cloud provider's role does not need the plugin, because the role queries the cloud itself.
             failed = [file for file in failed if not self._configures_plugin(file)]
         if not failed:
             return []

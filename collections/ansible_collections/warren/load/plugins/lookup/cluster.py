@@ -42,7 +42,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-# Cache by host. Ansible forks a worker for one task on one host, and the settings cannot change during that task.
+# The settings are cached by host: Ansible forks a worker for each task and host, and they cannot change within a task.
 _cache: dict[str, Settings] = {}
 
 

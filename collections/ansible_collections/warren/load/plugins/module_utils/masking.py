@@ -27,13 +27,14 @@ _WORDS = (
 _SECRET_NAME = rf"{_WORDS}|_(?:pass|pwd|pw|psk)$"
 # Name suffixes for information about a secret, such as its location or length, rather than the secret itself.
 _METADATA_SUFFIX = r"_(file|path|dir|prompt|method|length|count|expiry|name)$"
-# The end of an API error message (see api/errors.py). Such messages are keys of error counts, not names of secrets.
+# Matches the end of an API error message (see api/errors.py).
+# Error messages are used as the keys of error counts, and must not be mistaken for the names of secrets.
 _ERROR = r" \([A-Za-z_]+\)$"
 # Warren RPCs whose names contain "Secret" or "Token". The text after `DeleteSecret:` is an error, not a secret.
 CALLS = ("CreateSecret", "DeleteSecret", "ListSecrets", "GetSecretByName", "GenerateJoinToken")
 _NO_CALL = "(?-i:" + "".join(rf"(?<!\b{start})" for start in ("Create", "Delete", "List", "GenerateJoin")) + ")"
 # Matches the name of a secret, with an optional suffix such as `_value`.
-# `token_file` does not match, because its value is a path.
+# A name such as `token_file` does not match, because its value is a path and not a secret.
 _NAME = rf"(?:{_WORDS})s?(?:[_-]?(?:data|value|text|string|hash|base64|b64|id|key|\d{{1,3}}))?"
 # Ordinary prose after a secret's name, which must not be masked: `there are no credentials: set AWS_PROFILE`.
 _PROSE = r"(?:and|cannot|has|is|must|not|secret|set|was)[ \t]+[a-z-]"
@@ -50,14 +51,14 @@ _ASSIGNMENT = (
     rf"{_BLANKS}"
 )
 # Matches a value that has an upper-case letter, a lower-case letter and a digit.
-# If no `=` or `:` follows a name such as `password`, any other kind of text after the name is usually prose.
+# Without `=` or `:` after a name such as `password`, only such mixed text is masked, because other text is often prose.
 _MIXED = (
     r"""(?-i:(?=[^\s"',;]{0,400}?[a-z])(?=[^\s"',;]{0,400}?[A-Z])(?=[^\s"',;]{0,400}?\d)"""
     r"""(?:[^\s"',;\\]|\\(?!\\{0,16}["'])){8,400})"""
 )
 
-# Each pattern is paired with keywords, one of which must occur for it to match. Checking the keywords first skips most
-# lines quickly. Repetitions are bounded so that untrusted text cannot make a search slow.
+# Each pattern below is paired with keywords, and is tried only on text that contains one of them, which saves time.
+# The patterns have bounded repetitions, so that untrusted text cannot make a search slow.
 _NAME_HINTS = ("passw", "pswd", "passp", "passc", "secret", "token", "credential", "key")
 _KEY = r"PRIVATE KEY(?: BLOCK)?-----"
 _MULTILINE_PATTERNS = (
@@ -104,8 +105,8 @@ _LINE_PATTERNS = (
         _NAME_HINTS,
         rf"(?P<kept>{_NO_CALL}{_NAME}{_ASSIGNMENT}\[)(?!\(removed\))(?:[^\]\n]{{1,400}}(?=\])|[^\]\n]{{400,}})",
     ),
-    # Assignments: token=abc, "password": "abc", {\"api_key\":\"abc\"}. Stricter rules follow for short names like
-    # `pass`.
+    # Match assignments such as token=abc, "password": "abc" and {\"api_key\":\"abc\"}.
+    # Short names such as `pass` have their own, stricter patterns below.
     (_NAME_HINTS, rf"(?P<kept>{_NO_CALL}{_NAME}{_ASSIGNMENT}){_VALUE}"),
     (
         ("_pass", "-pass", "_pw", "-pw", "psk", "pwd"),
@@ -147,7 +148,7 @@ _HINTS = tuple({hint for hints, _form in (*_MULTILINE_PATTERNS, *_LINE_PATTERNS)
 # Values too ordinary to mask everywhere: a word, words joined by - _ or ., or a number of up to 9 digits.
 _WORD = r"[A-Za-z]?[a-z]*(?:[-_.][a-z]+)*|\d{1,9}"
 _LONGEST_WORD = 19
-_LONGEST_PARTIAL = 400  # maximum length of a known secret whose partly masked variants are also masked
+_LONGEST_PARTIAL = 400  # known secrets up to this length are also recognised when a part of them is already masked
 
 
 @functools.cache

@@ -23,8 +23,8 @@ PROFILE = 64 * MEGABYTE  # maximum size of an uncompressed profile; a large prog
 PROFILE_FIELDS = 500_000  # maximum number of samples, locations, functions and strings in a profile
 DEPTH = 60  # maximum nesting depth of a JSON document or a module result
 
-# Terminal escape sequences (colours, titles, cursor movement) and other characters that can distort output: C0 and C1
-# controls, line separators, text direction marks, invisible tags, and lone surrogates.
+# The patterns below match terminal escape sequences (colours, titles, cursor movement) and unsafe characters.
+# Unsafe characters are C0 and C1 controls, line separators, text direction marks, invisible tags and lone surrogates.
 _SEQUENCES = (
     r"(?:\x1b\[|\x9b)[0-?]*[ -/]*[@-~]|(?:\x1b\]|\x9d)[^\x07\x1b\x9c\x9d\n]*(?:\x07|\x1b\\|\x9c)|\x1b[ -/]*[0-~]"
 )

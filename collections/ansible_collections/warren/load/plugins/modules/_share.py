@@ -2,7 +2,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Send one generator's share of a schedule of calls."""
+"""Send one load generator's part of the planned API calls, when several generators share the load."""
 
 from __future__ import annotations
 

@@ -61,7 +61,7 @@ class BoundedHandler(BaseHTTPRequestHandler):
         return good
 
     def log_message(self, format: str, *arguments: t.Any) -> None:  # noqa: A002
-        """Log nothing, because untrusted clients could fill the disk."""
+        """Log nothing, because untrusted clients could otherwise fill the disk with log lines."""
 
 
 class BoundedServer(ThreadingHTTPServer):

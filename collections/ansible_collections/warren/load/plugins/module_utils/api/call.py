@@ -50,9 +50,9 @@ class Call:
         self.reply: bytes | bytearray = b""  # bytes received so far; includes the length prefix until complete
         self.error: BaseException | None = None
         self.over = False
-        self.then: Callable[[], None] | None = None  # callback, run as soon as the call ends
-        # The event loop time at which the request was fully sent.
-        # It is None if the request was sent immediately, and infinity while the request waits to be sent.
+        self.then: Callable[[], None] | None = None  # an optional callback that runs as soon as the call ends
+        # sent_at is the event loop time at which a delayed request was fully sent.
+        # sent_at is None if the request was sent immediately, and infinity while the request waits to be sent.
         self.sent_at: float | None = None
 
     @property

@@ -127,7 +127,8 @@ def tls_context(resolved: Resolved) -> ssl.SSLContext:
         try:
             with os.fdopen(handle, "wb") as file:
                 file.write(b"\n".join(resolved.client_pem))
-            context.load_cert_chain(path, password="")  # without a password, OpenSSL would prompt on the terminal
+            # Pass an empty password, because OpenSSL would otherwise prompt on the terminal for an encrypted key.
+            context.load_cert_chain(path, password="")
         except ssl.SSLError as error:
             raise SecurityError(
                 "the client certificate (warren_load_client_cert_file) and its key do not match, are not PEM, or the "
@@ -368,7 +369,7 @@ def open_channel(address: str, resolved: Resolved, *, own_connection: bool = Fal
         ("grpc.max_receive_message_length", untrusted.REPLY),
         ("grpc.max_send_message_length", -1),
         ("grpc.initial_reconnect_backoff_ms", 100),
-        ("grpc.min_reconnect_backoff_ms", 5000),  # despite its name, this is the connect timeout
+        ("grpc.min_reconnect_backoff_ms", 5000),  # despite its name, this option is the connect timeout
         ("grpc.max_reconnect_backoff_ms", 1000),
         ("grpc.use_local_subchannel_pool", int(own_connection)),
     )

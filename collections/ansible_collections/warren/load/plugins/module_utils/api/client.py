@@ -23,7 +23,7 @@ CALL_TIMEOUT = 10.0  # seconds; the same timeout as Warren's own CLI
 
 
 def whole(method: str, reply: bytes | None) -> bytes:
-    """Return a reply from Client.raw(). Raises WarrenError if gRPC reported success but delivered no message."""
+    """Return the encoded ``reply``. Raises WarrenError if it is None: gRPC reported success but gave no message."""
     if reply is None:
         raise classify("INTERNAL", "the reply is an incomplete message", method)
     return reply
@@ -116,7 +116,7 @@ async def detect_dialect(address: str, resolved: Resolved, timeout: float = CALL
     """Detect the dialect of the manager at ``address`` by checking whether it implements ListContainers."""
     async with Client(address, resolved, Dialect.CONTAINERS) as client:
         try:
-            # No node has this id, so the reply is empty however many containers exist.
+            # Filter by a node id that does not exist, so that the reply is empty however many containers there are.
             await client.call("ListContainers", message("ListContainersRequest")(node_id="-"), timeout)
         except Unimplemented:
             return Dialect.TASKS

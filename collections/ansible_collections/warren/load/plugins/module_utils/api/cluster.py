@@ -248,7 +248,7 @@ class Cluster:
                 last: WarrenError = error
                 named = self._by_raft_address(error.raft_address)
                 # Managers with stale leader information could redirect us to each other forever.
-                # So after every second redirect, look up the leader again instead of following the redirect.
+                # To avoid a redirect loop, look up the leader again instead of following every second redirect.
                 self._leader = named if redirects % 2 else None
             except (NoLeader, Unreachable, DeadlineExceeded, OutcomeUnknown) as error:
                 last = error
@@ -297,9 +297,10 @@ class Cluster:
                 return Created("found", service, attempts, unknown)
 
     async def _find_service_after_barrier(self, name: str, sent_at: float, end: float) -> t.Any:
-        """Wait until a write sent at ``sent_at`` (monotonic) can no longer apply, then return the service or None.
+        """Return the service ``name``, or None if it does not exist, after a create whose outcome is unknown.
 
-        Raises WarrenError if the outcome cannot be determined before ``end``.
+        First waits until the create, sent at monotonic time ``sent_at``, can no longer take effect. Raises WarrenError
+        if the outcome cannot be determined before the deadline ``end``.
         """
         wait = sent_at + ENQUEUE_TIMEOUT + ENQUEUE_SLACK - time.monotonic()
         if time.monotonic() + wait > end:

@@ -44,7 +44,8 @@ _ERROR_NAMES = (
 ERRORS = _ERROR_NAMES.split()  # HTTP/2 error names, indexed by error code
 PROTOCOL_ERROR, REFUSED_STREAM, CANCEL = 1, 7, 8
 WINDOW_MAX = STREAM_MAX = 2**31 - 1
-STREAM_LAST = STREAM_MAX - (1 << 21)  # beyond this stream id, a connection takes no new calls, as ids will run out
+# A connection takes no new calls beyond this stream id, because it is about to run out of ids.
+STREAM_LAST = STREAM_MAX - (1 << 21)
 WINDOW_DEFAULT = 65535
 WINDOW_GIVEN = WINDOW_MAX  # our receive window: bytes that a server may send before it needs a WINDOW_UPDATE
 FRAME_MAX = 16384  # maximum frame payload, in bytes
@@ -56,7 +57,8 @@ _CODE_NAMES = (
     "UNAUTHENTICATED"
 )
 CODES = _CODE_NAMES.split()  # gRPC status names, indexed by status code
-# gRPC status codes for RST_STREAM errors (default INTERNAL), and for plain HTTP replies from proxies (default UNKNOWN).
+# The next two tables map RST_STREAM errors and the HTTP statuses of proxies to gRPC status codes.
+# An unlisted RST_STREAM error becomes INTERNAL, and an unlisted HTTP status becomes UNKNOWN.
 OF_RESET = {
     "REFUSED_STREAM": "UNAVAILABLE",
     "CANCEL": "CANCELLED",
@@ -482,8 +484,8 @@ class Connection(asyncio.Protocol):
         if name == "REFUSED_STREAM":  # the server did not process the call (RFC 9113, 8.7)
             self._owner.again(call, why, refused=True)
             if call.refusals > 1:
-                # The server may still count a finished call against its stream limit. Retry only when another call
-                # ends, or at the next deadline check.
+                # Do not retry at once, because the server may still count a finished call against its stream limit.
+                # The refused call is retried when another call ends, or at the next deadline check.
                 return
         elif name == "CANCEL" and call.deadline <= self.loop.time():  # the server also enforces the deadline
             call.expire()

@@ -31,11 +31,11 @@ if t.TYPE_CHECKING:
     from .dialect import Dialect
 
 LOOK_PERIOD = 0.1  # maximum seconds between checks for cancelled and timed-out calls
-SWEEP_PERIOD = LOOK_PERIOD  # deprecated alias
+SWEEP_PERIOD = LOOK_PERIOD  # a deprecated alias of LOOK_PERIOD
 FINEST = 0.001  # resolution of deadline checks, in seconds
 TIMEOUT_MAX = 99_999_999  # maximum call timeout in ms; the grpc-timeout header allows at most eight digits
 REFUSALS = 4  # maximum retries of a call that the server refuses; the first retry is immediate
-REQUESTS_KEPT = 1024  # encoded requests cached per method, because a load plan repeats its requests
+REQUESTS_KEPT = 1024  # maximum encoded requests cached per method; a load test repeats its requests
 RECONNECT_PAUSE = 0.1  # seconds to wait after a failed attempt to reconnect
 CONNECT_TIMEOUT = 5.0  # timeout in seconds for one connection attempt
 # HPACK static table encodings of whole header fields and of header names (RFC 7541, appendix A).
@@ -169,7 +169,8 @@ class LeanClient:
                 ":method": "POST",
                 ":scheme": "https" if self._context else "http",
                 ":path": self.dialect.path(method),
-                ":authority": self._resolved.server_name if self._context else self.address,  # as the gRPC library does
+                # Choose the :authority header in the same way as the gRPC library.
+                ":authority": self._resolved.server_name if self._context else self.address,
                 "te": "trailers",
                 "content-type": "application/grpc",
                 "user-agent": "warren.load",

@@ -65,7 +65,7 @@ def node_prefix(run_id: str) -> str:
 
 
 def adding_run(node_id: str) -> str | None:
-    """Return the id of the run that added a hollow node, or None for any other node."""
+    """Return the id of the run that added a hollow (simulated) worker node, or None for any other node."""
     match = _NODE.fullmatch(node_id)
     return match.group(1) if match else None
 

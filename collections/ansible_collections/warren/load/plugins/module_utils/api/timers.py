@@ -22,7 +22,8 @@ HEALTH_CHECK = 30.0  # default interval of container health checks
 MINUTE = 60.0  # not a Warren timer; other software on the hosts often runs once a minute
 NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # worst case until a silent node is marked down
 CYCLES = 4  # a latency measurement must cover this many cycles of the longest timer
-# The minimum seconds of a latency measurement, by scale. In a small cluster, the metrics timer is the slowest.
+# The minimum seconds of a latency measurement, by test scale.
+# In a small cluster, the slowest timer that matters is the one that refreshes Warren's metrics.
 WINDOWS = {"small": CYCLES * METRICS_TICK}
 WINDOW = CYCLES * HEALTH_CHECK  # the minimum seconds of a latency measurement at every scale not in WINDOWS
 # The intervals, in seconds, of the periodic work that could cause recurring stalls.

@@ -112,8 +112,8 @@ class ClockStep(Kind):
 
     def undo(self, plan: Plan) -> str:
         wrong = _wall_clock_offset() - plan["difference"]
-        # A time service such as NTP may have corrected the clock already. Assume so if the clock's error is at least as
-        # close to 0 as to the injected offset.
+        # A time service such as NTP may have corrected the clock already.
+        # Leave the clock alone if its error is at least as close to 0 as to the injected offset.
         if abs(wrong - plan["offset"]) >= abs(wrong):
             return f"the clock of {plan['name']} was right already"
         _set_clock(_now() - plan["offset"])

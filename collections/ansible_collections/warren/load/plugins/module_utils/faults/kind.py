@@ -21,18 +21,18 @@ class Plan(TypedDict, total=False):
     """
 
     name: str
-    pid: int  # kill, pause: the id of the target process
-    start_time: str  # kill, pause: the start time of that process, to detect a reused pid
-    ports: list[int]  # cut: the TCP ports whose packets are dropped
-    preference: int  # cut: the priority of the routing rules
-    interface: str  # packet_loss: the network interface that drops packets
-    loss: float  # packet_loss: the percentage of packets to drop
-    file: str  # slow_disk: the path of io.max
-    during: str  # slow_disk: the line of io.max during the fault
-    before: str  # slow_disk: the line that restores the old limits
-    offset: float  # clock_step: the seconds by which the clock is stepped
-    difference: float  # clock_step: wall clock minus monotonic clock before the fault
-    memory: int  # memory_pressure: the MB to allocate
+    pid: int  # for kill and pause faults: the id of the target process
+    start_time: str  # for kill and pause faults: the target process's start time, to detect a reused pid
+    ports: list[int]  # for a network cut fault: the TCP ports whose packets are dropped
+    preference: int  # for a network cut fault: the priority of the routing rules that drop the packets
+    interface: str  # for a packet_loss fault: the network interface that drops packets
+    loss: float  # for a packet_loss fault: the percentage of packets to drop
+    file: str  # for a slow_disk fault: the path of the cgroup's io.max file
+    during: str  # for a slow_disk fault: the line to write to the cgroup's io.max file to throttle the disk
+    before: str  # for a slow_disk fault: the line to write to the cgroup's io.max file to restore the old limits
+    offset: float  # for a clock_step fault: the seconds by which the clock is stepped
+    difference: float  # for a clock_step fault: wall clock minus monotonic clock before the fault
+    memory: int  # for a memory_pressure fault: the MB to allocate
 
 
 class FaultError(Exception):

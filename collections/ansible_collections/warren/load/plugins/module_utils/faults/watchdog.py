@@ -281,7 +281,7 @@ class Watchdog:
             mtime = self._lease_mtime()
             if mtime != last_mtime:
                 renewed, last_mtime = now, mtime
-            # If the fault's folder was removed, nobody can renew the lease or find our pid to signal us.
+            # Also end the fault if its folder was removed: nobody could then renew the lease or signal the watchdog.
             if mtime is None or (self.state.lease and now - renewed >= self.state.lease):
                 return "lease"
             time.sleep(min(LOOK, max(0.0, deadline - now)))
@@ -345,7 +345,7 @@ def _undo_from_record(fault_dir: str, kind: Kind, final_state: str, undone_by: s
             state.state, state.undone_by, state.outcome = "undone", "restart", f"{state.name}'s host rebooted"
         try:
             _write_state(fault_dir, state)
-        except OSError as error:  # the record stays active, so the next caller repeats the undo
+        except OSError as error:  # the fault stays recorded as active, so a later call undoes it again
             state.error = state.error or _error_message(error, state)
     return state
 

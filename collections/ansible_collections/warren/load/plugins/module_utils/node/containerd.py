@@ -38,7 +38,7 @@ UNPACKED = "extract-"  # name prefix of a snapshot whose image layer is still be
 RUNNING, STOPPED = "running", "stopped"
 STATES = {"CREATED": STOPPED, "STOPPED": STOPPED} | dict.fromkeys(("RUNNING", "PAUSED", "PAUSING", "UNKNOWN"), RUNNING)
 IDENTIFIER = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
-LISTS = "ctr's lists"  # source name in the report of unparsable records
+LISTS = "ctr's lists"  # how the report of unparsable records refers to the output of ctr's list commands
 
 
 class ContainerdError(Exception):
@@ -92,7 +92,7 @@ def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], N
             tasks[words[0]] = STATES[words[2]]
         else:
             bad.append(line)
-    # An unparsable line could be any container's task, so a missing task no longer proves that a container stopped.
+    # A container without a task is stopped, unless a line was unparsable: that line could be the container's task.
     found = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
     if unreadable is not None:
         for line in [*(name for name in names if name and name not in found), *bad]:

@@ -34,8 +34,8 @@ TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\
 # Matches ctr's own log messages, such as deprecation warnings, but not "cannot unmarshal", which means a lost event.
 REMARK = re.compile(r"(?:ctr: |time=\S+ level=)(?!.*cannot (?:un)?marshal)")
 UNREADABLE = "unreadable"  # the event type recorded for a line that cannot be parsed
-# A wrapper that execs its arguments after asking the kernel for SIGKILL (9) when its parent dies (PR_SET_PDEATHSIG, 1).
-# Without it, ctr would keep running if the sampler were killed.
+# This Python one-liner runs a command that gets SIGKILL (9) when its parent dies (PR_SET_PDEATHSIG, 1).
+# Without the one-liner, `ctr events` would keep running if the sampler were killed.
 MORTAL = "import ctypes, os, sys; ctypes.CDLL(None).prctl(1, 9); os.execvp(sys.argv[1], sys.argv[1:])"
 WATCH_FILE = "containers.csv"
 _WATCH_LINE = re.compile(

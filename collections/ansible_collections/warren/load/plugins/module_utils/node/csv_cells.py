@@ -10,7 +10,8 @@ from __future__ import annotations
 
 import re
 
-# The pattern allows leading apostrophes, so that text that already has them survives cell() and unguarded() unchanged.
+# Matches text that looks like a spreadsheet formula, even after leading apostrophes.
+# Text that already starts with an apostrophe is therefore unchanged by escaping and then unescaping it.
 _FORMULA = re.compile(r"'* *[=+\-@\t\r\n]")
 _HARMLESS = re.compile(r"-|[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?", re.ASCII)
 _SPECIAL = re.compile(r'[,"\r\n]')

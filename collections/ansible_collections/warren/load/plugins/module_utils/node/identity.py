@@ -23,7 +23,8 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
 MARK = "WARREN_LOAD_PROCESS"  # environment variable that marks the processes that we start
-_MARK_VALUE = re.compile(r"([0-9]{1,9}):([^:]*):(.*)", re.DOTALL)  # argument count, hash of the arguments, pid file
+# The value of the MARK variable has the form `argument count:hash of the arguments:path of the pid file`.
+_MARK_VALUE = re.compile(r"([0-9]{1,9}):([^:]*):(.*)", re.DOTALL)
 
 
 @dataclass(frozen=True)

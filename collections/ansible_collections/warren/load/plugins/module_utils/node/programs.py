@@ -17,7 +17,7 @@ from typing import TypedDict
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands
 
-ANY = "any"  # a script, or a format that does not name its platform
+ANY = "any"  # the platform reported for a script, or for a file format that does not name its platform
 MACHINES = {3: "386", 40: "arm", 62: "amd64", 183: "arm64", 243: "riscv64"}  # ELF machine number to GOARCH
 NAMES = {"x86_64": "amd64", "amd64": "amd64", "aarch64": "arm64", "arm64": "arm64", "riscv64": "riscv64"}
 SYSTEMS = {"linux": "Linux", "darwin": "macOS", "windows": "Windows", "freebsd": "FreeBSD"}  # keyed by GOOS

@@ -104,7 +104,7 @@ def foreign(path: str) -> str:
 def made_here(path: str) -> bool:
     """Return whether this collection created the folder or one of its parents, after resolving symlinks."""
     real = os.path.realpath(path)
-    # Look for marker files twice, because a concurrent task may mark and change an old folder between the checks.
+    # Look for marker files twice: between the checks, a concurrent task may add a marker to an old, unmarked folder.
     if _in_marked(real) or _unmarked_state_folder(real) or _in_marked(real):
         return True
     return _holds_only_ours(real) and bool(os.listdir(real))
@@ -124,7 +124,7 @@ def remove(path: str) -> None:
     """Remove a file, a link, or a folder that we created, if it exists. Raises StateFolderError or OSError."""
     check_removal(path)
     if os.path.lexists(path):
-        # Give an old state folder its marker file first, because this path may be the only proof that it is ours.
+        # Add a marker file to an old, unmarked state folder first: the path to remove may be the only proof it is ours.
         _migrate(os.path.dirname(path))
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path, ignore_errors=True)
@@ -189,8 +189,8 @@ def _open_folder(path: str, make: bool) -> int:
                 if not stat.S_ISLNK(status.st_mode):
                     raise type(error)(error.errno, error.strerror, where) from error
                 links += 1
-                # Follow trusted symlinks, such as /tmp on macOS. A link is unsafe if other users can write to its
-                # parent, or if it is the last component.
+                # Follow trusted symlinks, such as /tmp on macOS.
+                # A link is unsafe if other users can write to its parent, or if it ends the path.
                 if not private or not names or status.st_uid not in _trusted_uids() or links > MOST_LINKS:
                     raise StateFolderError(
                         f"{where} is a link owned by {user_name(status.st_uid)}, and is not followed: remove it, or "

@@ -39,7 +39,8 @@ COMPUTING = 0.1  # a starting program that uses at least this share of a core is
 MOST_WAITS = 10  # a starting program that keeps using CPU gets up to this multiple of ready_timeout to become ready
 KEPT_LOGS = 9  # the number of rotated logs kept from earlier starts
 TAIL_LINES = 20
-USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)  # Warren prints it after any error
+# Matches the usage text that Warren prints after any error.
+USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)
 TAIL = 16384  # bytes read from the end of a log to find its last lines
 
 
@@ -264,7 +265,7 @@ class _Child:
         environment = {**os.environ, **program.environment, **mark(program.pid_file, program.argv)}
         try:
             with open(program.log_file, "ab") as log:  # append mode allows truncating the log while in use
-                os.chmod(program.log_file, 0o600)  # it may hold tokens
+                os.chmod(program.log_file, 0o600)  # the log may contain tokens
                 # Ansible's run_command cannot start a process that outlives the module.
                 self._process = subprocess.Popen(  # pylint: disable=ansible-bad-function
                     program.argv,
@@ -301,7 +302,7 @@ class _Unit:
         self.unit = program.unit
         _keep_old_logs(program)
         with open(program.log_file, "wb"):
-            os.chmod(program.log_file, 0o600)  # it may hold tokens
+            os.chmod(program.log_file, 0o600)  # the log may contain tokens
         # Units and the journal are world-readable, so secrets go into a private script.
         script = f"{program.pid_file}.start"
         environment = {**program.environment, **mark(program.pid_file, program.argv)}
@@ -372,7 +373,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
             return
         if time.monotonic() - began > waits * program.ready_timeout:
             # Keep waiting while the program uses CPU: at startup, Warren generates a 4096-bit RSA key.
-            # The time for that varies randomly, and can be minutes on a slow host.
+            # Generating an RSA key takes a random time, which can be minutes on a slow host.
             usage = process_table.usage(child.pid)
             before, cpu = cpu, (usage.cpu if usage else None) or 0.0
             computing = cpu - before >= COMPUTING * program.ready_timeout

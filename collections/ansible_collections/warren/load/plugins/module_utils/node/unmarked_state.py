@@ -90,7 +90,7 @@ def _proves_node(path: str, inside: list[os.DirEntry[str]]) -> bool:
     banner = rb"(?m)^(Initializing|Starting|Joining) .*\n  Node ID: %s$|^Starting \d+ hollow workers \(simulator" % node
     if any(re.search(banner, _head(log)) for log in logs):
         return True
-    # A program that failed to start leaves only its log, with mode 0600. That is acceptable, but is not proof.
+    # A program that failed to start leaves only a log with mode 0600. Such a folder is allowed, but is not proof.
     _require(len(logs) == len(inside) and all(os.lstat(log).st_mode & 0o777 == 0o600 for log in logs))
     return False
 

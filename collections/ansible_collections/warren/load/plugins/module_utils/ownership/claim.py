@@ -13,7 +13,8 @@ import dataclasses
 import time
 
 RENEWAL = 20.0  # seconds between renewals of a claim while a phase runs
-# Seconds without a renewal before a run counts as dead. This allows for the time between phases, which has no renewals.
+# A run counts as dead if it has not renewed its claim on the cluster for this many seconds.
+# The timeout allows for the time between phases, during which the claim is not renewed.
 SILENCE = 90.0
 
 

@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
 # Seconds without a lease renewal before a remote owner's lock is stale.
-# This is long because the lease is not renewed while the cluster starts up.
+# The timeout is long because the lease is not renewed while the cluster starts up.
 SILENCE = 600.0
 
 LOOK = 2.5  # seconds to watch a lease file; a live owner renews its lease within this time

@@ -22,7 +22,7 @@ import warnings
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    # A Test checks the characters before and after a position in the text. Each is "" at the text's edge.
+    # A Test is a predicate on the characters before and after a position. At either end of the text, it gets "".
     Test = Callable[[str, str], object]
     # A Part compiles a subexpression into NFA steps that lead to a given step, and returns the first step's index.
     Part = Callable[["_Search", int], int]
@@ -183,7 +183,8 @@ def _character(written: str, ignore_case: bool) -> Callable[[str], object]:
 
 def _sequence(parts: list[Part]) -> Part:
     def add(search: _Search, then: int) -> int:
-        then = search.add(_always, then)  # so that repeating an empty group also counts towards the size limit
+        # Add a no-op step, so that repeating an empty group also counts towards the size limit.
+        then = search.add(_always, then)
         for part in reversed(parts):
             then = part(search, then)
         return then

@@ -18,7 +18,7 @@ from pathlib import Path
 from .. import untrusted
 from .profile import Frame, Label, Location, Profile, ProfileError, Sample, ValueType, nameless, totals
 
-LARGEST = untrusted.PROFILE  # deprecated alias
+LARGEST = untrusted.PROFILE  # a deprecated alias of the size limit for profiles
 
 GZIP = b"\x1f\x8b"
 LAYERS = 3  # maximum nested gzip layers: the server compresses a profile, and a proxy may compress it again

@@ -37,7 +37,7 @@ BUSY = 0.02  # minimum CPU use, as a fraction of a core, for a process to be rep
 FINE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
 MAINLY = 0.6  # a callee is named if it accounts for this fraction of its caller's CPU samples
 MOST = 5  # maximum sentences of each kind
-# If another function's memory shrank by this fraction of a function's growth, the memory may only have moved.
+# A function's growth may be memory that only moved, if another function shrank by this fraction of that growth.
 MOVED = 0.5
 NAMED = 3  # maximum processes to list by name; more are only counted
 Known = t.Sequence[tuple[str, str]]

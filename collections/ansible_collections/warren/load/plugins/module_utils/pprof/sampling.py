@@ -100,7 +100,7 @@ class _SizeClass(t.NamedTuple):
     probability: float
     born: float
     died: float
-    seen: float  # the part of `weight` that is certain: the sampled object itself
+    seen: float  # the size or count of the sampled object itself; the rest of `weight` is extrapolated
 
 
 def flat(sample: Sample) -> Iterable[str]:
@@ -255,7 +255,7 @@ def _samples_needed(places: int, alarm: float, power: float) -> float:
     """Return the expected number of sampled objects that a leak needs to be detected with probability ``power``."""
     first = math.ceil(math.log2(places / alarm))
     half = math.ceil(-math.log2(STILL))
-    # Split the allowed miss rate (1 - power) equally between the two conditions of leaks().
+    # leaks() tests the whole period and its second half, so give each test half of the allowed miss rate (1 - power).
     enough = (1 + power) / 2
     return max(_gamma_quantile(enough, first), 2 * _gamma_quantile(enough, half))
 

@@ -1,8 +1,10 @@
 ---
-# A run from another controller is visible only through its claim in the cluster. An unreachable cluster counts as unclaimed.
+# A run from another controller is visible only through its claim, a service that reserves the cluster.
+# An unreachable cluster counts as unclaimed.
 - name: Look for runs in progress
   warren.load.cluster_info:
-    # This controller may not have fetched our cluster's CA yet. Do not pin a certificate here, because the plan must report the first pin.
+    # Use no CA file for a cluster that these playbooks started, because this controller may not have fetched the CA yet.
+    # Do not pin a certificate here, because the run's plan must report when a certificate is first pinned.
     ca_file: "{{ none if cluster_settings.ours else cluster_settings.connection.ca_file }}"
     pin_file: ""
     watch_claims: true

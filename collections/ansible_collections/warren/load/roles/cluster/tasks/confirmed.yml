@@ -1,5 +1,5 @@
 ---
-# Asks cluster_question before something is removed. Without a terminal, the answer is no.
+# Asks the user the question in cluster_question before something is removed. Without a terminal, the answer is no.
 - name: Ask for confirmation
   ansible.builtin.pause:
     prompt: "{{ cluster_question.what }} {{ cluster_question.ask }} (yes or no)?"

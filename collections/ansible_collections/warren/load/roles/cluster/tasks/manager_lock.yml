@@ -1,5 +1,6 @@
 ---
-# Updates the lock that all controllers share. If its host is unreachable or not writable, only the claim in the cluster protects the run.
+# Updates the lock file that all controllers share.
+# If the lock's host is unreachable or not writable, the run is protected only by its claim, a service that reserves the cluster.
 - name: Update the lock on the first manager
   warren.load.run_lock:
     path: "{{ cluster_settings.first_manager_dir }}/locks/run.json"

@@ -10,7 +10,7 @@
   failed_when: false
   when: hetzner_hosts_settings.ssh_from | length == 0
 
-# The service answers over IPv6 if this machine has it, but the hosts only have IPv4.
+# Force IPv4: the lookup service would otherwise report this machine's IPv6 address, and the hosts only have IPv4.
 - name: Look up the public IPv4 address of this machine  # noqa: command-instead-of-module
   ansible.builtin.command:
     argv: [curl, --ipv4, --silent, --fail, --max-time, "15", "{{ hetzner_hosts_address_url }}"]

@@ -24,7 +24,7 @@ hollow_workers_files: >-
   {{ {hollow_workers_dir ~ '/warren-simulator.pyz': lookup('warren.load.simulator')}
      | combine({hollow_workers_dir ~ '/ca.crt': hollow_workers_ca.content} if hollow_workers_ca.content is defined else {})
      if hollow_workers_remote else {} }}
-# The command line of a single hollow worker, for a sandbox in which each has its own process so that a fault can hit just one.
+# The command line of a single hollow worker. A sandbox can run each worker in its own process, so that a fault can hit just one.
 hollow_workers_apart_argv: >-
   {{ [hollow_workers_cluster.python, hollow_workers_cluster.simulator, 'hollow-workers', 'start', '--node-id', item] + hollow_workers_fleet_ways }}
 hollow_workers_ways: "{{ ['--manager', hollow_workers_leader.api_address] + hollow_workers_cluster['_flags'].hollow }}"
@@ -32,8 +32,8 @@ hollow_workers_identity: >-
   {{ hollow_workers_cluster.found.founded | default((hollow_workers_first_manager.manager_founded | default({})).pid
      | default((hollow_workers_first_manager.manager_joined | default({})).pid | default(''))) }}
 hollow_workers_first_manager: "{{ hostvars[hollow_workers_cluster.manager_hosts[0] | default('localhost')] | default({}) }}"
-# Each host of the group workers runs one hollow worker with the host's name and address. A network namespace on the generator sees the generator's
-# files.
+# Each host of the group `workers` runs one hollow worker with the host's name and address.
+# hollow_workers_here is true if the host sees the generator's files, as a network namespace on the generator does.
 hollow_workers_here: "{{ ansible_connection | default('ssh') in ['local', 'warren.load.netns'] }}"
 hollow_workers_host_argv: >-
   {{ [hollow_workers_cluster.python if hollow_workers_here else generator_python | default('python3'),
@@ -62,5 +62,5 @@ hollow_workers_started: >-
 hollow_workers_leave: >-
   {{ hollow_workers_starts | selectattr('labels', 'defined') | selectattr('labels.run', 'equalto', 'yes') | list | length > 0 }}
 hollow_workers_starts: "{{ (hollow_workers_start | default({})).results | default([hollow_workers_start | default({})]) }}"
-# Stop the process only if it has these labels.
+# The hollow workers are stopped only if their process has these labels.
 hollow_workers_stop_only: {}

@@ -25,7 +25,7 @@
   warren.load.process:
     name: "{{ inventory_hostname }}"
     argv: "{{ hollow_workers_host_argv }}"
-    # Restart the workers for a new cluster, which does not know those of the previous cluster.
+    # Restart the hollow workers if the cluster was recreated, because they are not registered with the new cluster.
     identity: "{{ hollow_workers_identity }}"
     chdir: "{{ hollow_workers_cluster.worker_dir }}"
     files: "{{ hollow_workers_host_files }}"
@@ -33,7 +33,7 @@
     log_file: "{{ hollow_workers_cluster.worker_dir }}/log"
     labels: {role: hollow-worker, run: "{{ hollow_workers_for_run }}"}
     on_change: restart
-    # A worker that ran before a load test keeps running after it.
+    # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
     kept_labels: [run]
     wipe: ["{{ hollow_workers_cluster.worker_dir }}/stats.json"]
     unit: "warren-load-{{ hollow_workers_cluster.name }}-{{ hollow_workers_cluster.worker_dir | basename }}"

@@ -23,7 +23,7 @@
   ansible.builtin.include_tasks: prepare_remote_host.yml
   when: hollow_workers_remote and hollow_workers_cluster.fleet.count > 0
 
-# The node ids of this host's hollow workers now belong to other hosts.
+# Stop the hollow workers of a host that no longer gets any, because their node ids now belong to other hosts.
 - name: Stop the fleet of a host without a share
   ansible.builtin.include_tasks: stopped.yml
   when: hollow_workers_cluster.hollow_workers | int > 0 and hollow_workers_cluster.fleet.count == 0
@@ -32,7 +32,7 @@
   warren.load.process:
     name: "{{ hollow_workers_cluster.fleet.name }}"
     argv: "{{ hollow_workers_argv }}"
-    # Restart the workers for a new cluster, which does not know those of the previous cluster.
+    # Restart the hollow workers if the cluster was recreated, because they are not registered with the new cluster.
     identity: "{{ hollow_workers_identity }}"
     chdir: "{{ hollow_workers_dir }}"
     files: "{{ hollow_workers_files }}"
@@ -42,7 +42,7 @@
       workers: "{{ hollow_workers_cluster.hollow_workers }}"
       run: "{{ hollow_workers_for_run }}"
     on_change: restart
-    # A worker that ran before a load test keeps running after it.
+    # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
     kept_labels: [run]
     wipe: ["{{ hollow_workers_dir }}/stats.json"]
     unit: "{{ 'warren-load-%s-%s' | format(hollow_workers_cluster.name, hollow_workers_cluster.fleet.name) if hollow_workers_remote else omit }}"

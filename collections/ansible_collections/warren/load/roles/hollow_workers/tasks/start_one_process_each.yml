@@ -12,7 +12,7 @@
       workers_apart: "yes"
       run: "{{ hollow_workers_for_run }}"
     on_change: restart
-    # A worker that ran before a load test keeps running after it.
+    # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
     kept_labels: [run]
     ready_pattern: Hollow workers are running
     ready_timeout: "{{ hollow_workers_ready_timeout | warren.load._seconds('hollow_workers_ready_timeout') }}"

@@ -1,6 +1,7 @@
 ---
-# Cloud images by name, as in the templates of Lima 2.2. A dated release comes first, because its digest can be verified. The publisher removes it
-# after some months, and Lima then falls back to the latest image.
+# The cloud images by name, as in the templates of Lima 2.2.
+# Each list starts with a dated release, because its digest can be verified.
+# Publishers remove dated releases after some months, and Lima then falls back to the latest image.
 lima_hosts_images:
   ubuntu-24.04:
     - location: https://cloud-images.ubuntu.com/releases/noble/release-20260705/ubuntu-24.04-server-cloudimg-amd64.img

@@ -1,8 +1,9 @@
 ---
-# What a run is judged by. The first nine rows are the table "Performance Targets" of Warren's load testing guide, with its limits;
-# the others are its "Key Metrics" and what a trustworthy test needs beside them. Change limits, add rows and switch rows off in a file of
-# your own (warren_load_objectives_file), which needs to say only what differs: see docs/objectives.md.
-# plugins/module_utils/objectives/rows.py says what each key means.
+# The built-in objectives by which a run is judged.
+# The first nine rows and their limits come from the table "Performance Targets" in Warren's load testing guide.
+# The other rows are the guide's "Key Metrics", and further checks that a trustworthy test needs.
+# To change, add or disable rows, put only the differences in your own file (warren_load_objectives_file): see docs/objectives.md.
+# The keys of a row are explained in plugins/module_utils/objectives/rows.py.
 # Reword `sentence` freely, but never `junit_name`: CI servers track test cases by it.
 
 - id: manager-memory
@@ -130,7 +131,7 @@
   junit_name: Services are created fast enough.
   source: "load testing guide, Performance Targets: Service Creation; Key Metrics: > 1/s small, > 0.5/s large"
   statistic: rate
-  # The worse of the load's creates and the probe services. Without probes there is no overall figure.
+  # overall_rate is the lower of the creation rates of the load and of the probe services. It is missing if there are no probe services.
   path: create.overall_rate || create.rate
   best: create.overall_server_rate || create.server_rate
   unit: 1/s
@@ -159,7 +160,7 @@
   direction: below
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection, capacity]
   limits: {target: 5, acceptable: 10, critical: 30}
-  # Every container of the run is counted, and both stamps are the leader's: nothing is sampled and no clock of ours is in it.
+  # The value is exact, because every container of the run is counted and both timestamps come from the leader's clock.
   exact: true
   timed: false
   samples: containers
@@ -373,7 +374,7 @@
   if_missing: no size held
   advice: *capacity
 
-# The reads sample the whole time of the writes without a gap, however short it is, so their value decides and no interval.
+# The reads cover the whole creation period, however short, so these objectives are judged by their value without a confidence interval.
 - id: reads-during-create-p50
   label: Reads in create p50
   sentence: Half of the reads are answered fast while services are created.
@@ -527,7 +528,7 @@
   junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
   statistic: count
-  # What runs on the hosts decides; where they cannot be asked, Warren's word has to do, and the row says so.
+  # Prefer the count of containers found on the hosts. If the hosts cannot be queried, use Warren's count, and say so in the result.
   path: containers.running || await.running
   unit: containers
   direction: equal
@@ -610,7 +611,7 @@
   unit: MB/min
   direction: below
   scenarios: [load, api-throughput]
-  # What takes a manager from its target (256 MB) to critical (512 MB) within about an hour. A slower leak takes a longer look.
+  # At 4 MB/min, a manager grows from its target (256 MB) to critical (512 MB) in about an hour. Detecting a slower leak needs a longer run.
   limits: {target: 4}
   timed: false
   samples: seconds of steady load
@@ -630,7 +631,7 @@
   unit: MB/min
   direction: below
   scenarios: [soak]
-  # What takes a manager from its target (256 MB) to critical (512 MB) within 4 hours.
+  # At 1 MB/min, a manager grows from its target (256 MB) to critical (512 MB) in about 4 hours.
   limits: {target: 1}
   timed: false
   samples: seconds of steady load
@@ -720,7 +721,7 @@
   junit_name: While services are replaced, no creation fails.
   source: "load testing guide, Key Metrics: Failed Creations"
   statistic: count
-  # Of a churn in which nothing was to be created this says nothing.
+  # The path gives no value if the run never tried to create a replacement service, because zero failures would then prove nothing.
   path: "[@][?hold.churn.created > `0` || hold.churn.failed > `0`].hold.churn.failed | [0]"
   unit: creations
   direction: equal
@@ -796,7 +797,8 @@
   unit: KB
   direction: below
   scenarios: [leak-detection]
-  # 1000 services make 5 MB of the 256 MB that a manager may take. Six rounds tell 10 KB from that for certain.
+  # At 5 KB per service, 1000 services leak 5 MB of the 256 MB that a manager may use.
+  # Six rounds are enough to reliably distinguish a leak of 10 KB per service from the 5 KB limit.
   limits: {target: 5}
   timed: false
   samples: services
@@ -850,7 +852,7 @@
   unit: KB
   direction: below
   scenarios: [leak-detection]
-  # Half of what one container record takes.
+  # The limit of 0.2 KB per service is half the size of one container record.
   limits: {target: 0.2}
   timed: false
   samples: services
@@ -1161,7 +1163,7 @@
     - Up to v1.6.0 workers know only one manager, so after the loss of their leader all go down, and this objective is missed.
     - "To judge the election alone, switch this row off in warren_load_objectives_file: - {id: replicas-missing, disabled: true}"
 
-# Warren's other published targets.
+# The objectives below are targets that Warren publishes outside its load testing guide.
 - id: worker-spread
   label: Busiest worker
   sentence: Containers are spread over the workers.

@@ -1,6 +1,6 @@
 ---
-# The files in this folder are the released entry points. The playbooks use those in run/, cleanup/ and profiles/.
-# A run that is refused or killed keeps these stats and this report.
+# The task files in this folder are the role's public entry points. The collection's playbooks use those in run/, cleanup/ and profiles/.
+# Publish an error verdict and a placeholder JUnit report first, so that a run that is refused or killed still has both.
 - name: Publish error as the preliminary verdict
   ansible.builtin.set_stats:
     aggregate: false

@@ -9,7 +9,8 @@ manager_log_file: "{{ manager_cluster.node_dir }}/log"
 # A sandbox's manager always starts with empty folders, because Warren cannot restart on a used data directory.
 manager_wipe: "{{ manager_unused if manager_cluster.sandbox or manager_cluster.wipe else [] }}"
 manager_unused: ["{{ manager_data_dir }}", "{{ manager_home }}"]
-# The ports that must be free. None in the sandbox: only its first real manager gets port 9090, and the others run without it.
+# The ports that must be free before the manager starts.
+# A sandbox requires no free ports: its first real manager takes port 9090, and the other managers run without that port.
 manager_free_ports: >-
   {{ [] if manager_cluster.sandbox else [manager_cluster.me.raft_address, manager_cluster.me.http_address] + manager_fixed_ports }}
 # The ports of ingress and DNS. If they are taken, Warren still starts, and reports that only in its log.
@@ -57,7 +58,7 @@ manager_addresses:
   - --enable-pprof
 manager_flags: "{{ manager_real_flags if manager_cluster.binary else manager_simulator_flags }}"
 manager_real_flags: "{{ binary_program.flags | default([]) }}"
-# The folder for files that simulated managers share, readable only by their user. Every simulated manager can see its program's folder.
+# The private folder for files that simulated managers share. The simulator's own folder is used, because every simulated manager can see it.
 manager_common_dir: "{{ manager_cluster.simulator | dirname }}"
 # Warren accepts a join token only on its command line, where other users can read it.
 manager_token_flags: >-
@@ -79,11 +80,11 @@ manager_labels:
   run: "{{ manager_for_run }}"
 # "yes" if a run starts the manager only for itself; empty if it keeps running afterwards.
 manager_for_run: ""
-# Whether this playbook started the manager. A run also adopts a manager that an earlier run left behind: this run holds the lock, so that run has
-# ended.
+# manager_started is true if this playbook started the manager, or took over a manager that an earlier run left behind.
+# Taking over a manager is safe: the current run holds the cluster's lock, so the earlier run has ended.
 manager_process: "{{ manager_founded if (manager_founded | default({})).pid is defined else manager_joined | default({}) }}"
 manager_started: >-
   {{ manager_process.started | default(false)
      or (manager_process.labels.run | default('') == 'yes' and hostvars[manager_cluster.generator].load_lock.note is defined) }}
-# Stop the process only if it has these labels.
+# The manager is stopped only if its process has these labels.
 manager_stop_only: {}

@@ -1,5 +1,5 @@
 ---
-# Do both in one module call, because each call takes seconds on a slow host.
+# Install Warren and look for a running manager in one module call, because each call takes seconds on a slow host.
 - name: Install Warren and find running managers
   ansible.builtin.import_role:
     name: warren.load.binary
@@ -46,7 +46,7 @@
     ready_ports: ["{{ manager_cluster.me.api_address }}"]
     ready_timeout: 60
   register: manager_founded
-  # Warren creates its join tokens without waiting to become leader. In rare cases that is too early and it exits, so retry.
+  # Retry, because Warren creates its join tokens without waiting to become leader, and occasionally exits as a result.
   until: manager_founded is not failed or manager_founded.returncode | default(none, true) is none
   retries: 2
   delay: 0

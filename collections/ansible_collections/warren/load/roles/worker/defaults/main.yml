@@ -20,5 +20,5 @@ worker_started: >-
   {{ (worker_process.labels | default({})).run | default('') == 'yes'
      and (worker_process.started | default(false) or hostvars[worker_cluster.generator].load_lock.note is defined) }}
 worker_process: "{{ worker_start if (worker_start | default({})).pid is defined else hollow_workers_host_start | default({}) }}"
-# Stop the process only if it has these labels.
+# The worker is stopped only if its process has these labels.
 worker_stop_only: {}

@@ -32,7 +32,8 @@
     - worker_program.dialect == 'containers'
     - not ansible_check_mode
 
-# The printed token expires after a day. It is still the fallback, for a Warren that refuses this call.
+# Ask for a new join token, because the one that the manager printed at startup expires after a day.
+# If Warren refuses to issue a new token, the worker joins with the token printed at startup.
 - name: Get a new join token
   warren.load._join_token:
     <<: *connection
@@ -51,7 +52,7 @@
   warren.load.process:
     name: "{{ inventory_hostname }}"
     argv: "{{ worker_argv + (['--token', worker_new_token] if worker_program.dialect == 'containers' else []) }}"
-    # The printed token identifies the cluster, so a worker is restarted for a new cluster but not for a new token.
+    # The token that the manager printed at startup identifies the cluster, so only a new cluster restarts the worker.
     compared_argv: "{{ worker_argv + (['--token', worker_token] if worker_program.dialect == 'containers' else []) }}"
     secrets: "{{ [worker_token, worker_new_token] if worker_program.dialect == 'containers' else [] }}"
     environment: "{{ {'HOME': worker_home} | combine(worker_cluster.environment) }}"
@@ -62,7 +63,7 @@
     labels: {role: worker, run: "{{ worker_for_run }}"}
     # After a change of leader the worker is restarted, as the old leader refuses its heartbeats.
     on_change: restart
-    # A worker that ran before a load test keeps running after it.
+    # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
     kept_labels: [run]
     # Remove the certificates of a previous cluster: the worker would present them, and the manager would reject them.
     wipe: ["{{ worker_data_dir }}", "{{ worker_home }}"]
@@ -74,7 +75,7 @@
     ready_pattern: Worker is running
     ready_timeout: 60
   register: worker_start
-  # Warren's worker waits 10 s for its certificate. A slow manager needs longer to create the keys of several workers.
+  # Retry, because Warren's worker waits only 10 s for its certificate, and a slow manager needs longer when several workers join.
   until: worker_start.log_tail | default([]) | last | default('') is not search('DeadlineExceeded')
   retries: 4
   delay: "{{ range(1, 10) | random }}"

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from .iproute import Interface, Route
 
 
-# The setting that selects the existing hosts' address range, or else the first free range in DEFAULT_RANGES.
+# With the range "auto", existing hosts keep their range, and a new network gets the first free one in DEFAULT_RANGES.
 AUTO = "auto"
 DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 

@@ -22,8 +22,9 @@ from .cgroups import cgroup_mounts, make_cgroup, remove_cgroups
 from .ip_ranges import AUTO, addresses, free_range, overlap
 from .model import Host, NetnsError, Network, Outcome, Wanted, check_owner, read
 
-# The folders of which each host has a private copy; all others are shared with the machine. /tmp stays shared, because
-# programs and Python interpreters may be there. The last entry is where the roles store a node's files.
+# Each namespace host has a private copy of these folders, and shares all other folders with the machine.
+# /tmp stays shared, because programs and Python interpreters may be there.
+# The last folder in the list is where the roles store a node's files.
 PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.OF_NAMESPACES)
 SWITCH = "switch"
 BRIDGE = "br0"

@@ -48,7 +48,10 @@ class Packed(TypedDict):
 
 
 def take(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: float) -> Packed:
-    """Capture the profiles for ``moment`` into a fresh folder, and return them as packed() does. Raises OSError."""
+    """Capture profiles into a fresh folder, and return them packed into an archive. Raises OSError.
+
+    ``moment`` names the point in a run, such as `baseline`, which determines the profiles to capture.
+    """
     supervision.remove([folder])
     state_folder.make(folder)
     profiling.Taker(targets, folder, cpu_seconds).take(moment)

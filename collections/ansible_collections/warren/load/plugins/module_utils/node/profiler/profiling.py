@@ -42,7 +42,7 @@ IDLE = 0.25  # seconds for which a process's background CPU use is measured befo
 LOOK = 0.2  # seconds between checks for a capture that is due
 SOON = 2.0  # seconds from the start of the load to the first memory profiles; early enough for short loads
 # Seconds until the first periodic capture.
-# The delay doubles from one capture to the next for the first EARLY captures, but stays within the interval setting.
+# The delay between captures doubles for the first EARLY captures, but never exceeds the configured interval.
 FIRST = 4.0
 EARLY = 3
 SERVED = {
@@ -63,14 +63,14 @@ MOMENTS: dict[str, tuple[str, ...]] = {
     "after": MEMORY,
     "now": (*MEMORY, "cpu", "mutex", "block"),
 }
-# Moments at which a garbage collection is forced first, so that the heap profile shows only live memory.
-# None is forced during a load, because that would disturb the measurement.
+# At these points in a run, a garbage collection is forced first, so that the heap profile shows only live memory.
+# No garbage collection is forced during a load, because that would disturb the measurement.
 COLLECTED = ("baseline", "settled", "after", "now")
 PORTS = {"manager": 9090, "worker": 6060}
 
 
 class ProfileRow(TypedDict, total=False):
-    """One line of ROWS: a captured profile, or the ``error`` that prevented the capture."""
+    """The record of one capture attempt: the profile that was saved, or the ``error`` that prevented the capture."""
 
     process: str
     kind: str
@@ -88,7 +88,7 @@ class ProfileRow(TypedDict, total=False):
     cpu: float | None
     cost: float | None
     load: dict[str, float | None]
-    silent: bool  # the process does not respond, so skip its other profiles (never saved)
+    silent: bool  # true if the process does not respond, so its other profiles are skipped; this key is not saved
 
 
 def base_url(target: sampling.Target) -> str:
@@ -276,7 +276,7 @@ class Taker:
                 "rss_before": before.rss if before else None,
                 "rss_after": after.rss if after else None,
                 "cpu": None if cpu is None else round(cpu, 6),
-                # A CPU profile gets no cost, because its overhead cannot be separated from the load that it measures.
+                # Report no capture cost for a CPU profile: its overhead cannot be separated from the measured load.
                 "cost": None if cpu is None or seconds else round(max(0.0, cpu - idle * spent), 6),
                 "load": load,
             }

@@ -40,15 +40,15 @@ COLOURS = re.compile(rb"\x1b\[[0-9;]*m")
 HEAD = rb"^(?:(?:[^\s\d]{0,40}\d\S{0,60}|[A-Z][a-z]{2})[ \t]+){0,5}"
 ERROR = re.compile(
     HEAD + rb"(?:\[?(?:ERR|ERROR|FTL|FATAL|PNC|PANIC|CRITICAL)\]?[:\s]"
-    # Warren's print statements, and Go crash messages
+    # Match the errors that Warren prints without a logger, and Go's crash messages.
     rb"|(?!(?:TRC|DBG|INF|WRN|TRACE|DEBUG|INFO|WARN|WARNING) )[A-Z][\w ]{0,40} error: |Error: |Failed to "
     rb"|panic: |fatal error: |SIG(?:ABRT|BUS|FPE|ILL|SEGV): "
-    rb"|http2?: (?:panic serving|.{0,40}\berror\b))"  # Go's HTTP server
+    rb"|http2?: (?:panic serving|.{0,40}\berror\b))"  # errors logged by Go's HTTP server
     rb"|^Task \S+ failed to "
     rb"|^\d{4}/\d\d/\d\d \S+ (?:\S+\.go:\d+: )?(?:panic|fatal)\b"
-    rb"|^[EF]\d{4} \d\d:\d\d:"  # klog
+    rb"|^[EF]\d{4} \d\d:\d\d:"  # error and fatal lines in the format of the klog library
     rb'|"@?(?i:level|severity)"\s*:\s*"(?i:error|fatal|panic|dpanic|critical)"'  # zerolog, hclog and slog in JSON
-    rb'|^(?:time=(?:"[^"]*"|\S+) )?level="?(?i:error|fatal|panic)\b'  # logrus and slog as text
+    rb'|^(?:time=(?:"[^"]*"|\S+) )?level="?(?i:error|fatal|panic)\b'  # the text formats of logrus and slog
 )
 WARNING = re.compile(
     HEAD + rb"\[?(?:WRN|WARN|WARNING)\]?[:\s]"

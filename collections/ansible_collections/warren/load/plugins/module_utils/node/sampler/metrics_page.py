@@ -18,10 +18,10 @@ from collections.abc import Callable
 from urllib.parse import urlsplit
 
 LARGEST = 4 << 20  # maximum size of an HTTP response, in bytes
-# Matches one Prometheus sample. The newline is required, because a page may be truncated in the middle of a number.
-# Label values are quoted and may contain anything. A timestamp and an OpenMetrics exemplar may follow the value. NaN
-# and Inf do not match. No two parts of the pattern can match the same text, so a hostile page cannot cause runaway
-# backtracking.
+# Matches one Prometheus sample with a finite value, optionally followed by a timestamp and an OpenMetrics exemplar.
+# A sample must end with a newline, because a page may be truncated in the middle of a number.
+# Label values are quoted and may contain any character.
+# No two parts of the pattern can match the same text, so a hostile page cannot cause runaway backtracking.
 SAMPLE = re.compile(
     r"""^[ \t]*([A-Za-z_:][\w:]*)(?:[ \t]*(\{(?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*\})[ \t]*|[ \t]+)"""
     r"([+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?)(?:[ \t]+-?[\d.eE+]+)?[ \t]*(?:#[^\n]*)?\r?\n",
@@ -30,8 +30,8 @@ SAMPLE = re.compile(
 # Matches valid lines without a usable value: comments, blank lines, and samples that are NaN or Inf.
 IDLE = re.compile(r"[ \t]*(?:#|\r?$)|.*[ \t}](?:NaN|[+-]?Inf)(?:[ \t]+-?\d+)?[ \t]*\r?$")
 GOROUTINES = re.compile(r"^goroutine profile: total (\d+)\r?\n")
-# The metrics to drop: histogram buckets, which make up most of a page, and most of Go's runtime metrics. The buckets of
-# two histograms are kept, because Warren publishes targets for their p99.
+# Matches the metrics to drop: histogram buckets, which make up most of a page, and most of Go's runtime metrics.
+# The Raft apply and reconciliation histograms keep their buckets, because Warren publishes targets for their p99.
 NOISE = re.compile(
     r"^(?!warren_(raft_apply|reconciliation)_duration_seconds_bucket\{)[\w:]*_bucket\{"
     r"|^go_(?!goroutines|threads|memstats_((heap_(alloc|inuse)|sys)_bytes|alloc_bytes_total))|^promhttp_"

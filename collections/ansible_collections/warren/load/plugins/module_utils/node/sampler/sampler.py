@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
-LOG = "the log"  # how the report of unparsable records names a process's log
+LOG = "the log"  # the name by which the report of unparsable records refers to a process's log
 STALE = 60.0  # seconds; if a running sampler's next sample is this late, assume that it can no longer write
 READY_TIMEOUT = 15.0
 KINDS = ("manager", "worker", "other")
@@ -130,9 +130,9 @@ def collect(
         return _empty_result(
             f"There is no process data for {platform.node()}: its sampler belongs to run {settings['run_id']}."
         )
-    # The sampler cannot see processes that exited after its last sample, so the loop below checks for those.
+    # The sampler misses processes that exit after its last sample, so the loop below checks which ones still run.
     ran = bool(stop(folder))
-    # Resource use after this time belongs to the next run.
+    # Note when sampling ended, because any later resource use belongs to the next run.
     now = time.time()
     unreadable = read_unreadable(os.path.join(folder, sampling.UNREADABLE_FILE))
     series = read_series(os.path.join(folder, FILES["resources"]), unreadable.of(FILES["resources"]))

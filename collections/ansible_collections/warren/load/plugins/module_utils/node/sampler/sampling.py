@@ -49,16 +49,17 @@ COLUMNS = "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"
 METRIC_COLUMNS = "time,name,metric,value"
 UNREADABLE_FILE = "unreadable.csv"
 UNREADABLE_COLUMNS = "source,name,count,example"
-PAGE, PROCESS_TABLE = "the metrics page", "the process table"  # source names in the report of unparsable records
+# The names by which the report of unparsable records refers to two of the sampler's data sources.
+PAGE, PROCESS_TABLE = "the metrics page", "the process table"
 GOROUTINES = "go_goroutines"
-# Objectives depend on these metrics, so it is reported if one of them disappears from a metrics page.
+# The run's objectives depend on these metrics, so the sampler reports when one disappears from a metrics page.
 JUDGED = (GOROUTINES, "process_resident_memory_bytes")
 ASLEEP = "cpu_asleep"  # metric written at each sample at which none of a manager's threads is runnable
 WAITED = "cpu_waited_s"  # metric: total time that the threads of a manager or of hollow workers have waited for a CPU
 USED = "cpu_used_s"  # metric: a manager's total CPU time, more precise than the value in resources.csv
 ALLOCATED = "go_memstats_alloc_bytes_total"
 PAGE_CPU = "process_cpu_seconds_total"
-# The analysis matches these counters to API calls, so they are written at every scrape, with the response's time.
+# These counters are written at every scrape with the time of the response, so that they can be matched to API calls.
 COUNTERS = (ALLOCATED, PAGE_CPU)
 BUSY = "cpu_busy_s"  # metric: total CPU time used by all programs on the machine
 STOLEN = "cpu_stolen_s"  # metric: total CPU time that the hypervisor has withheld from the machine
@@ -76,7 +77,7 @@ SLOW = 10.0  # minimum seconds between samples on hosts without /proc, where eac
 
 
 class TargetFields(TypedDict, total=False):
-    """A Target as a module option."""
+    """The fields of a process to sample (see Target), in the form in which a module option gives them."""
 
     name: str
     kind: str
@@ -141,9 +142,9 @@ class Watch:
     contained: bool = False  # whether the worker has had any containers
     failures: int = 0  # consecutive failed scrapes
     answered: bool = False  # whether any scrape has succeeded
-    owner: tuple[int, bool] | None = None  # cached check: (pid, whether that process serves the page)
+    owner: tuple[int, bool] | None = None  # cached (pid, whether that process serves the metrics page)
     told: dict[str, float] = field(default_factory=dict)
-    expected: set[str] = field(default_factory=set)  # the JUDGED metrics seen on the page so far
+    expected: set[str] = field(default_factory=set)  # metrics that objectives need and the page has shown so far
 
 
 def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:

@@ -1,5 +1,6 @@
 ---
-# Released variables. The Run derives their values, and uses a playbook's value instead where run.py says `overridable`.
+# These variables are kept for compatibility with earlier releases, and their values are derived from the run's state.
+# A playbook can override only the variables that plugins/plugin_utils/_run/run.py names in an @overridable decorator.
 load_scenario_read: "{{ lookup('warren.load._released', 'scenario_read') }}"
 load_sizes: "{{ lookup('warren.load._released', 'sizes') }}"
 load_objectives: "{{ lookup('warren.load._released', 'objectives') }}"

@@ -1,10 +1,10 @@
 ---
-# Set warren_load_*, not these.
+# These variables are internal. Configure the role with the warren_load_* variables instead.
 
 # A built-in scenario (files/scenarios). If it is empty, warren_load_scenario_file names the scenario.
 load_scenario: load
 load_built_in_objectives: "{{ role_path }}/files/objectives.yml"
-# Seconds without a running container after which the workers' hosts are asked why.
+# If no container is running after this many seconds, the workers' hosts are asked for containerd's progress.
 load_ask_after: 15
 # Seconds of steady load that a memory trend needs. In less time Go may not have collected its garbage twice.
 load_shortest_trend: 300
@@ -12,7 +12,8 @@ load_shortest_trend: 300
 load_fault_renewal: 8
 # The timeout for pulling one image, in seconds.
 load_pull_patience: 600
-# A worker sees within 3 s that a container is to stop, gives it 10 s, and deletes it. A clock factor does not make containerd faster.
+# Seconds to wait for containers to stop: a worker notices the request within 3 s, allows the container 10 s, and then deletes it.
+# The simulator's clock factor does not shorten this wait, because containerd runs in real time.
 load_stop_time: 15
 
 load_cluster: "{{ lookup('warren.load.cluster') }}"
@@ -20,5 +21,5 @@ load_cluster: "{{ lookup('warren.load.cluster') }}"
 load_run: "{{ hostvars[load_cluster.generator] }}"
 # The hosts whose samplers this host starts. In a play over all hosts, each starts its own.
 load_watches: "{{ load_samplers_on }}"
-# The environment of the user's own services. Reports hide these values like those of secret variables.
+# The environment values of the services in the user's services file. Reports mask these values as secrets.
 load_kinds_secrets: "{{ load_cluster.kinds_secrets if query('ansible.builtin.varnames', '^(warren_load_)?services_file$') or not load_scenario else [] }}"

@@ -1,5 +1,6 @@
 ---
-# Warren has the record of a container before its host has the container. So only an answer given after the hosts were listed proves an orphan.
+# Fetches Warren's container records again, after the containers on the hosts were listed.
+# Warren writes a container's record before the container exists, so only this later query proves that a container has no record.
 - name: Look for the owners of unknown containers
   when: load_cluster.container_hosts | map('extract', hostvars) | map(attribute='load_swept.orphans', default={}) | select | list | length > 0
   module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}

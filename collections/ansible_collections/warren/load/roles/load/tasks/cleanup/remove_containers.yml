@@ -9,17 +9,17 @@
     load_runs: >-
       {{ [(load_run.load_journaled | default({})).runs | default({}) | dict2items, load_records | dict2items | selectattr('key') | list]
          | flatten(levels=1) }}
-    # Warren goes on creating containers for a dead run until its services are deleted.
+    # Include the containers that the cleanup found later, because Warren keeps creating containers until a run's services are deleted.
     load_late: "{{ (load_run.load_cleanup | default({})).containers.services | default([]) | map(attribute='ids') | list }}"
   block:
     - name: Remove the containers of earlier runs
       warren.load.containers:
         ids: "{{ [load_runs | rejectattr('key', 'in', load_going_on) | map(attribute='value') | list, load_late] | flatten | unique }}"
-        # If the cluster did not answer, the owners are unknown.
+        # Omit the list of containers to keep if the cluster did not answer, because their owners are then unknown.
         known: >-
           {{ [load_records[''] | default([]), load_runs | selectattr('key', 'in', load_going_on) | map(attribute='value') | list] | flatten
              if load_asked.container_ids is defined else omit }}
-        # Wait for Warren to stop them only if services were just deleted.
+        # Wait for Warren to stop the containers itself only if their services were just deleted.
         patience: "{{ load_stop_time if (load_run.load_cleanup | default({})).measurements is defined else 0 }}"
       register: load_swept
 

@@ -1,10 +1,10 @@
 ---
-# In a play over the workers' hosts, after remove_containers.yml and find_owners.yml.
+# Handles containers that have no record in Warren. Runs on the workers' hosts, after remove_containers.yml and find_owners.yml.
 - name: Finish cleaning the host
   when: inventory_hostname in load_cluster.container_hosts
   vars:
     load_answer: "{{ load_run.load_owners | default({}) }}"
-    # Without a leader, the records may be out of date.
+    # Trust Warren's container records only if the cluster has a leader, because they may otherwise be out of date.
     load_proven: "{{ load_answer.container_ids is defined and load_answer.leader | default(none) is not none }}"
     load_unowned: >-
       {{ load_swept.orphans | default({}) | dictsort | rejectattr(0, 'in', (load_answer.container_ids | default({})).values() | list | flatten) | list }}

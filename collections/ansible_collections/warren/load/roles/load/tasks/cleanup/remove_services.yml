@@ -1,5 +1,5 @@
 ---
-# Removes what earlier runs left in a cluster that runs: services with a run's name and their container records. Nothing else.
+# Removes the services and container records that earlier runs left in a running cluster. Only services named after a run are removed.
 - name: Report that there is no cluster to clean
   ansible.builtin.debug:
     msg: "Cluster {{ load_cluster.name }} is not running, so there is nothing to clean up."
@@ -10,7 +10,8 @@
   vars:
     ansible_python_interpreter: "{{ load_cluster.python }}"
     load_live: "{{ load_found.claims | selectattr('goes_on') if not load_cluster.confirm else [] }}"
-    # Listed by id, so that a run that starts meanwhile is not touched. A series removes only its own run (load_only_run).
+    # Select the ended runs by id, so that a run that starts during the cleanup is not touched.
+    # A series of repeated runs sets load_only_run, so that only its own run is removed.
     load_dead: >-
       {{ (load_found.leftovers.keys() | list + load_found.claims | map(attribute='run_id') | list) | unique
          | difference(load_live | map(attribute='run_id') | list) | select('match', load_only_run | default('')) | list }}

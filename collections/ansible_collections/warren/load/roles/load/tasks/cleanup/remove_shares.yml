@@ -1,5 +1,5 @@
 ---
-# An engine that still runs there loses its lease with the folder, and stops.
+# Removing the folder also removes the lease file of any load engine that still runs on this generator, which makes the engine stop.
 - name: Remove the files of earlier runs from the generator
   warren.load.state_folder:
     path: "{{ load_cluster.shares_dir }}"

@@ -1,10 +1,10 @@
 ---
-# Runs on every host. A live watchdog undoes its own fault; the fault of a killed one is undone from its record.
+# Runs on every host. Each fault is undone by its watchdog process or, if the watchdog was killed, from the fault's saved record.
 - name: Undo the faults of earlier runs
   warren.load.fault:
     state: undone
     dir: "{{ item.dir | dirname | dirname }}/faults"
   loop: "{{ load_cluster.samplers | selectattr('host', 'equalto', inventory_hostname) | list }}"
   loop_control: {label: "{{ item.host }}"}
-  # On a host that cannot be reached, the fault undoes itself.
+  # On an unreachable host, the fault's watchdog process undoes the fault without being asked.
   ignore_unreachable: true

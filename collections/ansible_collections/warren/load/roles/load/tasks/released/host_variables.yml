@@ -1,5 +1,5 @@
 ---
-# The part of variables.yml that describes one host, for the entry points that run on every host.
+# Publishes only the host-specific variables of variables.yml, for the role's entry points that run on every host.
 - name: Publish the released variables of the host
   ansible.builtin.set_fact:
     load_host: "{{ lookup('warren.load._released', 'host') }}"
@@ -11,4 +11,4 @@
     load_profiled: "{{ lookup('warren.load._released', 'profiled') }}"
     load_fault_asked: "{{ lookup('warren.load._released', 'fault_asked') }}"
     load_generator: "{{ lookup('warren.load._released', 'generator') }}"
-  no_log: true  # they are long
+  no_log: true  # the values are too long to print

@@ -1,5 +1,5 @@
 ---
-# Earlier releases kept the run's state in these variables, and users' tasks and playbooks read them. They are copies of the state.
+# Copies the run's state into the variables in which earlier releases kept it, because users' tasks and playbooks still read them.
 - name: Publish the released variables
   ansible.builtin.set_fact:
     load_step_measurements: {}
@@ -43,4 +43,4 @@
     load_removed_containers: "{{ lookup('warren.load._released', 'removed_containers') }}"
     load_seen: "{{ lookup('warren.load._released', 'seen') }}"
     load_profiled: "{{ lookup('warren.load._released', 'profiled') }}"
-  no_log: true  # they are long
+  no_log: true  # the values are too long to print

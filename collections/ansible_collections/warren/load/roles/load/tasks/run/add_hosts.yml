@@ -1,11 +1,11 @@
 ---
-# playbooks/_steps.yml explains these hosts.
+# Adds the helper hosts that run steps in parallel. See playbooks/_steps.yml for their purpose.
 - name: Add a host for each step beside another
   warren.load.companion:
     name: "{{ item.key }}"
     groups: [generators, warren_load_companions]
     variables:
-      # The released entry point that runs its step.
+      # load_part names the role's public entry point that runs this host's step.
       load_part: "{{ {'probe': 'probing', 'recovery': 'recovering', 'faults': 'faulting'}.get(item.value, 'loading') }}"
       load_run_id: "{{ load_run_id }}"
   changed_when: false

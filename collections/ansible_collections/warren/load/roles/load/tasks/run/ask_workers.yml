@@ -1,5 +1,5 @@
 ---
-# No container runs yet, and the workers' hosts know why. The step's module runs on meanwhile.
+# Asks the workers' hosts why no container is running yet. The step's module keeps running in the background.
 - name: Show the progress of containerd
   warren.load._run:
     stage: ask_worker

@@ -19,7 +19,7 @@
   loop_control: {label: "{{ item.host }}"}
   delegate_to: "{{ item.host }}"
   changed_when: false
-  # An unreachable host costs its figures, not the run.
+  # An unreachable host only leaves a gap in the measurements, and does not fail the run.
   ignore_unreachable: true
   failed_when: false
 

@@ -1,5 +1,5 @@
 ---
-# Runs on every generator but the first. If it fails, prepare.yml refuses the run.
+# Prepares every load generator except the first. If one of them fails, prepare.yml refuses the run.
 - name: Prepare the generator
   block:
     - name: Install the libraries of the generator

@@ -1,5 +1,6 @@
 ---
-# The steps of this host: the scenario's main line on the generator, or one step beside it on a companion.
+# Runs this host's steps of the scenario.
+# The generator runs the main sequence of steps, and each step that runs in parallel runs on an alias of the generator (a companion).
 - name: Run the steps of the scenario
   ansible.builtin.include_tasks: run/step.yml
   loop: "{{ lookup('warren.load._run', 'lane') }}"

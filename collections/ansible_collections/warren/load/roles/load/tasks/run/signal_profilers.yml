@@ -7,6 +7,6 @@
   loop_control: {label: "{{ item.host }}"}
   delegate_to: "{{ item.host }}"
   changed_when: false
-  # Missing profiles are reported when they are collected.
+  # Ignore failures here, because missing profiles are reported when the profiles are collected.
   ignore_unreachable: true
   failed_when: false

@@ -1,5 +1,5 @@
 ---
-# One step, load_step. After a failure, the later steps are skipped.
+# Runs the scenario step in the variable load_step. After a failure, the later steps are skipped.
 - name: Run the step
   block:
     - name: Start the step

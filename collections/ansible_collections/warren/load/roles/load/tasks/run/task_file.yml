@@ -8,7 +8,8 @@
     apply:
       timeout: "{{ load_step.timeout | int if load_step.phase == 'tasks' else 0 }}"
       module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}
-      # A host that playbooks/_steps.yml has brought back would continue after the task that failed.
+      # Skip the remaining tasks if Ansible dropped this host and playbooks/_steps.yml restored it.
+      # A restored host would otherwise continue after the task that failed.
       when: not load_was_dropped
 
 - name: Record the measurements of the step

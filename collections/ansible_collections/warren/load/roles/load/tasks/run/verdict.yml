@@ -36,7 +36,7 @@
           warren_load: "{{ load_verdict.stats }}"
       when: not ansible_check_mode
 
-    # docs/ci.md promises this line.
+    # Do not reword the verdict line: docs/ci.md documents it for CI scripts.
     - name: Print the verdict
       ansible.builtin.debug:
         msg: "warren.load verdict: {{ load_verdict.stats.verdict }}"

@@ -1,5 +1,6 @@
 ---
-# Starts one sampler on each machine. collect.yml stops it, or else the next run, cleanup.yml or its own timeout.
+# Starts one resource sampler on each machine.
+# collect.yml normally stops the sampler. Otherwise the next run, cleanup.yml or the sampler's own timeout stops it.
 - name: Watch the processes
   warren.load._run:
     stage: watch

@@ -20,8 +20,8 @@ if t.TYPE_CHECKING:
 COST_MODELS = ("ideal", "measured")
 BATCH = 64  # maximum entries that hashicorp/raft appends in one round
 # The managers' control loops scan tables on the same cores that commits need.
-# CONTENTION is the added slowdown when the machine spends all its time scanning.
-# The scan load is squared, so medium clusters, whose scans fit within their period, are barely affected.
+# CONTENTION is the extra slowdown when the machine spends all its time scanning tables.
+# The slowdown grows with the square of the time share spent scanning, so medium clusters are barely affected.
 CONTENTION = 5.0
 LOAD_MEMORY = 5.0  # time constant of the scan load's moving average, in seconds
 
@@ -111,7 +111,10 @@ class MeasuredCosts:
         await asyncio.sleep(max(0.0, self._free_at - now))
 
     async def scan(self, records: int, *, loop: bool = False) -> None:
-        """Sleep for as long as decoding ``records`` records takes. Control ``loop`` scans also add to the slowdown."""
+        """Sleep for as long as decoding ``records`` records takes.
+
+        If ``loop`` is true, the scan belongs to a control loop, and also slows down later commits and scans.
+        """
         if records:
             seconds = self._clock.real(records * self.rates.record / 1000) * self.slowness()
             await asyncio.sleep(seconds)

@@ -58,7 +58,7 @@ SHORTEST_DEADLINE = 1.0  # real seconds; the clock factor speeds up timers, but 
 CHUNK = 800  # maximum container statuses per heartbeat in `changes` mode
 LATE_SHARE = 0.1  # a timer counts as late if it is delayed by more than this fraction of its interval
 QUIET_FOR = 60.0  # real seconds until quiet mode expires, in case the process that requested it was killed
-STATS_INTERVAL = 1.0  # real seconds
+STATS_INTERVAL = 1.0  # real seconds between writes of the stats file
 REGISTER_PAUSE = 0.5
 REGISTERING_AT_ONCE = 16
 ERROR_TEXTS = 50  # maximum distinct error messages to count; further ones are counted as "other errors"
@@ -213,7 +213,7 @@ class HollowWorker:
         states = {container_id: self.held[container_id].state for container_id in container_ids}
         request = message("HeartbeatRequest")(node_id=self.node_id)
         for container_id, state in states.items():
-            # As in a real worker, the runtime id is empty while pending, and the container id afterwards.
+            # As in a real worker, the runtime id is empty while the container is pending, and then equals its id.
             runtime_id = "" if state == PENDING else container_id
             request.container_statuses.add(
                 container_id=container_id, actual_state=state, runtime_container_id=runtime_id
@@ -282,7 +282,7 @@ class Fleet:
     ) -> None:
         self.options = options
         self.say = say
-        self._quiet_until = 0.0  # a time.monotonic() value
+        self._quiet_until = 0.0  # when quiet mode ends, as a time.monotonic() value
         self.registered: list[str] = []
         self.heartbeats = Counts()
         self.polls = Counts()
@@ -297,7 +297,7 @@ class Fleet:
         self._stop = asyncio.Event()
         self._switch_lock = asyncio.Lock()
         self._client: Client
-        # Clients of managers that turned out to be followers. They stay open because registrations may be in flight.
+        # Clients of managers that turned out to be followers stay open, because registrations may still be in flight.
         self._old_clients: list[Client] = []
         self._raw_calls: dict[str, t.Any] = {}
 

@@ -157,7 +157,7 @@ class _Server(BoundedServer):
     metrics: Metrics
     health: Health | None
     loop: asyncio.AbstractEventLoop
-    profiling: threading.Lock  # one CPU profile at a time, as in Go
+    profiling: threading.Lock  # allows only one CPU profile at a time, as Go does
 
 
 def serve(address: str, metrics: Metrics, health: Health | None, loop: asyncio.AbstractEventLoop) -> _Server | None:

@@ -21,7 +21,7 @@ from .store import varint
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-SAMPLE_PERIOD = 0.01  # seconds; matches pprof's 100 Hz
+SAMPLE_PERIOD = 0.01  # seconds between CPU samples, which matches pprof's 100 Hz
 DEEPEST = 64
 
 Stack = tuple[tuple[str, str, int], ...]  # (function, file, line), innermost first

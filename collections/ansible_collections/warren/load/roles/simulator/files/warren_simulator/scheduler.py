@@ -94,8 +94,8 @@ class Scheduler:
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
-        self._initial_replicas: dict[str, int] = {}  # initial replica count by service id, for stuck-scale
-        self._turn = 0  # round-robin offset into the nodes, carried across services by the placement repair
+        self._initial_replicas: dict[str, int] = {}  # first replica count by service id, for the stuck-scale defect
+        self._turn = 0  # round-robin counter that breaks ties between nodes if the `placement` repair is enabled
 
     async def tick(self) -> None:
         """Run one cycle: create missing containers and shut down surplus ones, for every service."""

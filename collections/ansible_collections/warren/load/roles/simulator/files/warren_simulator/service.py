@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 STATES_AT_ONCE = 400  # maximum container states per Raft log entry
 HEALTHY_GRACE = 30.0  # seconds before the first health check of a new version
 HEALTHY_DEADLINE = 300.0  # seconds that Warren's deployer waits for a new version to become healthy
-# For seeded defects: the error message of a refused write, and the seconds until a deleted service reappears.
+# Deliberate bugs (defects) use these: a refused write's error, and the seconds until a deleted service reappears.
 NO_SPACE = "no space left on device"
 COME_BACK = 1.0
 
@@ -160,7 +160,7 @@ class Service:
                 else:
                     await manager.commit(("states", [state]))
             except CommitError:
-                continue  # Warren ignores this error too
+                continue  # like Warren, ignore a failed commit of a container's state
         return _status_response("ok")
 
     async def list_nodes(self, request: t.Any) -> bytes:

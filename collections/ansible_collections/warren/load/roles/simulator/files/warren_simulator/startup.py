@@ -16,8 +16,9 @@ import time
 import typing as t
 from pathlib import Path
 
-# gRPC reads this variable once, on import. Warren accepts only TLS 1.3, but gRPC has no minimum-version setting.
+# Warren accepts only TLS 1.3, but gRPC has no setting for the minimum TLS version.
 # Allowing only an ECDSA suite with our RSA key makes every TLS 1.2 handshake fail, and does not affect TLS 1.3.
+# gRPC reads GRPC_SSL_CIPHER_SUITES only once, so the variable must be set before gRPC is imported.
 os.environ["GRPC_SSL_CIPHER_SUITES"] = "ECDHE-ECDSA-AES128-GCM-SHA256"
 # gRPC logs every failed handshake, which would let any client fill the disk.
 os.environ.setdefault("GRPC_VERBOSITY", "NONE")

@@ -282,7 +282,7 @@ class Store:
         for kind, encoded in dump["tables"].items():
             table = self.table(kind)
             for record in getattr(message(LISTS[kind]).FromString(encoded), kind):
-                # copy the record so that it does not keep the whole list message alive
+                # Copy the record, because a reference to it would keep the whole list message in memory.
                 table.put(table.message.FromString(record.SerializeToString()))
         self.servers.update(dump["servers"])
         self.unhealthy.update(dump["unhealthy"])

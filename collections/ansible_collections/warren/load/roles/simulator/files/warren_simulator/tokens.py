@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import replacing
 if t.TYPE_CHECKING:
     import argparse
 
-LIFETIME = 24 * 3600.0  # seconds
+LIFETIME = 24 * 3600.0  # seconds until a join token expires
 
 
 @dataclasses.dataclass(frozen=True)

@@ -27,8 +27,8 @@ if t.TYPE_CHECKING:
 
 FOLLOWER, CANDIDATE, LEADER = "follower", "candidate", "leader"
 
-# Timeouts in seconds. They are longer than Warren's 0.5 to 1 s, because a Python process that shares two cores with the
-# load generator is often delayed.
+# The Raft timeouts below are in seconds, and are longer than Warren's 0.5 to 1 s.
+# Shorter timeouts would expire needlessly when the simulator shares two cores with the load generator.
 HEARTBEAT = 0.1
 ELECTION = (1.0, 1.6)  # range of the election timeout, after which a follower without a leader campaigns
 ANOTHER_TRY = (0.1, 0.4)  # range of the delay before a candidate without a majority retries

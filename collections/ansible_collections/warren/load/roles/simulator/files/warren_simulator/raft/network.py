@@ -33,7 +33,7 @@ HEAD = struct.Struct(">I")
 LARGEST_FRAME = 256 << 20  # maximum frame size in bytes; a snapshot of 100 000 containers needs a fifth of this
 LARGEST_BACKLOG = 64 << 20  # frames are dropped once this many bytes are waiting to be sent to a peer
 
-HANDSHAKE_TIMEOUT = 3.0  # seconds
+HANDSHAKE_TIMEOUT = 3.0  # seconds that a peer has to complete the handshake
 STRANGERS = 32  # maximum unauthenticated connections; beyond this the oldest is closed
 CONNECTION_RETRY = 0.2
 KEPT_FOR_LATER = 8  # maximum messages queued per peer while connecting
