@@ -55,17 +55,20 @@ class QuotedAsyncPython(ActionBase):
         built, path = super()._configure_module(*args, **words)
         python = (built.shebang or "").removeprefix("#!")
         if self._task.async_val and shlex.quote(python) != python:
-            # The shell runs these lines, and Python reads them as a string. pip's scripts start in the same way.
+            # sh runs the header below, while Python reads it as a string literal. pip's scripts use the same trick.
             head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n"
             built = dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head.encode() + built.b_module_data)
         return built, path
 
 
 def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -> dict[str, object]:
-    """Parse a module's ``output`` as Ansible does, so that its warnings are shown. Fall back to ``decoded``."""
+    """Parse a module's ``output`` as Ansible does, so that the module's warnings are shown.
+
+    If Ansible's private parser has changed, return ``decoded``, the same output as plain JSON data.
+    """
     try:
         parsed = action._parse_returned_data({"stdout": output, "stderr": "", "rc": 0}, "legacy")
-        # A dict in ansible-core 2.19, an object in 2.21.
+        # The parsed result is a dict in ansible-core 2.19, and an object in 2.21.
         return dict(parsed.as_result_dict(for_round_trip=True) if hasattr(parsed, "as_result_dict") else parsed)
     except (AttributeError, TypeError):
         return {key: value for key, value in decoded.items() if not key.startswith("_ansible")}

@@ -104,7 +104,8 @@ class Await(Phase):
     needs_services = awaits_containers = changes_load = merged = True
     sections = {"scheduler": _scheduler_section}
     main_facts = {"scheduler": ("Scheduled", "Scheduling Rate", "Placement")}
-    # Runs are not compared by scheduling latency, which depends on when in the scheduler's period the creates arrive.
+    # Runs are compared by the time that the scheduler spent placing containers.
+    # Scheduling latency is too noisy to compare, because it includes a random wait for the scheduler's next tick.
     comparable = (Measure("scheduling-work", "Time to place", "s", paths=("await.scheduler.placing",), row=90),)
     begins = (Create.name, "last_acknowledged")
 
@@ -124,7 +125,7 @@ class Await(Phase):
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         step["first"] = self.covers(load)[0].first
-        # A step that waits for the same services again is not merged, or their containers would be counted twice.
+        # If an earlier step waited for the same services, merging this step's results would count containers twice.
         step["merged"] = load.awaited < len(load.batches)
         load.awaited = len(load.batches)
 

@@ -39,7 +39,7 @@ class Phase:
     """A kind of step. A subclass needs a name, a title and a module, and overrides what differs from these defaults."""
 
     name: str
-    """The default id of a step, and thus its JUnit name and its key in the measurements."""
+    """The phase's name. It is the default id of a step, which names the step's JUnit case and its measurements."""
     title: str
     module = ""
     tasks = ""
@@ -73,21 +73,21 @@ class Phase:
     beside: t.Literal["may", "must", "never"] = "may"
     """Whether a step can run at the same time as another one."""
     standalone = False
-    """Whether it creates its own load, so that a scenario can have no other phase."""
+    """Whether the phase creates its own load, so that a scenario can have no other phase."""
     part_of_fault = False
     injects_fault = False
     host = ""
-    """The name of its companion host, if that is not derived from the step's id."""
+    """The inventory alias that runs the step beside another step. By default it is derived from the step's id."""
     until: tuple[str, str] | None = None
-    """(phase, file): it runs until that phase ends, which creates the file in this step's folder."""
+    """(other phase, file name): the step runs until the other phase ends and creates the file in the step's folder."""
     watches = ""
-    """The file that tells it that the step it runs beside has ended."""
+    """The name of the file that is created when the main step ends, to signal this step, which runs beside it."""
     after_failure = False
-    """Whether it also runs after another step has failed."""
+    """Whether the step runs even after another step has failed."""
     resume: t.Literal["again", "if finished", "never"] = "if finished"
     """When a killed run with this phase can be resumed."""
     probes: t.Literal["always", "last resort", "never"] = "never"
-    """Whether it creates probe services. A last resort does so only if no other step can."""
+    """Whether the step creates probe services. "last resort" means only if no other step can create them."""
 
     # Effect on the load
 
@@ -95,9 +95,9 @@ class Phase:
     creates_services = False
     awaits_containers = False
     changes_load = False
-    """Whether the load is unsteady while it runs."""
+    """Whether the load changes while the step runs."""
     exclusive = False
-    """Whether it needs the services to itself."""
+    """Whether other steps must leave the services unchanged while this step runs."""
 
     def covers(self, load: Load) -> list[Batch]:
         """Return the batches of services that the step works on."""
@@ -111,7 +111,7 @@ class Phase:
         """Update ``load`` and ``step`` as the scenario is expanded. Raises StepError if the step cannot run here."""
 
     def interference(self, measured: Phase, settings: Settings) -> str:
-        """Return why the step cannot run beside a phase that needs the services to itself, or ""."""
+        """Return why this step would disturb the phase ``measured`` if both ran at the same time, or ""."""
         return ""
 
     def add_demand(self, demand: Demand, options: Options) -> None:
@@ -141,19 +141,19 @@ class Phase:
     # Results
 
     reported = True
-    """Whether it has a row in the results and a JUnit case."""
+    """Whether the step has a row in the results and a JUnit case."""
     audits_writes = False
-    """Whether it judges lost services, so that the cleanup need not report them."""
+    """Whether the phase judges lost services, so that the cleanup need not report them."""
     merged = False
-    """Whether all its steps are judged together. Otherwise each is judged separately."""
+    """Whether all steps of the phase are judged together. Otherwise each is judged separately."""
     yields: tuple[str, ...] = ()
-    """Other keys of the measurements that come from it."""
+    """The keys of the measurements that the phase produces in addition to its own name."""
     sections: Mapping[str, Callable[[Results], Iterator[Entry]]] = {}
-    """Its sections of a report, by id. A section without entries is omitted."""
+    """The phase's sections of a report, by id. A section without entries is omitted."""
     main_facts: Mapping[str, tuple[str, ...]] = {}
     """For each section id, the prefixes of the facts that the one-screen summary shows if it has room."""
     undecided_advice = ""
-    """What to try if an objective of the family with this phase's name is invalid or inconclusive."""
+    """The advice to show if one of this phase's objectives is invalid or inconclusive."""
     comparable: Sequence[Measure] = ()
     begins: tuple[str, str] | None = None
     """The measurement and its key that hold the start time. Peaks after that time are attributed to this phase."""
@@ -161,11 +161,14 @@ class Phase:
     """The keys of its start and end times, if the timeline of a fault shows the phase."""
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
-        """Yield (start time, name) from the run's measurements, for a phase whose starts ``begins`` cannot express."""
+        """Yield (start time, name) for each start of this phase, if the attribute ``begins`` cannot describe them."""
         yield from ()
 
     def conditions(self, measurements: Measurements) -> dict[str, str | None]:
-        """Return what must be equal in runs that are compared, by name. None removes a condition of that name."""
+        """Return the test conditions, by name, that two runs must share to be comparable.
+
+        A value of None exempts the condition of that name from the comparison.
+        """
         return {}
 
     def services_created(self, measurements: Measurements) -> int:

@@ -27,7 +27,7 @@ from .base import NOTE, Arguments, Lines, Options, Phase
 from .folding import Interrupted
 from .hold import STEADY, Hold, no_trend
 
-# Calls that cover this fraction of the latency window are enough, because rates are rounded.
+# Rates are rounded, so calls that last this fraction of the required measuring time count as long enough.
 TOLERANCE = 0.98
 SLOWEST = 10  # how many of the slowest calls the results list
 
@@ -118,7 +118,7 @@ class Calls(Phase):
 
 
 def sending(options: Options) -> float:
-    """Return for how many seconds scheduled calls are sent."""
+    """Return the number of seconds that it takes to send the scheduled calls."""
     return lasting(options["latency_arrivals"], options["latency_rate"], options["latency_calls"])
 
 

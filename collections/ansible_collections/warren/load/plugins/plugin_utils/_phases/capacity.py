@@ -225,7 +225,10 @@ def with_samples(
 
 
 def _excused(failure: Failure, starved: float) -> Failure:
-    """Blame a worker failure on the hollow workers, not Warren, if their CPU wait (``starved``) reached STARVED."""
+    """Blame a worker failure on the hollow workers instead of Warren, if they were short of CPU.
+
+    ``starved`` is the fraction of the time that the hollow workers waited for a CPU.
+    """
     if starved < STARVED or failure["of"] != WARREN or failure["cause"] not in OF_WORKERS:
         return failure
     evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, starved):.0%} of the time for a CPU"

@@ -24,7 +24,7 @@ from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .folding import Folding, Interrupted
 from .load import Demand, Load
 
-# Before an await step, this step keeps polling for up to this many seconds. Most containers start in that time.
+# If an await step follows, the create step keeps polling for up to this many seconds, in which most containers start.
 LINGER = 20.0
 RATE_CAP = "cap on creates per second"
 MOST_KINDS = 5  # the maximum number of kinds of services that a plan lists
@@ -55,7 +55,7 @@ class Create(Phase):
         return options["create_deadline"]
 
     def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        # Only the first create step is slowed down so that the fault falls among its creates.
+        # A run with a fault slows its creates so that they overlap the fault. Exempt all create steps but the first.
         return {"fault_target": ""} if settings["fault"] and load.next_number > 1 else {}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

@@ -22,11 +22,11 @@ from .step import StepOutline
 class Observations:
     """The data that was collected outside the steps, such as samples and profiles. A killed run has none of it."""
 
-    resources: Measurements = dataclasses.field(default_factory=dict)  # see process_figures.merged
+    resources: Measurements = dataclasses.field(default_factory=dict)  # the samplers' results, combined
     hollow: Measurements = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
     profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of module profile_report
     samplers: Sequence[Measurements] = ()  # the results of module sampler
-    removed: Sequence[Measurements] = ()  # the results of module containers
+    removed: Sequence[Measurements] = ()  # the results of removing leftover containers from the hosts
     # Warren's view of the run's containers
     containers: Measurements = dataclasses.field(default_factory=dict)
     hosts: Sequence[Measurements] = ()

@@ -25,7 +25,7 @@ from . import timing
 from .base import Arguments, Options, Phase, Step
 from .load import Load, StepError
 
-# The seconds in which a container must stop: a worker's poll, 10 s from SIGTERM to SIGKILL, a heartbeat, and a margin.
+# The seconds allowed for a container to stop: a worker's poll, 10 s until SIGKILL, a heartbeat, and a margin.
 STOP_TIMEOUT = 30.0
 POLL = 0.1  # seconds between polls
 LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02  # lower limits in seconds, for when the simulator's clock runs faster
@@ -77,7 +77,7 @@ class Rollout(Phase):
         return {"interval": max(LEAST_POLL, POLL / timing.speed_up(options)), "stop_timeout": _stop_timeout(options)}
 
     def deadline(self, options: Options) -> float:
-        """Return ``await_deadline``, raised in proportion if scaling has added to the containers that were created."""
+        """Return the step's deadline: ``await_deadline``, multiplied by the factor by which scaling grew the load."""
         own = rollout_options(options)
         most = max(own["containers"], own["containers_before"])
         return own["await_deadline"] * max(1.0, most / own["containers_created"])

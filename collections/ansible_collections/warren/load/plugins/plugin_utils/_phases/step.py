@@ -13,12 +13,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 class StepOutline(t.TypedDict):
     """The fields of a step that are needed to turn its record into results. They are stored in begun.json."""
 
-    key: str  # the id, and from the second round on id-2, id-3, ...
+    key: str  # the step's id, with the suffix -2, -3, ... from the second round on
     id: str
     phase: str
-    beside: str  # the key of the step that it runs beside
-    merged: bool  # whether its measurements are merged into measurements.PHASE
-    separate: bool  # whether it has its own entry in measurements.steps
+    beside: str  # the key of the main step, if this step runs in parallel with one
+    merged: bool  # whether the step's measurements are merged with those of its phase's other steps
+    separate: bool  # whether the step has its own entry in measurements.steps
 
 
 class Step(StepOutline):
@@ -31,12 +31,12 @@ class Step(StepOutline):
     vars: dict[str, object]  # the step's `with` values, if it runs the user's task file
     timeout: float
     settings: dict[str, object]  # the options that differ from the run's settings
-    first: int  # the number of the first service that it creates or waits for
-    host: str  # the extra inventory host (companion) that runs it, if it runs beside another step
-    companions: list[str]  # the keys of the steps that run beside it
-    touches: list[str]  # the files in the run's folder that it creates when it ends
+    first: int  # the number of the first service that the step creates or waits for
+    host: str  # the inventory alias that runs the step, if the step runs in parallel with a main step
+    companions: list[str]  # the keys of the steps that run in parallel with this step
+    touches: list[str]  # the files that the step creates in the run's folder to signal that it has ended
     after_failure: bool
-    probes: bool  # whether it may create probe services
+    probes: bool  # whether the step may create probe services
 
 
 class WorkerMemory(t.TypedDict, total=False):
@@ -67,7 +67,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
 
     run_dir: str
     marks: list[str]
-    ask_after: float  # seconds without a running container after which the workers' hosts are asked why
+    ask_after: float  # if no container runs after this many seconds, containerd is inspected on the workers' hosts
     real_workers: bool
     hollow_pid_file: str | None
     shares_host_with: list[str]

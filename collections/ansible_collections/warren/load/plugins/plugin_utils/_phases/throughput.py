@@ -30,7 +30,8 @@ from .base import Arguments, Lines, Options, Span
 from .folding import Folding, Interrupted
 from .load import Demand
 
-AB_CALLS, AB_CONCURRENCY, CLIENTS, CALLS_EACH = 1000, 10, 10, 100  # the guide's API Throughput Test
+# The numbers of calls and clients come from the API Throughput Test in Warren's load testing guide.
+AB_CALLS, AB_CONCURRENCY, CLIENTS, CALLS_EACH = 1000, 10, 10, 100
 MOST_SAMPLES = 300_000  # the maximum number of call samples that the module keeps
 
 
@@ -93,7 +94,7 @@ class Throughput(calls.Calls):
 
     def estimate(self, options: Options) -> Span:
         low, high = timing.calls_in_turn(AB_CALLS + CLIENTS * CALLS_EACH)
-        tick = SCHEDULER_TICK / timing.speed_up(options)  # each extra loop with more clients lasts one tick
+        tick = SCHEDULER_TICK / timing.speed_up(options)  # each extra loop with more clients lasts one scheduler tick
         # The step warms up twice, so latency_warm_up is added a second time.
         planned = calls.sending(options) + calls.warm_up(options) + options["latency_warm_up"]
         return low + tick + planned, high + 2 * tick + planned
@@ -107,7 +108,7 @@ class Throughput(calls.Calls):
         )
 
     def conditions(self, measurements: Measurements) -> dict[str, str | None]:
-        # These follow from the measured rate, so they are results.
+        # The call count and the planned rate depend on the measured throughput, so they may differ between runs.
         return {"number of measured calls": None, "planned rate": None}
 
     def timed_calls(self, measurements: Measurements) -> Measurements | None:

@@ -22,16 +22,16 @@ from ansible_collections.warren.load.plugins.module_utils.units import number
 from .base import Span
 from .step import RunOptions
 
-CREATE = (0.0015, 0.02)  # seconds per create, fast and slow
+CREATE = (0.0015, 0.02)  # the low and high estimate of the seconds per create
 CALL = (0.0003, 0.01)  # seconds per call, on an idle and on a busy manager
 SCHEDULE = 0.01  # the most seconds to schedule one container, which takes one Raft commit
-SCAN = 7e-6  # seconds per service and container, each tick
-PURGE = (0.003, 0.015)  # seconds per record
+SCAN = 7e-6  # seconds that each scheduler tick takes per service and container
+PURGE = (0.003, 0.015)  # the low and high estimate of the seconds to purge one container record
 # The seconds that a real worker takes per container, if the image is already pulled (WARM) and if it is not (COLD).
 # Warren pulls and unpacks the image for each container.
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
 LIKE = 1.5  # the factor by which a run may be faster or slower than earlier runs
-FINISH = 30.0  # seconds to finish a churn or to delete a round's services
+FINISH = 30.0  # seconds allowed for the last service replacements of a hold, or for deleting a round's services
 START = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT  # seconds until a new replica is reported running, at most
 
 
@@ -84,7 +84,10 @@ def calls_in_turn(calls: int) -> Span:
 
 
 def from_earlier_runs(options: RunOptions, phase: str, fixed: float) -> Span | None:
-    """Scale the phase's time in earlier runs to this load. Up to ``fixed`` seconds do not depend on the load."""
+    """Estimate a phase's duration by scaling its duration in earlier runs to this run's container count.
+
+    The first ``fixed`` seconds are not scaled, because they do not depend on the load.
+    """
     containers = options["services"] * options["replicas"]
     found = [
         min(fixed, run[phase]) + max(0.0, run[phase] - fixed) * containers / run["containers"]

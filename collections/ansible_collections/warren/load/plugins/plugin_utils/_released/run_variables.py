@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Ou
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import COMPANIONS, Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
 
-# These map a variable's name, without its prefix, to the attribute of Run or Outcome that holds its value.
+# OF_RUN and OF_OUTCOME map a variable's name, without its prefix, to the attribute that holds its value.
 OF_RUN = {
     "scenario_read": "scenario",
     "containers_real": "real_workers",
@@ -50,7 +50,7 @@ def _deadline(phase: str) -> Callable[[Run], float]:
 
 
 def _loop(results: list[Result]) -> Result:
-    """Return what Ansible registers for a loop."""
+    """Wrap ``results`` in the dictionary that Ansible registers for a looped task."""
     return {"results": results} if results else {}
 
 

@@ -21,7 +21,7 @@ from .host import Host, StageError, required
 from .run import Run, merged
 from .state import Lifetime
 
-ONE_HOST_AT_A_TIME = ("pause", "add_host")  # Ansible's free strategy refuses them
+ONE_HOST_AT_A_TIME = ("pause", "add_host")  # modules that Ansible's free strategy refuses to run
 
 
 def check(run: Run, host: Host) -> None:
@@ -73,7 +73,7 @@ def _unused(run: Run, scenario: Scenario) -> list[str]:
     """Return a warning for each setting given with -e, and each part of the user's files, that has no effect."""
     typed = cluster_lookup.typed(*run.variables.context)
     warnings = list(selection.unused(scenario, typed, from_file=not run.variables.get("load_scenario")))
-    with contextlib.suppress(ObjectiveError):  # reported later, together with other problems
+    with contextlib.suppress(ObjectiveError):  # an invalid objectives file is reported later, with other problems
         changes = run.objective_changes or []
         rows = merged(run.objectives, changes)
         changes = [*run.scenario["objectives"], *changes]
@@ -115,7 +115,8 @@ def begin(run: Run, host: Host) -> None:
             required(host.call("judge", run.judge_arguments), phase="judge")
         if settings["resume"]:
             state.resumed = required(host.call("resume", _resume_arguments(run))).get("phases") or {}
-        if not (run.check_mode or settings["sandbox"]):  # the lock file already guards a sandbox: all its runs share it
+        # A sandbox needs no check for other runs' claims, because all its runs share one lock file.
+        if not (run.check_mode or settings["sandbox"]):
             _check_claims(run, host)
     state.generators_to_prepare = settings["generators"][1:] if run.shared_steps else []
     state.hosts_to_watch = [] if run.check_mode else list(dict.fromkeys(run.hosts_to_inspect + run.sampler_hosts))

@@ -26,8 +26,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
-# Inventory variables that no task changes. They are cached, because fetching a host's variables takes 2 ms and every
-# host reads those of every other host.
+# SETTLED lists the inventory variables that no task changes, so they can be cached.
+# Fetching a host's variables takes 2 ms, and every host reads the variables of every other host.
 SETTLED = (
     "ansible_connection",
     "ansible_host",
@@ -109,7 +109,7 @@ class OneHost(Mapping[str, object]):
         if self._host not in _settled_cache:
             own = self._host_vars.get(self._host) or {}
             if not own:
-                raise KeyError(name)  # do not cache this: the host may be added later
+                raise KeyError(name)  # do not cache a missing host, which may be added later
             _settled_cache[self._host] = {each: own[each] for each in SETTLED if each in own}
         return _settled_cache[self._host][name]
 

@@ -20,7 +20,7 @@ LATE = ("take-down", "lock")  # the phases that run after the results are writte
 
 
 class Verdict(t.TypedDict):
-    stats: dict[str, object]  # for ansible-runner and AWX
+    stats: dict[str, object]  # the statistics to pass to ansible-runner and AWX
     fails: bool
     reason: str
 
@@ -42,7 +42,7 @@ def conclude(run: Run, host: Host) -> None:
             "fail_at": run.settings["fail_at"],
             "marks": run.marks,
         }
-        with contextlib.suppress(StageError), run.phase("judge"):  # the results say why there is no judgement
+        with contextlib.suppress(StageError), run.phase("judge"):  # the report shows the judge's error, if any
             state.judgement = host.call("judge", arguments)
             required(state.judgement)
     _report(run, host, outcome)

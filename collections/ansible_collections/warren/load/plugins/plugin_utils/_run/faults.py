@@ -21,7 +21,7 @@ from .run import Run
 from .state import Fault, Result
 
 SETUP = 1.0  # seconds that choosing a target and injecting a fault take, at least
-SILENT = ("kill", "pause", "cut")  # the kinds during which the target sends nothing
+SILENT = ("kill", "pause", "cut")  # the kinds of fault during which the target sends nothing
 
 
 def ask(run: Run, host: Host) -> None:
@@ -99,7 +99,10 @@ def inject(run: Run, host: Host) -> None:
 
 
 def announce(run: Run, host: Host) -> None:
-    """Tell the user and phase `recovery` which node was hit. Phase `recovery` takes the file's time as the fault's."""
+    """Tell the user and phase `recovery` which node the fault hit.
+
+    The phase is told through a marker file, whose timestamp it uses as the time of the fault.
+    """
     fault = _current(run)[1]
     host.files().write(f"{run.work_dir}/hit-{fault['target']}", "")
     host.say(" ".join([f"Injected fault {run.settings['fault']['kind']} on {fault['target']}.", *fault["notes"]]))

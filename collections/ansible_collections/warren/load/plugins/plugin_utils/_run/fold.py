@@ -121,7 +121,7 @@ def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dic
 def _cost(run: Folding) -> Measurements:
     seen = run.seen
     calls = [found for name, phase in PHASES.items() for one in run.of_phase(name) if (found := phase.timed_calls(one))]
-    # Behind an endpoint there can be more managers than the one that is sampled.
+    # A cluster that is known only by its API address can have more managers than the one that is sampled.
     expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
     return cost.measured(
         calls, rows_at(seen.resources, "managers"), expected, seen.clocks | {seen.generator: (0.0, 0.0)}

@@ -77,6 +77,6 @@ def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str,
     }
     raw, templar, _loader = variables.context
     begun = plain({"run": run, "marks": options["marks"], "plan": data}, secrets=known_to(raw, templar.template))
-    # These are added after secrets are masked, because masking must not change the path or the keys of the steps.
+    # Add work_dir and steps only after secrets are masked, because masking could corrupt the path or the step keys.
     begun |= {"work_dir": options["run_dir"], "steps": unfinished.outline(plan.schedule.steps)}
     unfinished.begin(Path(identity["results_path"]), begun)

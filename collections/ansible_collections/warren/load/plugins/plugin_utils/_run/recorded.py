@@ -35,7 +35,7 @@ from . import cluster_lookup
 DIGESTED = ("services_file", "scenario_file", "objectives_file")
 # These settings are recorded as absolute paths.
 PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")
-PER_NODE = OF_NODES | {"binary"}  # hosts may need different builds
+PER_NODE = OF_NODES | {"binary"}  # binary is included because hosts may need different builds
 
 
 def of_run(

@@ -28,13 +28,13 @@ from .lanes import Lanes
 Data = dict[str, t.Any]
 
 CLOCK_READINGS = 5
-NOTICE = 2.5  # seconds allowed for every relay to notice the start time, which takes two polls
-ROUND_TRIPS = 3  # round trips to the slowest host that are allowed for in addition to NOTICE
+NOTICE = 2.5  # seconds allowed for every generator to learn the common start time, which takes two polls
+ROUND_TRIPS = 3  # the start is also delayed by this many round trips to the slowest host
 PATIENCE = 120.0  # seconds that the first generator waits for the others, before the calls and again after them
-# These files are public, so they are copied from the first generator. A client key never leaves its host.
+# The CA and the pinned certificate are public, so they are copied from the first generator. Client keys are not.
 TRUST = ("ca_file", "pin_file")
 # The module arguments that the other generators take over from the first one.
-# Those for calibrating and for watching the containers are left out, because only the first generator does that.
+# Arguments for calibrating and for watching containers are left out, because only the first generator does both.
 COMMON = (
     *("managers", "dialect", "tls", "tls_name", "follow_unlisted", "run_id", "step", "deadline", "generators"),
     *("methods", "arrivals", "seed", "warm_up", "give_up", "client_cert_file", "client_key_file"),

@@ -66,7 +66,7 @@ class Watch(t.TypedDict):
     Each result has its loop item under "item".
     """
 
-    by: str  # the host whose task started them
+    by: str  # the host whose task started the pulls, samplers and profilers
     pulls: list[Result]
     samplers: list[Result]
     profilers: list[Result]
@@ -85,8 +85,8 @@ class Fault(t.TypedDict):
 
     target: str
     notes: list[str]
-    since: float  # when it was injected, by the controller's monotonic clock
-    rows: list[Result]  # as module `fault` describes it
+    since: float  # when the fault was injected, by the controller's monotonic clock
+    rows: list[Result]  # the description of the fault that module `fault` returned
 
 
 class Folder(MutableMapping[str, T]):
@@ -174,12 +174,13 @@ class State:
 
     def __init__(self, folder: Path | None = None) -> None:
         self.folder = folder or Path(constants.DEFAULT_LOCAL_TMP, "warren-load-run")
-        self.all_errors = Folder[Error](self.folder / Lifetime.PLAYBOOK / "errors")  # including those of earlier runs
+        # all_errors also keeps the errors of the playbook's earlier runs.
+        self.all_errors = Folder[Error](self.folder / Lifetime.PLAYBOOK / "errors")
         self.all_ids = Folder[bool](self.folder / Lifetime.PLAYBOOK / "ids")
         self.phases = Folder[PhaseLog](self.folder / Lifetime.CHECK / "phases")
 
-        # The next five folders are keyed by host.
-        # The first two last for the whole playbook, because it may inspect its hosts before the run begins.
+        # The folders inspected, fault_support, generators, watched and collected are keyed by host.
+        # inspected and fault_support outlive a run, because a playbook may inspect its hosts before the run begins.
         self.inspected = Folder[Result](self.folder / Lifetime.PLAYBOOK / "inspected")
         # For each host, whether each of its nodes can be the target of the fault.
         self.fault_support = Folder[dict[str, Result]](self.folder / Lifetime.PLAYBOOK / "fault-support")

@@ -58,7 +58,8 @@ def companions(run: Run) -> dict[str, str]:
 def helpers(run: Run) -> list[dict[str, str]]:
     """Return the other hosts to add to the play that runs the steps: the additional generators and the bystander.
 
-    The bystander is an idle host that brings back a host that Ansible dropped during the user's tasks.
+    The bystander is an idle local host. If Ansible drops the generator during the user's tasks, the bystander brings it
+    back into the play.
     """
     if run.check_mode or run.errors:
         return []
@@ -93,7 +94,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
         result = _follow(run, host, step, {**arguments(run, step), "job": job})
         if "job" in result:
             run.state.jobs[step["key"]] = result["job"]
-            # Warren places containers on the first workers first.
+            # Inspect only the first few workers by name, because Warren fills those first.
             return {"next": "run/ask_workers.yml", "workers": sorted(run.settings["container_hosts"])[:MOST_ASKED]}
         result = run.state.records[step["key"]] = result | {"step": step["id"]}
         return required(result)
@@ -142,7 +143,7 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
     """Record what the step's task file returned in load_step_measurements."""
     if run.host in run.state.dropped:
         raise StageError(f"A task of {step['tasks']} could not reach a host, see above.")
-    for found in run.playbook_errors:  # other hosts cannot see this host's variables
+    for found in run.playbook_errors:  # copy the errors to the shared state, where other hosts can see them
         run.state.errors.append(found | {"phase": found["phase"] or step["id"]})
     given = run.variables.get("load_step_measurements")
     if step["phase"] != TASKS:
@@ -196,9 +197,9 @@ def _journal(run: Run, host: Host, step: Step, **event: object) -> None:
 
 
 def _numbers(given: object) -> dict[str, object]:
-    """Return the user's measurements as numbers.
+    """Validate the measurements that a user's task file returned, and convert them to numbers.
 
-    Raises ValueError with a message that is worded to follow the name "load_step_measurements".
+    Raises ValueError. The caller puts "load_step_measurements" in front of the message.
     """
     if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
         raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")

@@ -153,7 +153,7 @@ def options(folder: Path) -> ReportOptions:
 def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
     """Return the run's steps, each step's last record, and the journal position at which each step last started."""
     marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
-    # Older releases stored no steps, and their journal names only the phase. In that case each create starts a round.
+    # Older releases journaled only phase names, not steps. For their runs, count each create phase as a new round.
     creating = [name for name, phase in PHASES.items() if phase.creates_services]
     starts = {place for place, event in marks if event["phase"] in creating and event["event"] == BEGINS}
     steps = known.get("steps") or built_in_steps(text_at(known, "run.scenario") or "load", {"rounds": len(starts)})
@@ -173,7 +173,7 @@ def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutlin
 
 
 def _interrupted(steps: t.Sequence[StepOutline], began: t.Container[str], ended: t.Container[str]) -> StepOutline:
-    """Return the step that the kill interrupted. ``ended`` omits steps that stopped because the playbook died."""
+    """Return the step that was running when the run was killed. ``ended`` has the steps that ran to their end."""
     if "cleanup" in began:
         return _stage("judge" if "cleanup" in ended else "cleanup")
     last = max((place for place, step in enumerate(steps) if step["key"] in began and not step["beside"]), default=0)

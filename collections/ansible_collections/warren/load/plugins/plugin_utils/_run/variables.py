@@ -10,8 +10,8 @@ import typing as t
 from collections.abc import Callable, Mapping
 
 T = t.TypeVar("T")
-# The defaults that role load keeps from earlier releases all call this lookup.
-# A value that does not call it must therefore come from a playbook.
+# Every default that role load keeps from earlier releases calls the lookup named below.
+# A variable whose raw value does not mention that lookup must therefore have been set by a playbook.
 RELEASED_DEFAULT = "warren.load._released"
 
 

@@ -28,7 +28,7 @@ def inspect(run: Run, host: Host) -> None:
 
 
 def watch(run: Run, host: Host, name: str) -> None:
-    """Pull the images on host ``name``, and start its sampler and profiler. Both stop when the lock expires."""
+    """Pull the images on host ``name``, and start its sampler and profiler, which run until the run's lock expires."""
     settings = run.settings
     images = settings["images"] if name in settings["container_hosts"] else []
     found = Watch(by=run.host, pulls=[], samplers=[], profilers=[])
@@ -124,7 +124,7 @@ def _remove_containers(run: Run, host: Host, name: str) -> Result:
         return {"skipped": True}
     ids = [one for service in cleanup["containers"]["services"] for one in service["ids"]]
     arguments = {"ids": ids, "patience": run.variables.get("load_stop_time")}
-    # With keep_left, check mode makes the module count the containers without removing them.
+    # If the setting keep_left is on, run the module in check mode, which counts the containers but removes none.
     return host.call("containers", arguments, check_mode=run.settings["keep_left"])
 
 

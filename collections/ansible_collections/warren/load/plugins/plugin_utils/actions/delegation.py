@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 def host_of(result: CallbackTaskResult) -> str:
     """Return the result's host, and for a delegated task also where it ran: ``localhost -> manager-1``.
 
-    For a whole loop, delegate_to is still a template, because only the items know where they ran. It is left out then.
+    The result of a whole loop shows no delegate, because its delegate_to is still an unresolved template.
     """
     host = str(result.host.get_name())
     there = str(getattr(result.task, "delegate_to", None) or host)

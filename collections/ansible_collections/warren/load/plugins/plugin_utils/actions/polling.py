@@ -16,10 +16,10 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 
-FIRST_POLL = 0.2  # seconds; the interval then grows, so a short phase returns quickly and a long one costs little
+FIRST_POLL = 0.2  # seconds until the first poll, kept short so that a quick phase returns at once
 POLL = 1.0  # seconds between polls
-POLL_HERE = 0.25  # initial interval on the controller, where a poll costs only 4 to 10 ms of CPU
-POLL_SHARE = 1 / 20  # the local interval grows to this fraction of the phase's age, to keep polling cheap
+POLL_HERE = 0.25  # initial seconds between polls on the controller, where a poll costs only 4 to 10 ms of CPU
+POLL_SHARE = 1 / 20  # on the controller, the poll interval grows to this fraction of the phase's elapsed time
 STATUS = 65536  # maximum bytes to read of status.json
 MARK = "--warren.load--"
 
@@ -53,8 +53,8 @@ def parse_poll(stdout: str) -> Poll | None:
         return None
     raw = parts[1].strip()
     result = _parse_json_object(raw)
-    # While the module runs, the async wrapper's file holds {"started": true, "finished": false}. A module's result has
-    # neither key.
+    # While the module runs, the async wrapper's file holds {"started": true, "finished": false}.
+    # The module's final result has neither "started" nor "finished".
     done = bool(result) and not ("started" in result and not result.get("finished"))
     alive = {"yes": True, "no": False}.get(parts[2].strip())
     return Poll(_parse_json_object(parts[0]), result if done else None, raw, alive)

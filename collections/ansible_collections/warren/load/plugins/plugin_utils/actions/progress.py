@@ -72,11 +72,11 @@ __all__ = [
 ]
 
 SHARE, STILL = 1 / 15, 30.0  # deprecated and ignored
-LONELY = 60.0  # seconds to wait for an unresponsive host; its engine stops by itself after 30 s
+LONELY = 60.0  # seconds to wait for an unresponsive host before the task fails
 GONE = 5.0  # seconds to wait for a result after the engine's process has exited
 START = 60.0  # seconds to wait for a job's first status or result
 GRACE = 60.0  # seconds past its deadline after which a module is killed
-DEADLINE = 3600.0  # seconds, for a module that was given no deadline
+DEADLINE = 3600.0  # the deadline in seconds for a module that was given none
 LONGEST = 86400.0  # async timeout in seconds for a module whose deadline resets on progress
 
 JOBS = "~/.ansible_async"  # where Ansible keeps the results of asynchronous modules
@@ -133,7 +133,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         playbook = playbook_pid()
         owner = quote(lease_text(playbook))
         # Check the folder's owner, because in another user's folder the lease could be a link to one of our files.
-        # On a full disk the lease file stays empty, and then only the file's age counts.
+        # If the disk is full, the lease file stays empty, and the engine checks only the file's age.
         prepared = self._low_level_execute_command(
             f"umask 077; mkdir -p {quote(work_dir)} || exit 1; "
             f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "

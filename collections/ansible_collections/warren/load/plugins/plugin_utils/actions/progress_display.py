@@ -82,7 +82,8 @@ class StepProgress:
         if self._live:
             self._live = False
             self._display.display(Row(self._step).encode(), screen_only=True)
-            self._lines = Lines(self._step, self._print, time.monotonic)  # the earlier lines went only to the log file
+            # Reset the line printer, because its earlier lines went only to the log file and not to the screen.
+            self._lines = Lines(self._step, self._print, time.monotonic)
         self._lines.update(text, last=True)
 
     def _print(self, line: str) -> None:

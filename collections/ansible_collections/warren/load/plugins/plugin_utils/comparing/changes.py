@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
 FALSE_ALARMS = 0.04  # false alarm rate for all measurements together
-PRIMARY_SHARE = 0.75  # the primary measures' share of FALSE_ALARMS
+PRIMARY_SHARE = 0.75  # the fraction of FALSE_ALARMS that is allotted to the primary measures
 LEAST_SPREAD = 0.002  # minimum spread between runs, because rounded values can be equal by chance
 FEWEST = 2  # minimum runs per side
 FEWEST_GAUGED = 5  # minimum runs per side to correct for the host's speed
@@ -80,9 +80,9 @@ def _logs(*sides: Sequence[float]) -> list[list[float]]:
 
 
 def _gauge(base: Sequence[float], new: Sequence[float]) -> list[list[float]]:
-    """Return the logarithms of both sides' send lag, which is used to correct for the host's speed.
+    """Return the logarithms of the generator's send lag in the base and new runs, to correct for the host's speed.
 
-    Return [] if there are too few runs, or if the send lag differs significantly between the sides. A difference
+    Return [] if there are too few runs, or if the send lag differs significantly between the two sets. A difference
     means that the new program itself delays the generator, and a correction would hide that.
     """
     logs = _logs(base, new)

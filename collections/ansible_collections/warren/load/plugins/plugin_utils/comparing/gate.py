@@ -24,7 +24,8 @@ if t.TYPE_CHECKING:
 
 BROKEN, ERROR = "fails", "error"
 THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
-_SIGNIFICANCE = 0.05  # the p-value if all three new runs fail and none of three base runs does
+# With three runs per side, this p-value is reached only if all new runs fail and no base run does.
+_SIGNIFICANCE = 0.05
 
 
 @dataclasses.dataclass(frozen=True)
@@ -113,8 +114,8 @@ def _undecided(unknown: Sequence[Change]) -> str:
 def _failures(base: RunSet, new: RunSet) -> Iterator[str]:
     """Yield a sentence for each error or failed objective that is more frequent in the new runs than in the base.
 
-    A program that crashes or answers wrongly can look fast. For an exact objective, a single failure is enough if no
-    base run has it.
+    Timings alone would miss these, because a program that crashes or answers wrongly can look fast. An objective that
+    requires an exact value is reported after a single failure, if no base run failed it.
     """
     if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _SIGNIFICANCE:
         ended = f"{len(new.errors)} of {many(new.attempts, 'new run')} ended with an error"

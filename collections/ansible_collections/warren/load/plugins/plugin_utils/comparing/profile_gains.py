@@ -39,7 +39,7 @@ FEW_RUNS = 4
 CALL_SITE = 0.2  # a line counts as a call site if it has at least this fraction of the callee's usage
 VALUES = {CPU: ValueType("CPU", "nanoseconds"), ALLOCATIONS: ValueType("allocated", "bytes")}
 
-Subject = tuple[str, str]  # kind and process
+Subject = tuple[str, str]  # (kind of profile, kind of process), such as ("CPU", "managers")
 
 
 @dataclass(frozen=True)
@@ -55,7 +55,8 @@ class Gain:
     per: str  # "second", or a kind of call such as "ListServices call"
     base: float
     new: float
-    low: float  # the interval of new - base, corrected for the number of functions
+    # low and high are the confidence interval of new - base, corrected for the number of functions tested.
+    low: float
     high: float
     share: float  # the gain as a fraction of the processes' total usage
 
@@ -153,7 +154,10 @@ def _page(subject: Subject, shares: Shares) -> str:
 
 
 def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[str]) -> Iterator[_Candidate]:
-    """Yield the functions that use enough to be tested. Usage is averaged over both sides, to avoid bias."""
+    """Yield the functions whose usage is large enough to test for a gain.
+
+    The usage is averaged over the base and the new runs, so that the selection favors neither.
+    """
     if min(map(len, shares.sides)) < 2:
         return
     total, found = shares.total(), shares.by_function()
@@ -192,7 +196,7 @@ def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
     if shift.estimate < max(LEAST_RISE * base, LEAST_SHARE * total / work) or shift.p > alpha:
         return None
     if not share.method:
-        # A fixed amount of work has a higher rate per second in a shorter run, so test the totals too.
+        # The same work in a shorter run would look like a gain per second, so the total usage must have risen too.
         whole = _shift(share, lambda _part: 1.0)
         if whole.estimate < LEAST_SHARE * total or whole.p > ALPHA:
             return None

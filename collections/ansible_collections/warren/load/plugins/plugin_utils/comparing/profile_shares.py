@@ -18,8 +18,8 @@ if t.TYPE_CHECKING:
     from .profile_usage import Stack, Usage
 
 FEWEST_CALLS = 10
-# A profile is used for an API method only if it has at least this fraction of the calls in the busiest profile.
-# With fewer calls, it must have been taken during another part of the load.
+# To count for an API method, a profile needs this fraction of the calls that the busiest profile covers.
+# A profile that covers fewer calls must have been taken during another part of the load.
 LEAST_COVERAGE = 0.25
 
 

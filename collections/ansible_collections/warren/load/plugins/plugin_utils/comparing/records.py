@@ -58,7 +58,10 @@ class Record:
 
 
 def record(document: Results) -> Record:
-    """Return the record of a run, masking its texts. A damaged document raises an error that whole() catches."""
+    """Return the summary record of a run, with secrets masked.
+
+    Call this inside errors.whole(), which turns the exceptions from a damaged document into a ResultsError.
+    """
     run, environment = document["run"], document["environment"]
     program = tree_at(environment, "program") or {"name": environment.get("program")}
     found = {_text(name): _text(value, name) for name, value in conditions(document).items()}

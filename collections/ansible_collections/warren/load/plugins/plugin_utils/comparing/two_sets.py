@@ -41,10 +41,10 @@ _SPEED_UNITS = ("ms", "s", "1/s", "1/min")
 def report(
     base: RunSet, new: RunSet, threshold: float, *, error: str = "", same_settings: bool = False, series: str = ""
 ) -> SetReport:
-    """Return the report on two sets of runs.
+    """Return the report that compares two sets of runs.
 
-    With ``same_settings``, one command made all runs, so any differing condition is an effect of the programs.
-    ``series`` is the id of the series that can be resumed to add runs.
+    ``same_settings`` says that one command made all runs, so only the tested programs can explain a difference in their
+    conditions. ``series`` is the id of the series that can be resumed to add runs.
     """
     documents = [*base.documents, *new.documents]
     differing = unlike(documents)

@@ -22,7 +22,7 @@ DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
 MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical memory limits, in bytes
 HEARTBEAT = 30.0  # seconds without a heartbeat after which Warren marks a node down
 SKEW = 5.0  # seconds that a heartbeat's timestamp may lie in the future
-LOOP = 60.0  # a crash loop is reported if MANY_ENDS containers younger than this many seconds have ended
+LOOP = 60.0  # seconds; a crash loop is reported if MANY_ENDS containers younger than this have ended
 MANY_ENDS = 3
 PILE = 10  # report a host with at least this many stopped containers
 FEW = 5  # the maximum number of names in a message
@@ -488,7 +488,7 @@ def pages_there(picture: Picture) -> t.Iterator[Finding]:
             )
 
 
-# Each check by its title, with the kinds of data that it needs. See unseen().
+# Maps each check's title to its function and to the kinds of data that the function needs.
 CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
     "Hosts can be reached": (hosts_answer, ()),
     "Managers run": (managers_run, ("hosts",)),

@@ -160,7 +160,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if behind := evidence.count("cleanup.containers_left_behind"):
         sentence = f"DeleteService left {many(behind, 'container record')} behind; the run removed {purged}{within}"
         yield Finding("records-purged", "note", sentence)
-    elif purged:  # the records were left by earlier steps, or the results predate containers_left_behind
+    elif purged:  # earlier steps left the records, or the results are from a release that did not count them
         yield Finding("records-purged", "note", f"The cleanup removed {many(purged, 'container record')}{within}")
     if removed := evidence.count("cleanup.containers_removed_by_warren"):
         sentence = f"Warren itself removed or stopped {many(removed, 'container record')} of the deleted services"

@@ -66,7 +66,7 @@ class Aws(Provider):
     types: t.Mapping[str, str] = {"manager": "c6i.large", "worker": "t3.medium", "generator": "c6i.large"}
     currency = "USD"
     # These are the hourly on-demand prices for Linux in us-east-1.
-    # They are hard-coded, because AWS's pricing API needs extra permissions.
+    # The prices are hard-coded, because AWS's pricing API needs extra permissions.
     prices: t.ClassVar[t.Mapping[str, float]] = {
         "t3.small": 0.0208,
         "t3.medium": 0.0416,

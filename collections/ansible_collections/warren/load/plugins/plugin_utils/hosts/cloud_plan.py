@@ -18,7 +18,8 @@ from .provider import ASLEEP, ROLES, Facts, Findings, Plan, Row, moment
 
 BATCH = 20  # instances per launch request, which AWS grants or refuses as a whole
 
-CREATION_ORDER = ("manager", "generator", "worker")  # after a partial failure, only workers are missing
+# Workers are created last, so that only workers are missing if the creation fails partway.
+CREATION_ORDER = ("manager", "generator", "worker")
 
 
 def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:

@@ -14,7 +14,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 
 from .provider import ROLES, TAG, moment
 
-MARGIN = 900  # seconds: results must be collected, and a pending shutdown blocks logins for its last 5 minutes
+# The seconds that a host must outlive the run, to collect results. Logins are blocked for 5 minutes before a shutdown.
+MARGIN = 900
 
 
 def hours_needed(seconds: float) -> int:

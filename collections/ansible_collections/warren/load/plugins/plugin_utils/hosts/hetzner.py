@@ -56,8 +56,8 @@ class Hetzner(Provider):
     file = "hcloud.yml"
     place = "locations"
     collection = "hetzner.hcloud"
-    # Older versions of the collection read a server's `datacenter`, which the API no longer sends.
-    # Those versions create servers, but then fail to list or remove them.
+    # Before 6.4.0, hetzner.hcloud reads a server's `datacenter`, which the API no longer sends.
+    # Versions before 6.4.0 therefore create servers, but then fail to list or remove them.
     minimum_version = "6.4.0"
     needs: t.Mapping[str, str] = {"requests": "requests", "dateutil": "python-dateutil"}
     secrets = ("HCLOUD_TOKEN",)

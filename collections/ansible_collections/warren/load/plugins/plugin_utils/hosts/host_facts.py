@@ -54,7 +54,7 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
         "provider": provider,
         "managers": [f"manager-{number}" for number in range(1, public.get("manager_hosts") + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
-        # This list is for network namespaces. If only one generator is needed there, the controller is that generator.
+        # Generator hosts are created only as network namespaces. A single generator is the controller itself.
         "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],
         # The mark identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
         "mark": public.get("cluster") or (sources[0] if sources else ""),

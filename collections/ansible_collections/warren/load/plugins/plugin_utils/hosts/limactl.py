@@ -78,7 +78,7 @@ class Limactl:
     def run(self, *arguments: str, timeout: float | None = None) -> Done:
         """Run limactl without a terminal and capture its output. Raises LimactlError if it cannot be started."""
         limit = timeout or self.timeout
-        # Regardless of --timeout, Lima kills a VM that has no IP address after 2 minutes. Extend that to our timeout.
+        # Lima kills a VM that has no IP address after 2 minutes, despite --timeout. Raise that limit to our timeout.
         ip_timeout = {"LIMA_USERNET_RESOLVE_IP_ADDRESS_TIMEOUT": str(max(2, round(limit / 60)))}
         argv = [self.program, *arguments]
         try:
@@ -217,7 +217,7 @@ class Limactl:
 def _last_error(log: str) -> str:
     """Return the last error in a host agent's log, which consists of logrus JSON lines."""
     if re.search(r"dhcp/leases\W+context deadline exceeded|usernet unable to resolve IP", log):
-        # this is the root cause of any later errors
+        # A missing IP address is the root cause of any later errors in the log.
         return "the VM got no IP address in time (raise lima_hosts_start_timeout)"
     ended = ""
     for line in reversed(log.splitlines()):

@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 ROLES = ("manager", "worker", "generator")
 TAG = "warren-load"
 ASLEEP = ("stopping", "stopped", "off")
-STAMP = "%Y%m%dT%H%M%SZ"  # Hetzner labels cannot contain a colon
+STAMP = "%Y%m%dT%H%M%SZ"  # the expiry tag's time format, without colons because Hetzner labels forbid them
 
 Row = t.Mapping[str, str]  # one host, as Provider.row() returns it
 
@@ -136,7 +136,7 @@ class Provider(abc.ABC):
     types: t.Mapping[str, str]
     image = "debian-12"
     currency: str
-    prices: t.ClassVar[t.Mapping[str, float]] = {}  # per hour; empty if the API provides them
+    prices: t.ClassVar[t.Mapping[str, float]] = {}  # hourly price by machine type; empty if the API provides prices
     has_spot = False
     key_types: tuple[str, ...] = ()  # the SSH key types that the cloud accepts, as ssh-keygen names them; empty for all
     names_hosts = False  # whether hosts have names such as worker-1 instead of ids

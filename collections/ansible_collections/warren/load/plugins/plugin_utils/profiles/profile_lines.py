@@ -31,9 +31,9 @@ ORDER = ("load", "during", "now", "settled", "after", "baseline")
 
 
 def fullness(row: Row) -> tuple[float, bool]:
-    """Return a sort key for how fully loaded the cluster was at a capture.
+    """Return a sort key that ranks profile captures by the number of services in the cluster.
 
-    The key is the service count. Ties go to the `load` capture, which is sure to precede the removal of the load.
+    In a tie, the capture at the moment `load` wins, because it is certain to precede the deletion of the services.
     """
     return (row.get("load") or {}).get("services") or 0.0, row["moment"] == "load"
 

@@ -410,7 +410,7 @@ def _describe_load(rows: list[Row]) -> str:
     for row in reversed(rows):
         if (services := count_at(row, "load.services")) is not None:
             # Warren's container gauge keeps its last value when no containers are left.
-            # So ignore the gauge if there are no services.
+            # The container count is therefore shown only if the cluster has services.
             containers = count_at(row, "load.containers")
             running = f", {many(containers, 'running container')}" if services and containers else ""
             return many(services, "service") + running

@@ -131,7 +131,7 @@ class Report:
     footer: str = ""
     suite: Suite = dataclasses.field(default_factory=Suite)
 
-    # Only the report of a single run has these.
+    # The remaining fields are set only in the report of a single run.
     run_id: str = ""
     started: str = ""
     answer: Fact | None = None

@@ -38,7 +38,10 @@ def refuse(path: Path, reason: str) -> None:
 
 
 def path_of(task_vars: Variables) -> Path | None:
-    """Return the path of this playbook's placeholder report, if any. Hosts added later get it from localhost."""
+    """Return the path of this playbook's placeholder junit.xml, or None.
+
+    A host that was added after the placeholder was written reads the path from localhost's variables.
+    """
     begun = task_vars.get(REGISTERED)
     if begun is None:
         begun = lookup(task_vars, f"hostvars.localhost.{REGISTERED}")

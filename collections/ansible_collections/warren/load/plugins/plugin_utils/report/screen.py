@@ -19,7 +19,7 @@ from .banner import STYLES, render
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 
-# Read on import, in Ansible's main process: a forked worker has no terminal.
+# The terminal's width is read on import, in Ansible's main process, because a forked worker has no terminal.
 COLUMNS = max(40, min(WIDTH, shutil.get_terminal_size().columns - 1))
 
 

@@ -115,7 +115,7 @@ def _results(document: Results) -> Iterator[Entry]:
         text = f"{polls} polls" if polls != 1 else "1 poll"
         text += f", {number(share)}% of the time" if polls > 1 else ""
         cost = value_at(measured, "await.poll_cpu_estimate") if "simulator" not in (run.get("marks") or []) else None
-        if cost is not None:  # a rough estimate from a constant cost per record, so show only one digit
+        if cost is not None:  # the CPU cost is only a rough estimate, so show one significant digit
             text += f", about {float(format(1e3 * cost, '.1g')):g}ms CPU of the managers"
         if early := count_at(measured, "create.polls"):
             text += f"; {early} more while services were created"
@@ -192,7 +192,7 @@ def _latency(measured: Measurements) -> Iterator[Entry]:
 def _steps(document: Results) -> Iterator[Entry]:
     """Yield the main figures of each step.
 
-    The Results section lacks them, because it sums all create steps and shows only the last step's latency.
+    The report's Results section does not show them: it sums all create steps and has only the last step's latency.
     """
     shown_apart = rollouts.rollouts(document["measurements"])
     recorded = tree_at(document["measurements"], "steps")

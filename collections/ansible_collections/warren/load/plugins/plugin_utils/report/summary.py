@@ -24,7 +24,7 @@ SCREEN = 40  # the number of lines on one screen
 MOST_EVIDENCE = 4
 MOST_STEPS = 4
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
-# Prefixes of fact names, by section. The required facts are those in the sample output of Warren's load testing guide.
+# The facts that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),

@@ -4,8 +4,9 @@
 
 """Break the time from a create to its running containers into stages, and compare them with Warren's timers.
 
-Each stage is a mean over all containers, because means can be added. If a stage's start or end was not observed, it
-gets bounds instead: its sum with the neighbouring stages was measured, and a wait for a timer is at most one period.
+Each stage is a mean over all containers, because means can be added. A stage whose start or end was not observed gets a
+lower and an upper bound instead. The bounds follow from two facts: the total of the stage and its neighbours was
+measured, and a wait for a timer lasts at most one period.
 """
 
 from __future__ import annotations

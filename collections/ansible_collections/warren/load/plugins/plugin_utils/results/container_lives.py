@@ -66,7 +66,7 @@ class Duty:
     rollouts: tuple[tuple[float, float, int], ...] = ()  # start, end, and the replica count afterwards
 
     def periods(self) -> t.Iterator[tuple[int, float, float]]:
-        """Yield (wanted, since, until) for each period between rollouts. Other objectives judge the rollouts."""
+        """Yield (wanted containers, start, end) for each period between rollouts, which are judged separately."""
         wanted, since = self.wanted, self.since
         for began, converged, replicas in self.rollouts:
             yield wanted, since, min(began, self.until)
@@ -193,9 +193,9 @@ def _saw_all(watch: Watch, first: float) -> bool:
 
 
 def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> int | Measurements | None:
-    """Return a count, with a note on its coverage if it has a ``source`` or ``gaps``.
+    """Return a count, with a note on where it comes from (``source``) and what was not observed (``gaps``), if any.
 
-    A count with ``gaps`` is incomplete, so it can fail an objective but not pass it.
+    A count with gaps is marked incomplete, so it can fail an objective but not pass it.
     """
     coverage = ", ".join(filter(None, [source, *gaps]))
     if value is None or not coverage:
@@ -248,7 +248,10 @@ def _is_unexplained(when: float | None, deleted: float | None, measurements: Tol
 
 
 def _given_up(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
-    """Return whether Warren marked a running container as ended during a fault, so that its worker later stopped it."""
+    """Return whether Warren marked a container as ended during a fault, although it was still running.
+
+    The worker stops such a container later, so its end is an effect of the fault.
+    """
     began, over = _fault_period(measurements)
     return life.id in ended and began <= ended[life.id] <= min(over, life.end or math.inf)
 
@@ -273,9 +276,10 @@ def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
 def _recorded(
     what: str, service_of: dict[str, int], duties: dict[int, Duty], run: RunContainers, measurements: Told
 ) -> set[str]:
-    """Return the containers whose records appeared (``what`` is "came") or "ended" after their service was up.
+    """Return the ids of the containers that unexpectedly appeared or ended after their service was fully running.
 
-    Changes that the run itself caused, by a delete, a rollout or a fault, are left out.
+    ``what`` selects the event in Warren's records: "came" or "ended". Changes that the run itself caused, by a delete,
+    a rollout or a fault, are left out.
     """
     return {
         one
@@ -305,8 +309,8 @@ def _least_running(
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
-            # Allow for clock error only if Warren already had the container when the period began.
-            # A replacement that was created later gets no such allowance.
+            # A start just after a period begins may be clock error, if Warren already had a record of the container.
+            # A replacement container that was created later keeps its measured start time.
             duty = duties.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
                 if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
@@ -417,10 +421,10 @@ def _silent(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:
 
 
 def _start_times(lives: list[Life], services: list[Service], measurements: Told) -> list[float]:
-    """Return, for each container, the seconds from its service's create until its process started.
+    """Return each container's start delay: the seconds from the create call of its service to its process start.
 
-    Containers that started after all had been seen running are replacements, and are left out. The list is empty if the
-    run did not wait for its containers.
+    Only the original containers count, not those that started after the await step or after a rollout began. The list
+    is empty if the run has no await step.
     """
     since = value_at(measurements, "await.last_running") or 0.0
     return [

@@ -15,12 +15,12 @@ class Service(t.TypedDict):
 
     ids: list[str]  # the ids of its containers
     replicas: int | None
-    sent: float | None  # when its create was sent
+    sent: float | None  # when the service's create call was sent
     deleted: float | None
-    running: list[tuple[float, int]]  # how many containers Warren reported as running, from each time on
+    running: list[tuple[float, int]]  # (time, number of containers that Warren reported as running from then on)
     probe: t.NotRequired[bool]
     retired: t.NotRequired[list[str]]  # the containers that a rollout stopped
-    rollouts: t.NotRequired[list[tuple[float, float | None, int]]]  # start, end, and the replicas afterwards
+    rollouts: t.NotRequired[list[tuple[float, float | None, int]]]  # each rollout's start, end and new replica count
 
 
 class RunContainers(t.TypedDict):

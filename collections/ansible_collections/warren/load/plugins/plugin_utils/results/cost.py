@@ -33,7 +33,7 @@ FIGURES = {
 }
 # The fewest calls needed between two readings, so that a call in flight at a reading causes at most 1 % error.
 FEWEST_CALLS = 100
-LONGEST_GAP = 2.5  # sampling intervals that may pass without a reading at the start or end of the calls
+LONGEST_GAP = 2.5  # the longest allowed gap, in sampling intervals, between a reading and the calls' start or end
 
 
 class Unknown(Exception):
@@ -78,7 +78,7 @@ def _per_call(
 ) -> tuple[float, float]:
     """Return the cost per call summed over the managers, and the fewest calls behind any manager's figure."""
     windows = _windows(steps)
-    # Weight each window by all its calls, so that the timing of the readings does not affect the weights.
+    # Weight each period by all its calls, not just those between two readings, whose timing is arbitrary.
     weights = [sum(step.between(*window) for step in steps) for window in windows]
     total, counted = 0.0, []
     for manager in managers:

@@ -35,10 +35,10 @@ from .process_figures import DISTURBED_LIMIT
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
-# A baseline needs at least this many samples without a slow call, and they must be this fraction of all samples.
+# A baseline of CPU waits needs at least this number and this fraction of samples that have no slow call.
 MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2
 MIN_HEADROOM = 0.5
-READS_PER_CREATE = 10  # a create is assumed to wait for a CPU at most this many times as long as a read takes
+READS_PER_CREATE = 10  # assume that a create call's wait for a CPU is at most this many times a read call's duration
 SLACK = 0.05  # seconds by which clocks may differ beyond their measured uncertainty
 
 Span = tuple[float, float]
@@ -104,7 +104,7 @@ class Waits:
         return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
 
     def of_tail(self, window: Span, spans: Sequence[SlowSpan]) -> float | None:
-        """Return the fraction of the slow calls' time that CPU waits explain, for the median call in ``spans``."""
+        """Return the fraction of a slow call's time that CPU waits explain, as the median of the calls in ``spans``."""
         covering = [self._samples(span["start"], span["end"]) for span in spans]
         if not spans or not all(covering):
             return None
@@ -119,7 +119,7 @@ class Waits:
             waited, passed = self._sum(each)
             share = waited / passed
             if baseline is not None:
-                # The process already waits for the baseline fraction of the time, so only the rest can be extra.
+                # Extra waiting can occur only in the part of the span that the baseline waiting leaves free.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
             shares += [0.0 if self._slept(span) else share] * span.get("calls", 1)
@@ -213,13 +213,14 @@ def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) ->
 
 
 def _scheduler_work(measurements: Measurements) -> float | None:
-    """Return the most seconds of a scheduling latency that the manager can have spent working.
+    """Return an upper bound, in seconds, on the manager's work during one service's scheduling latency.
 
-    The rest is spent waiting for the scheduler's next tick. Return None if no probe services or ticks were measured.
+    The rest of the latency is a wait for the scheduler's next tick. Return None if no probe services or ticks were
+    measured.
 
-    A service waits for at most two scheduler passes. A pass can take twice as long as the one that placed the load,
-    because only half of the containers existed during that one, on average. Hence the factor 4. The slowest call during
-    the probes is added, to cover a stall of the whole manager.
+    The bound is 4 times the longest measured scheduler pass: a service waits for at most two passes, and a later pass
+    can take twice as long, because the measured one saw on average only half of the containers. The slowest API call is
+    added, to cover a stall of the whole manager.
     """
     waited = tree_at(measurements, "await")
     placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)

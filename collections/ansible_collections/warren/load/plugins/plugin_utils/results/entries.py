@@ -16,7 +16,6 @@ Entry = str | Fact | Table | Note
 
 
 def fact(name: str, text: object) -> Fact:
-    """Return a fact whose text is any value, converted to a string."""
     return Fact(name, str(text))
 
 

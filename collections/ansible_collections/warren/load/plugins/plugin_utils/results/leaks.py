@@ -66,7 +66,7 @@ HELD = (
     Thing("containers", "containers", 1, 1),
     Thing("containers_known", "containers", 1, 1),
 )
-# These resources are counted exactly, because a container exists as long as its record does.
+# Containers are counted exactly instead of fitting a slope, because each exists as long as its record does.
 COUNTED = ("containers", "containers_known")
 # The resources behind each judged figure. A stopped container that containerd still knows also counts as leaked.
 JUDGED = {
@@ -78,7 +78,7 @@ JUDGED = {
 }
 ALARM = 0.01  # the accepted chance of a false alarm, for each kind of resource
 LATE = 0.6  # a leak's slope in the second half of the rounds is at least this fraction of its slope in the first half
-FILLING = (1, 1.5, 2, 3, 4, 6, 10)  # speeds to try when fitting a filling cache, in time constants per run
+FILLING = (1, 1.5, 2, 3, 4, 6, 10)  # cache fill rates to try in a curve fit, in time constants per run
 WARM = 4  # with at least this many rounds, the first is left out because caches fill during it
 
 
@@ -102,7 +102,7 @@ def leaks(
     found: Row = {
         "rounds": len(rounds),
         "churned": churned[-1],
-        # Use the worst round, because the next round deletes leftover services again.
+        # Take the maximum over the rounds, because each round deletes the services that the previous round left.
         "service_records": _exact(max(require(one, "services_left") for one in rounds), churned[-1], "services"),
         "container_records": _exact(require(last, "orphans"), churned[-1], "records"),
         "still_running": last["running"],
@@ -170,7 +170,10 @@ def _expected(
 
 
 def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], footprints: int, *, of_managers: bool) -> Row:
-    """Return ``{coverage, complete}`` if a process lacks a footprint. Workers count only if any reports the figure."""
+    """Return a ``{coverage, complete}`` note if some processes were not measured in every round, or else {}.
+
+    Workers are expected only if at least one worker reports the resource.
+    """
     kinds = {row["kind"] for row in rows} | ({"manager"} if of_managers else set())
     wanted = sum(kind in kinds for kind in expected.values())
     seen = len({(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == footprints})
@@ -251,8 +254,7 @@ def _levels_off(points: Points) -> bool:
 def _drifts(points: Points, confidence: float, grain: float) -> bool:
     """Return whether the growth from one round to the next has a significantly positive mean.
 
-    This rules out a random walk, which can have a slope by chance. The slope test alone rules out only noise around a
-    constant.
+    A value that wanders randomly can pass the test for a slope by chance. This second test rejects such a value.
     """
     steps = [(y - before) / (x - last) for (last, before), (x, y) in pairwise(points)]
     mean = math.fsum(steps) / len(steps)

@@ -59,8 +59,8 @@ def added_to_waits(waited: Measurements, probed: list[Measurements]) -> Measurem
     """Return the measurements of the wait for containers, with ``overall_scheduling_latency``."""
     own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
     period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
-    # The confidence interval's width depends on the scheduler's period.
-    # If the period is unknown, use the longest wait of a probe service, which is about one period.
+    # The confidence interval of a scheduling latency is one scheduler period wide.
+    # If that period was not measured, the longest wait of a probe service approximates it.
     longest = max(value_at(one, "scheduling_latency.max") or 0.0 for one in probed)
     for figure in own.values():
         coverage = figure.get("coverage")
@@ -70,7 +70,7 @@ def added_to_waits(waited: Measurements, probed: list[Measurements]) -> Measurem
     overall = {
         name: _worst([dict(own[name]), *(tree_at(one, f"scheduling_latency.{name}") for one in probed)]) for name in own
     }
-    if period:  # placements that follow a timer were waiting for that timer, not for a CPU
+    if period:  # record that up to one scheduler period was a wait for the timer, not for a CPU
         overall = {name: figure | {"timers": period} for name, figure in overall.items()}
     return waited | {"scheduling_latency": own, "overall_scheduling_latency": overall}
 

@@ -90,7 +90,7 @@ def merged(
             unavailable.append(_unbounded(name, rates))
     resources["unavailable"] = list(dict.fromkeys(unavailable))
     _mark_gaps(resources, lost)
-    # A sampler that merely started late was not interrupted: the run was resumed, or the host's clock is ahead.
+    # A late start of a sampler is no interruption: it means that the run was resumed or the host's clock is ahead.
     died = share is not None and share < 1 and any(row.get("missed") for row in found["sampler"])
     if interrupted or died or any(gap["source"] != LOG for gap in unreadable):
         resources["interrupted"] = True

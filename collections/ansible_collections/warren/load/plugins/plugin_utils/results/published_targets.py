@@ -62,10 +62,7 @@ def _request_rate(throughput: Measurements) -> Measurements | None:
 
 
 def _cpu(processes: Sequence[Measurements], watched: Measurements) -> Measurements | None:
-    """Return the mean CPU use of the busiest process.
-
-    ``watched`` is another figure of these processes, whose ``complete`` key says whether all of them were sampled.
-    """
+    """Return the mean CPU use of the busiest process, marked incomplete unless every process was sampled."""
     shares = [value for row in processes if (value := value_at(row, "cpu_share")) is not None]
     if not shares:
         return None
@@ -81,9 +78,10 @@ def _slowest_p99(managers: Sequence[Measurements], metric: str, *noun: str) -> M
 
 
 def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
-    """Interpolate a histogram's p99 as Prometheus does.
+    """Estimate the p99 of a histogram by interpolating within its bucket, as Prometheus does.
 
-    The edges of the bucket that holds the p99 are its interval. In the last bucket, the p99 is only a lower bound.
+    The bucket's edges are returned as ``low`` and ``high``. The last bucket has no upper edge, so a p99 that falls into
+    it is only a lower bound.
     """
     series = {name: values for name, values in metrics.items() if name.startswith(f"{metric}_")}
     if any(require(values, "end") < require(values, "max") for values in series.values()):

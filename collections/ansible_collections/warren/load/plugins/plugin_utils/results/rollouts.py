@@ -41,7 +41,8 @@ def facts(measurements: Measurements) -> Iterator[tuple[str, str]]:
 def _rollouts_in(tree: Measurements) -> dict[str, Measurements]:
     """Return the entries of ``tree`` that describe a rollout.
 
-    A user's task file may report the same keys, so a rollout is recognized by its bounds, which those values lack.
+    A rollout is recognized by ``fewest_available.low``. A user's task file can report the same keys as a rollout, but
+    its values never have a ``low`` bound.
     """
     return {
         key: one

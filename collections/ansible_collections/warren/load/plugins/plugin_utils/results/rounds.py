@@ -79,7 +79,7 @@ def _measurements(rounds: list[Row]) -> Row:
         found["reads"] = _reads(reads)
     if deletes := _subtrees(rounds, "delete_time"):
         found["delete_time"] = _worst(deletes)
-    if "orphans" in found:  # the settle phase counts the leftovers of all rounds
+    if "orphans" in found:  # a settle step's leftover counts are already cumulative, so do not add them up
         return found | {name: _total(rounds, name) for name in ("deleted", "duration")}
     for name in found:
         if name in ADDED:
@@ -93,7 +93,7 @@ def _measurements(rounds: list[Row]) -> Row:
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
         found["missing"] = _numbered([texts_at(one, "missing") for one in rounds])
-        found["last_running"] = None  # the time since the first create would span several rounds
+        found["last_running"] = None  # not meaningful here, because it would span several rounds
         duration = value_at(found, "duration")
         found["poll_share"] = 100 * require(found, "poll_time") / duration if duration else None
     if "first_sent" in found:

@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import 
 from .schedule import Schedule
 
 HEAVY_NODE = 1000
-"""Containers on one node from which a heartbeat, one commit each, comes near its deadline of 5 s."""
+"""Above this many containers on one node, a heartbeat may miss its 5 s deadline: each container costs a Raft commit."""
 # The low and high estimate of the seconds that several generators need to agree on a start and deliver their samples.
 SHARING = (5.0, 15.0)
 SHARP_P99 = 3000

@@ -20,7 +20,8 @@ from . import files
 from .expansion import Derive, expand
 from .files import Scenario
 
-LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}  # any two determine the third
+# Any two of these three settings determine the third.
+LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}
 
 
 class PreparedScenario(t.TypedDict):

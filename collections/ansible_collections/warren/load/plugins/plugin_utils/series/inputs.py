@@ -22,7 +22,8 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
 
-_MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")  # programs are compared by hash
+# The settings that may change when a series is resumed. The binary's path may, because its hash is compared instead.
+_MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")
 
 
 def inputs(

@@ -51,7 +51,10 @@ _PROMPTS = {
 
 
 def inherited(options: Mapping[str, object]) -> list[str]:
-    """Return the arguments that pass our hosts, logins and variables to a run. Raises ResultsError for a prompt."""
+    """Return the command-line arguments that pass this playbook's inventory, login and variables on to a run.
+
+    Raises ResultsError if an option would prompt the user, for example for a password.
+    """
     prompts = [instead for key, instead in _PROMPTS.items() if options.get(key)]
     prompts += ["--vault-id NAME@FILE" for one in texts_at(options, "vault_ids") if one.rpartition("@")[2] == "prompt"]
     if prompts:

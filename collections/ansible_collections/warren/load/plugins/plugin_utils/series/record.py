@@ -109,7 +109,11 @@ class Series:
         return max(RUNS, min(MOST_RUNS, fit // 2), (made + 1) // 2)
 
     def order(self) -> list[str]:
-        """Return the side of each run. ABBA or BAAB blocks cancel a steady drift. Adding runs only extends the list."""
+        """Return the side, such as base or new, that each run tests.
+
+        The order is in blocks of ABBA or BAAB, which cancel a steady drift of the host's speed. Adding runs does not
+        change the order of the earlier ones.
+        """
         sides = SIDES[self.kind]
         chance = random.Random(self.seed)
         order: list[str] = []

@@ -25,7 +25,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 MOST_RUNS = 1000
-QUICK, QUICK_SERVICES = "quick", 50  # with more services, the quick scenario's call rate would be too high
+# The quick scenario is used for up to QUICK_SERVICES services. With more, its call rate would be too high.
+QUICK, QUICK_SERVICES = "quick", 50
 SIMULATOR = "simulator"
 
 

@@ -39,7 +39,7 @@ class Job(t.TypedDict):
 
 def main() -> int:
     job: Job = json.loads(sys.stdin.readline())
-    run_id = ""  # read from the plan; the run creates nothing before it prints the plan
+    run_id = ""  # parsed from the plan in the output, which the run prints before it creates anything
     with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
 
         def relay(line: str) -> None:

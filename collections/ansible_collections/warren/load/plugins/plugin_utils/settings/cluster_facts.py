@@ -94,7 +94,7 @@ def _nodes(cluster: Cluster) -> NodeSettings:
 def _hosts(cluster: Cluster) -> HostSettings:
     public, around = cluster.public, cluster.around
     # A host variable tells whether hosts-up created this host. A cloud inventory gives only our tagged hosts an id.
-    # Lima's inventory also lists other people's VMs, so there the VM's owner is checked.
+    # Lima's inventory also lists other people's VMs, so for Lima the variable with the VM's owner is used.
     mark = OWNER_MARKS.get(public.get("provider"))
     created_by_us = bool(mark and around.of(around.host).get(mark))
     # On the nodes of a cluster that we do not start, we only read memory usage, which needs no root.
@@ -103,8 +103,8 @@ def _hosts(cluster: Cluster) -> HostSettings:
         "local": around.local,
         "logins": inventory.logins(around, root_too=not public.get("state_dir")),
         "refusals": list(inventory.login_errors(around, need_root)),
-        # The run lock is kept on this host, where all controllers can see it even while Warren is down.
-        # The name is empty if we do not log in to any manager.
+        # lock_host is the manager's host that keeps the run lock, visible to all controllers even if Warren is down.
+        # lock_host is empty if we do not log in to any manager.
         "lock_host": "" if cluster.sandbox else next(iter(cluster.inventory), ""),
         "manager_hosts": cluster.hosts,
         "worker_hosts": cluster.workers,
@@ -122,7 +122,7 @@ def _folders(cluster: Cluster) -> PathSettings:
     controller_dir = folders.cluster_dir(public, controller, cluster.name)
     sees_controller = around.local or around.of(around.host).get("ansible_connection") == NAMESPACES
     # Hollow workers in network namespaces use the generator's Python, but cannot see the generator's state folder.
-    # So hosts that can see the controller's files use the libraries in the controller's state folder.
+    # Every host that can see the controller's files therefore uses the libraries in the controller's state folder.
     libraries_dir = f"{controller_state if sees_controller else state_dir}/libraries"
     first = next(iter(cluster.inventory), around.host)
     wheels = path_setting(public, around, "wheels")
@@ -158,8 +158,8 @@ def _folders(cluster: Cluster) -> PathSettings:
 
 def _connection(cluster: Cluster) -> ApiSettings:
     public, managers = cluster.public, cluster.managers
-    # These paths are on the generator. If that is the controller, make them absolute, because modules run in the
-    # playbook's folder and not in the user's.
+    # The paths of the TLS files refer to the generator's file system.
+    # On the controller they are made absolute, because modules run in the playbook's folder and not in the user's.
     sender = cluster.around if inventory.is_here(cluster.around, cluster.generator) else None
     ca_file = path_setting(public, sender, "ca_file")
     cert_file, key_file = (

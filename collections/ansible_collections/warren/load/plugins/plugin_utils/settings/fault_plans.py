@@ -32,7 +32,7 @@ SILENT = 90.0  # seconds to pause or cut off a worker: long enough to see Warren
 KNOWN = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
 LATER = (
     RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
-)  # further seconds until all containers that will recover are running
+)  # seconds from the detection of a lost node until the replacement containers are running
 OF_THE_HOST = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults that affect the whole host
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 

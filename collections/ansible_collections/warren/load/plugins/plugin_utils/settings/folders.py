@@ -68,8 +68,8 @@ def state_dir(public: Public, around: Surroundings) -> str:
         if given.partition("/")[0] == "~" and own.get("ansible_connection") != NAMESPACES:
             # Fall back to /root, because module `login` does not report the home of hosts where root logs in.
             given = str(login_of(own).get("home") or "/root") + given[1:]
-        # Use one subfolder per machine, because network namespaces and NFS hosts share the folder. Avoid colons, which
-        # separate the entries of PYTHONPATH.
+        # Use one subfolder per machine, because network namespaces and NFS hosts share the folder.
+        # The subfolder's name must have no colons, because colons separate the entries of PYTHONPATH.
         return f"{absolute(around, given)}/{machine_id(own, around.host).replace(':', '-')}"
     if given:
         return absolute(around, given)

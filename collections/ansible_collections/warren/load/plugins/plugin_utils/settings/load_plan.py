@@ -22,8 +22,9 @@ from .values import Public
 
 FEW_CALLS, MANY_CALLS = 1000, 3000  # default numbers of latency calls; more calls give a more precise p99
 BEFOREHAND = 2.0  # maximum seconds for the warm-up, and also for the calibration
-ARCHIVED = "127.0.0.1:5000/archived:latest"  # the registry of role containerd serves one image under any name
-LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")  # any two determine the third
+ARCHIVED = "127.0.0.1:5000/archived:latest"  # any name works: role containerd's registry serves only one image
+# Any two of these three settings determine the third.
+LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")
 
 
 def workload(cluster: Cluster) -> WorkloadSettings:

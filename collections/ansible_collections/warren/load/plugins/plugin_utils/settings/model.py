@@ -93,7 +93,7 @@ class FaultPlan(t.TypedDict):
     noticed: bool  # whether a worker is silent for long enough to be marked down
     together: bool
     anyway: bool
-    ask: dict[str, object]  # the arguments of module `fault` that only some kinds take
+    ask: dict[str, object]  # the extra arguments of module `fault` for this kind of fault
     last: float  # when the last fault ends
     span: float  # when the creates end
     create_rate: float

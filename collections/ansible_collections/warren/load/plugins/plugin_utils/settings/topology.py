@@ -19,8 +19,8 @@ from .inventory import FLEETS, NEAR, Surroundings, machine_of
 from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
-# The cluster sizes of Warren's load testing guide. `dialect` is the sandbox's default. It is `containers` only for
-# sizes with one manager, because that dialect cannot have more.
+# SCALES has the cluster sizes of Warren's load testing guide, each with the sandbox's default API dialect.
+# Only sizes with one manager default to the dialect `containers`, because that dialect cannot have more managers.
 SCALES: dict[str, Scale] = {
     "small": {"services": 50, "replicas": 3, "managers": 1, "workers": 2, "dialect": "containers"},
     "medium": {"services": 200, "replicas": 3, "managers": 3, "workers": 5, "dialect": "tasks"},
@@ -54,7 +54,7 @@ class Cluster:
         self.running = self._running_nodes()
         self.found = self._labels()
         self.scale = SCALES[public.get("scale")]
-        if public.get("fault_target") and self.sandbox:  # three managers can elect a new leader after a fault
+        if public.get("fault_target") and self.sandbox:  # electing a new leader after a fault takes three managers
             self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
         self.single_manager = self._limited_to_one_manager()
         self.default_managers: int = self.scale["managers"] if self.sandbox else len(self.inventory)
@@ -181,7 +181,7 @@ class Cluster:
         """
         around = self.around
         left_out = list(around.groups.get("warren_load_companions", ()))
-        # inventories/lima lists a manager as a fallback generator. Skip managers if the first generator is not one.
+        # The Lima inventory lists a manager as a fallback generator. Skip managers unless the first generator is one.
         if self.generator not in self.inventory:
             left_out += self.inventory
         others = [host for host in around.groups.get("generators", [])[1:] if host not in left_out]

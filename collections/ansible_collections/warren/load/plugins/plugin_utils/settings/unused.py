@@ -23,7 +23,7 @@ CLUSTER = (
     | {"scale", "confirm", "follow_unlisted", "ssh_public_key"}
 )
 HOSTS = {"provider", "cluster", "state_dir", "confirm", "netns_name", "netns_directory"}
-# hosts-up reads these to check that cloud machines suit the planned cluster and load.
+# hosts-up reads these settings to check that cloud machines suit the planned cluster and load.
 TO_COME = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
 # The settings that each playbook reads, keyed by the playbook's variable settings_playbook.
 USED: dict[str, Collection[str]] = {
@@ -42,7 +42,7 @@ USED: dict[str, Collection[str]] = {
     "history": {"results_dir"},
     "profile-view": (),
 }
-# Settings that each node reads from its own variables. All others are read from the generator's.
+# The settings that each node reads from its own variables. All other settings come from the generator's variables.
 OF_NODES = (
     PER_HOST
     | in_sections("Simulator and hollow workers")

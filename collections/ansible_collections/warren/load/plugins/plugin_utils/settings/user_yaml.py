@@ -96,7 +96,7 @@ def parse(text: str, name: str, *, typed: bool = True) -> list[object]:
     except yaml.MarkedYAMLError as error:
         lines = text.splitlines() or [""]
         line = min(error.problem_mark.line + 1 if error.problem_mark else 1, len(lines))
-        for number in range(line, max(0, line - 2), -1):  # the parser may notice one line later
+        for number in range(line, max(0, line - 2), -1):  # the parser may report an error one line too late
             if cause := next((message for form, message in _CAUSES.items() if re.match(form, lines[number - 1])), None):
                 raise _error(name, number, cause) from None
         start = f" ({error.context} that starts in line {error.context_mark.line + 1})" if error.context_mark else ""

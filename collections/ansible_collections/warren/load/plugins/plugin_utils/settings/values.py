@@ -14,7 +14,7 @@ from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName,
 
 EMPTY = (None, "", "None")
 SHOWN = 100  # maximum characters of a value in a message
-# For each kind of setting, the type whose empty value stands in for a missing default. Other kinds get None.
+# A setting without a default gets the empty value of the type listed here for its kind, or else None.
 UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}
 
 _Default = t.TypeVar("_Default")

@@ -190,7 +190,7 @@ def containers(run: Run) -> Iterator[Chart]:
         _steps("scheduled", curves["scheduled"], base.BLUE),
         _steps("running", curves["running"], base.GREEN) | {"fill": "tozeroy", "fillcolor": "rgba(22,163,74,0.14)"},
     ]
-    # Unified hover shows only traces that have a point nearby, so all curves get the same times.
+    # Give all curves the same times, because Plotly's hover box omits a curve that has no point near the cursor.
     times = sorted({at for trace in data for at in trace["x"]})
     for trace in data:
         trace["x"], trace["y"] = times, [trace["y"][bisect.bisect_right(trace["x"], at) - 1] for at in times]
