@@ -31,8 +31,8 @@ argument_specs:
       warren_load_binary:
         description: >-
           The Warren program, as a file on the controller or a URL; see role P(warren.load.binary#role). C({arch}) is
-          replaced by each host's V(amd64) or V(arm64). Without it, the sandbox runs the simulator. In network
-          namespaces, give V(simulator) for that.
+          replaced by each host's V(amd64) or V(arm64). Without it, the sandbox runs the simulator. V(simulator) runs it
+          in network namespaces.
         type: str
       warren_load_binary_sha256:
         description: >-
@@ -64,9 +64,8 @@ argument_specs:
         default: false
       warren_load_managers:
         description: >-
-          Number of managers, V(1), V(3) or V(5). By default 1 for Warren v1.1 or later, and otherwise those of the
-          inventory. In the sandbox, the default is those that are running, or else depends on the scale. Integer, 1 or
-          more.
+          Number of managers, V(1), V(3) or V(5). A running sandbox keeps its number. Otherwise the default is 1 since
+          Warren v1.1, and else that of the inventory or the sandbox's scale. Integer, 1 or more.
         type: raw
       warren_load_workers:
         description: >-
@@ -75,8 +74,7 @@ argument_specs:
         type: raw
       warren_load_provider:
         description: >-
-          The provider that the playbook C(hosts_up) uses to create hosts: V(lima), V(netns), V(aws) or V(hetzner). Each provider's inventory sets this
-          variable.
+          Where C(hosts_up) creates hosts: V(lima), V(netns), V(aws) or V(hetzner). The inventory sets it.
         type: str
       warren_load_netns_name:
         description: Name of the network that connects the network namespace hosts. The inventory file sets it.
@@ -89,7 +87,7 @@ argument_specs:
         default: /var/lib/warren-load-netns
       warren_load_wheels:
         description: >-
-          A folder that contains the load generator's Python libraries as wheels. Set it if the controller cannot reach a package index. See role C(generator).
+          A folder with the generator's libraries as wheels. See role C(generator).
         type: path
       # Creating hosts
       warren_load_manager_hosts:
@@ -109,8 +107,8 @@ argument_specs:
         type: str
       warren_load_netns_latency:
         description: >-
-          Delay that is added to every packet that a network namespace host sends. Needs netem in the kernel. Duration
-          in milliseconds, 0 or more.
+          Delay of every packet that a namespace sends, so a round trip takes twice as much. Needs netem. Duration in
+          milliseconds, 0 or more.
         type: raw
         default: 0
       warren_load_netns_loss:
@@ -126,8 +124,7 @@ argument_specs:
       warren_load_machine_types:
         description: >-
           Machine type of cloud hosts. Give one type for all hosts, or a dictionary with C(managers), C(workers) and
-          C(generators). On AWS the default is V(t3.medium) for workers and V(c6i.large) for other hosts. On Hetzner the
-          default is V(cx23).
+          C(generators). C(docs/clouds.md) has the defaults.
         type: raw
       warren_load_machine_image:
         description: Machine image of cloud hosts. On AWS, give the AMI id. By default the newest Debian 12.
@@ -138,17 +135,16 @@ argument_specs:
         default: 20
       warren_load_machine_prices:
         description: >-
-          A dictionary with the hourly price of each machine type. Set it if the built-in price estimate is missing or
-          wrong.
+          A dictionary of hourly prices by machine type, to correct the estimate.
         type: dict
       warren_load_spot:
-        description: Whether to use AWS spot instances. They cost less, but AWS can reclaim them during a run. Boolean.
+        description: >-
+          Whether to use AWS spot instances. Boolean.
         type: raw
         default: false
       warren_load_expires_after:
         description: >-
-          Time after which cloud hosts expire. On AWS they then terminate themselves. On Hetzner they keep running, and
-          C(hosts_list) marks them as expired. Duration in hours, 0.25 or more.
+          Time after which cloud hosts expire. Only AWS hosts then terminate. Duration in hours, 0.25 or more.
         type: raw
         default: 8
       warren_load_owner:
@@ -176,16 +172,17 @@ argument_specs:
         type: raw
       warren_load_ssh_public_key:
         description: >-
-          Public SSH key for cloud hosts. By default the first public key in C(~/.ssh) that the cloud accepts. The
-          playbooks log in with the private key next to it. Later playbooks remember the key that C(hosts_up) used.
+          Public SSH key for cloud hosts. By default the first of C(~/.ssh/id_ed25519.pub), C(id_ecdsa.pub) (not on AWS)
+          and C(id_rsa.pub). Logins use the private key next to it, or ssh-agent. Later playbooks remember the key that
+          C(hosts_up) used.
         type: str
       # Size of the load
       warren_load_scale:
         description: >-
-          Size of the load, as services x containers, with the sandbox's managers and workers. V(small) is 50 x 3 (1 and
-          2), V(medium) 200 x 3 (3 and 5), V(large) 1000 x 3 (3 and 10), and V(massive) 1000 x 10 (3 and 100). V(custom)
-          takes your own numbers (3 and 10). One of V(small), V(medium), V(large), V(massive), V(custom). Short name
-          C(scale).
+          Size of the load. V(small) is 50 services of 3 containers, V(medium) 200 of 3, V(large) 1000 of 3, and
+          V(massive) 1000 of 10. In that order, the sandbox has 2, 5, 10 or 100 workers. It has 1 manager at V(small),
+          else 3. V(custom) is your own load on the sandbox of V(large). One of V(small), V(medium), V(large),
+          V(massive), V(custom). Short name C(scale).
         type: str
         default: small
       warren_load_services:
@@ -203,9 +200,9 @@ argument_specs:
         type: str
       warren_load_services_file:
         description: >-
-          A YAML list of kinds of services, which the run uses in rotation; see C(examples/services.yml). A kind may
-          have C(image), C(replicas), C(env), C(command) and C(weight), its relative share of the services. Image and
-          replicas default to the run's. Short name C(services_file).
+          A YAML file on the controller that lists kinds of services, which the run uses in rotation; see
+          C(examples/services.yml). A kind may have C(image), C(replicas), C(env), C(command) and C(weight), its
+          relative share of the services. Image and replicas default to the run's. Short name C(services_file).
         type: str
       # Containers
       warren_load_image:
@@ -220,16 +217,16 @@ argument_specs:
         default: 8
       warren_load_image_archive:
         description: >-
-          An archive from C(docker save), C(podman save) or C(ctr images export). Each real worker pulls its images from
-          a local registry, under names such as C(127.0.0.1:5000/nginx:alpine). With only one image, omit
-          C(warren_load_image).
+          An archive on the controller, from C(docker save), C(podman save) or C(ctr images export). Each real worker
+          pulls its images from a local registry, under names such as C(127.0.0.1:5000/nginx:alpine). With only one
+          image, you can omit C(warren_load_image).
         type: str
       # Connection and folders
       warren_load_dialect:
         description: >-
-          Version of Warren's API, V(tasks) before v1.1 and V(containers) since. The simulated sandbox defaults to
-          V(containers) with one manager at scale V(small), and otherwise to V(tasks). One of V(auto), V(tasks),
-          V(containers).
+          Version of Warren's API, V(tasks) before v1.1 and V(containers) since. V(auto) detects it. The simulated
+          sandbox defaults to V(containers) with one manager at scale V(small), and otherwise to V(tasks). One of
+          V(auto), V(tasks), V(containers).
         type: str
         default: auto
       warren_load_tls:
@@ -258,14 +255,12 @@ argument_specs:
         default: 17000
       warren_load_state_dir:
         description: >-
-          Folder for the files of clusters and runs; C(docs/security.md) has its defaults. No other user may have write
-          access. Each remote host uses a subfolder, because hosts may share a file system. V(~/) is the home of the
-          user that tasks run as.
+          Folder for the files of clusters and runs; C(docs/security.md) has its defaults. Each remote host uses a
+          subfolder, because hosts may share a file system. V(~/) is the home of the user that tasks run as.
         type: str
       warren_load_results_dir:
         description: >-
-          Folder for results. Defaults to C(results) in the root of the checkout. Outside a checkout, it defaults to
-          C(results) in the current directory.
+          Folder for results. By default C(results) in the checkout's root, or else in the current directory.
         type: str
       # Objectives
       warren_load_fail_at:
@@ -281,8 +276,7 @@ argument_specs:
         default: false
       warren_load_objectives_file:
         description: >-
-          A file that changes, adds or switches off objectives. Each entry names an objective by its id.
-          C(docs/objectives.md) has an example.
+          A file that changes, adds or switches off objectives. See C(docs/objectives.md).
         type: str
       # Create, await and cleanup
       warren_load_create_concurrency:
@@ -297,8 +291,8 @@ argument_specs:
         default: 0
       warren_load_create_deadline:
         description: >-
-          Timeout of the create phase. By default 120 s plus 2 s for each service. With C(warren_load_create_rate), the
-          default allows for the time that the creates take at that rate. Duration in seconds, 1 or more.
+          Timeout of the create phase. By default 120 s plus 2 s for each service. The default also allows for
+          C(warren_load_create_rate). Duration in seconds, 1 or more.
         type: raw
       warren_load_await_deadline:
         description: >-
@@ -317,19 +311,18 @@ argument_specs:
       warren_load_latency_seconds:
         description: >-
           How long to measure latency. By default 60 s at scale V(small) and 120 s otherwise, divided by
-          C(warren_load_clock_factor). A shorter time can miss periodic stalls, so a p99 cannot pass. Duration in
-          seconds, 1 or more.
+          C(warren_load_clock_factor). With less, a p99 cannot pass. Duration in seconds, 1 or more.
         type: raw
       warren_load_latency_rate:
         description: >-
-          Planned calls per second, or the final rate of V(ramp) and V(steps). Set any two of rate, calls and seconds.
-          C(api_throughput) finds the rate itself. Number, 0.001 or more.
+          Planned calls per second, or the final rate of V(ramp) and V(steps). Set at most two of rate, calls and
+          seconds. C(api_throughput) finds the rate itself. Number, 0.001 or more.
         type: raw
       warren_load_latency_arrivals:
         description: >-
           How the calls are spaced. V(poisson) is random, as with independent users. V(ramp) raises the rate steadily,
-          and V(steps) in five steps. With a rising rate, latency is reported for each rate but not judged. One of
-          V(poisson), V(constant), V(ramp), V(steps).
+          and V(steps) in five steps. With a rising rate, latency is reported for each rate but not judged, because the
+          limits assume a constant rate. One of V(poisson), V(constant), V(ramp), V(steps).
         type: raw
         default: poisson
       warren_load_latency_warm_up:
@@ -341,8 +334,9 @@ argument_specs:
         description: >-
           RPCs to call, by their names since Warren v1.1, with weights as in
           V(ListServices:8,GetService:1,UpdateService:1). Reads are V(GetClusterInfo), V(GetService), V(ListContainers),
-          V(ListNodes), V(ListSecrets), V(ListServices) and V(ListVolumes). The writes V(UpdateService) and
-          V(DeleteSecret) cost one Raft commit and change nothing. List, or separated by commas.
+          V(ListNodes), V(ListSecrets), V(ListServices) and V(ListVolumes). The writes V(UpdateService), to the current
+          replica count, and V(DeleteSecret), of a secret that does not exist, cost one Raft commit and change nothing.
+          List, or separated by commas.
         type: raw
         default: ListServices
       warren_load_latency_concurrency:
@@ -364,14 +358,14 @@ argument_specs:
         type: raw
       warren_load_seed:
         description: >-
-          Random seed for the times of the calls. By default each run gets a new seed. The results record the seed.
-          Integer, 0 or more.
+          Random seed for the times of the calls, by default new for each run. The results record it. Integer, 0 or
+          more.
         type: raw
       # Permissions
       warren_load_follow_unlisted:
         description: >-
           Whether to send the load to a leader that is neither in the inventory nor in C(warren_load_endpoint). Its
-          certificate is trusted on first use only before the load starts. Boolean.
+          certificate is trusted only if first seen before the load starts. Boolean.
         type: raw
         default: false
       warren_load_allow_foreign:
@@ -399,9 +393,9 @@ argument_specs:
         default: 30
       warren_load_memory_profile_rate:
         description: >-
-          Bytes per heap sample in the nodes that the playbooks start. V(0) keeps Go's 512 KB. Lower rates find smaller
-          leaks but cost CPU; see C(docs/profiles.md). A sandbox that C(leak_detection) starts uses V(4096). Integer, 0
-          or more.
+          Bytes per heap sample in the nodes that the playbooks start. V(0) keeps Go's 512 KB. Smaller values find
+          smaller leaks but cost CPU; see C(docs/profiles.md). A sandbox that C(leak_detection) starts uses V(4096).
+          Integer, 0 or more.
         type: raw
         default: 0
       # Scaling and rolling updates
@@ -425,7 +419,8 @@ argument_specs:
         type: str
         default: services
       warren_load_capacity_budget:
-        description: Time limit of the capacity search. The cleanup does not count towards this limit. Duration in seconds, 1 or more. Short name C(budget).
+        description: >-
+          Time limit of the search. Duration in seconds, 1 or more. Short name C(budget).
         type: raw
         default: 1800
       warren_load_capacity_start:
@@ -447,7 +442,7 @@ argument_specs:
         default: 3600
       warren_load_churn:
         description: >-
-          Percentage of services that the playbook C(soak) replaces every C(warren_load_churn_interval). The oldest services are replaced first. Number, 0 to
+          Percentage of services that the playbook C(soak) replaces every C(warren_load_churn_interval). Number, 0 to
           100. Short name C(churn).
         type: raw
         default: 0
@@ -463,22 +458,21 @@ argument_specs:
         default: true
       warren_load_settle:
         description: >-
-          How long the playbook C(leak_detection) waits between deleting services and counting what is left. The value is the total for all rounds. Duration in
-          seconds, 1 or more. Short name C(settle).
+          How long C(leak_detection) waits after its deletes, as the total for all rounds. Duration in seconds, 1 or
+          more. Short name C(settle).
         type: raw
         default: 1800
       warren_load_rounds:
         description: >-
-          How many times the playbook C(leak_detection) creates and deletes its services. A confidence interval needs at least two rounds. More rounds find
-          smaller leaks. Integer, 1 or more. Short name C(rounds).
+          How many times the playbook C(leak_detection) creates and deletes its services. Integer, 1 or more. Short name
+          C(rounds).
         type: raw
         default: 6
       # Faults
       warren_load_fault:
         description: >-
-          The fault that the playbooks C(leader_loss) and C(worker_loss) inject. V(cut) takes the node off the network. V(packet_loss), V(slow_disk),
-          V(clock_step) and V(memory_pressure) each need their own C(warren_load_fault_*) setting. One of V(kill), V(pause), V(cut), V(packet_loss),
-          V(slow_disk), V(clock_step), V(memory_pressure).
+          The fault to inject; see C(docs/faults.md). One of V(kill), V(pause), V(cut), V(packet_loss), V(slow_disk),
+          V(clock_step), V(memory_pressure).
         type: str
         default: kill
       warren_load_fault_target:
@@ -492,14 +486,13 @@ argument_specs:
         type: raw
       warren_load_fault_seconds:
         description: >-
-          How long a fault lasts on each target. A killed process stays down. For a paused or cut-off worker the default
-          is 90 s, because Warren notices its loss only after 30 to 40 s. Duration in seconds, 0.1 or more.
+          How long a fault lasts on each target. For a paused or cut-off worker the default is 90 s, because Warren
+          notices its loss only after 30 to 40 s. Duration in seconds, 0.1 or more.
         type: raw
         default: 20
       warren_load_fault_count:
         description: >-
-          Number of followers or workers on which the fault is injected, one after another. The workers with the most containers are chosen first. Integer, 1 or
-          more.
+          Number of followers or workers to hit, one after another. Integer, 1 or more.
         type: raw
         default: 1
       warren_load_fault_together:
@@ -508,8 +501,8 @@ argument_specs:
         default: false
       warren_load_fault_anyway:
         description: >-
-          Whether to inject a fault that the cluster cannot recover from, or a V(clock_step) or V(memory_pressure) on
-          hosts that share one machine. Boolean.
+          Whether to inject a fault that the cluster cannot recover from, one that hits the generator's host, or a
+          V(clock_step) or V(memory_pressure) on hosts that share one machine. Boolean.
         type: raw
         default: false
       warren_load_fault_loss:
@@ -537,13 +530,12 @@ argument_specs:
         default: 0
       warren_load_fault_disk_iops:
         description: >-
-          Limit in I/O operations per second that fault V(slow_disk) sets. The limit applies to reads and writes
-          separately. V(0) sets no limit. Integer, 0 or more.
+          Like C(warren_load_fault_disk_rate), in operations per second. Integer, 0 or more.
         type: raw
         default: 0
       warren_load_probe_rate:
         description: >-
-          Writes, reads and leader lookups per second that each manager gets during a run with a fault, of each kind.
+          In a run with a fault, each manager gets this many writes a second, and as many reads and leader lookups.
           Number, 10 or more.
         type: raw
         default: 20
@@ -559,14 +551,14 @@ argument_specs:
         type: str
       warren_load_confirm:
         description: >-
-          Whether to skip confirmation prompts. For example, the playbooks ask before they remove hosts or stop a cluster that is under test. Boolean. Short
-          name C(confirm).
+          Whether to skip confirmation prompts. Boolean. Short name C(confirm).
         type: raw
         default: false
       warren_load_image_pull:
         description: >-
-          How real workers get the image. With V(by-warren), Warren pulls it for all containers in parallel. With
-          V(before), the run pulls it once beforehand, and ends if that fails. One of V(by-warren), V(before).
+          How real workers get the image. With V(by-warren), Warren pulls it for all containers in parallel, which slows
+          the first run on a host. With V(before), the run pulls it once beforehand, and ends if that fails. One of
+          V(by-warren), V(before).
         type: str
         default: by-warren
       warren_load_left_containers:
@@ -578,14 +570,14 @@ argument_specs:
       warren_load_orphans:
         description: >-
           What playbook C(cleanup) does with containers that neither Warren nor a run's journal knows. V(keep) only
-          lists them. One of V(keep), V(remove). Short name C(orphans).
+          lists them, and V(remove) first confirms with the leader. One of V(keep), V(remove). Short name C(orphans).
         type: str
         default: keep
       # Simulator and hollow workers
       warren_load_costs:
         description: >-
-          Speed of the simulator. With V(ideal), the simulator answers as fast as possible. With V(measured), it is as
-          slow as the real Warren. One of V(ideal), V(measured).
+          Speed of the simulator. V(ideal) is as fast as possible, and V(measured) imitates Warren. One of V(ideal),
+          V(measured).
         type: str
         default: ideal
       warren_load_clock_factor:
@@ -635,8 +627,7 @@ argument_specs:
         type: str
       warren_load_host_id:
         description: >-
-          The id under which this host's SSH host key is pinned. The key is not pinned by address, because clouds reuse addresses. The cloud inventories set
-          this variable.
+          The id under which this host's SSH key is pinned, because clouds reuse addresses. Their inventories set it.
         type: str
   status:
     short_description: Print tables of managers, leader, nodes and containers
