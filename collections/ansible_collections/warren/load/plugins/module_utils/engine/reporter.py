@@ -109,7 +109,7 @@ class Reporter:
 
     @contextlib.contextmanager
     def asking(self, request: dict[str, t.Any]) -> Iterator[None]:
-        """Include ``request`` for the controller in every progress update within the block."""
+        """Send ``request`` to the controller with every progress update, until the context exits."""
         self._status.asks = request
         try:
             yield

@@ -59,7 +59,7 @@ def failing_level(limits: t.Mapping[str, float], fail_at: str) -> str:
 
 
 class LimitCheck:
-    """Compares values with the limit that separates pass from fail, which ``fail_at`` selects among a row's limits."""
+    """Compares values with an objective's limits. ``fail_at`` is the level at which a value fails."""
 
     def __init__(self, row: Row, limits: dict[str, float], fail_at: str) -> None:
         self._row = row

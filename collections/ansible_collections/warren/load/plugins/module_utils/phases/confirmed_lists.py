@@ -4,8 +4,8 @@
 
 """Read a list again before concluding that an item is missing. PRIVATE to the collection.
 
-A phase that trusts one wrong list loses its evidence, or leaves services behind. Counting wrong replies is the job of
-reply_checks.py.
+A faulty Warren can omit items from a reply. A phase that believed a single reply would then stop measuring those items,
+or never delete them. reply_checks.py counts such wrong replies.
 """
 
 from __future__ import annotations

@@ -64,7 +64,7 @@ def place(stack: Sequence[Frame], ours: str = "") -> str:
 
 
 def places(ours: str = "") -> Callable[[Sample], Iterable[str]]:
-    """Return a callback that maps a sample to the function chosen by place(), for use as ``places`` in sampling.py."""
+    """Return a callback that names the function to which a profile sample is attributed."""
 
     def of(sample: Sample) -> Iterable[str]:
         return (place(frames(sample), ours),)

@@ -189,7 +189,7 @@ class State:
         self.watched = Folder[Watch](run / "watched")
         self.collected = Folder[Collection](run / "collected")
 
-        # The folders began, jobs and records are keyed by step.
+        # The next three folders are keyed by step.
         load = self.folder / Lifetime.LOAD
         self.began = Folder[float](load / "began")  # start times, by the controller's monotonic clock
         self.jobs = Folder[str](load / "jobs")  # the job ids of modules that keep running during other tasks

@@ -34,7 +34,7 @@ if t.TYPE_CHECKING:
 
 CPU, ALLOCATIONS = "CPU", "allocations"
 PROCESSES = {"manager": "managers", "worker": "workers"}
-ENOUGH_SECONDS = 10.0  # a CPU profile should cover this much of the latency step, or half of the step
+ENOUGH_SECONDS = 10.0  # a CPU profile must overlap the latency step by this long, or by half of a shorter step
 
 Stack = tuple["Frame", ...]  # the outermost call first
 

@@ -295,7 +295,7 @@ def _recorded(
 def _least_running(
     lives: list[Life] | None, duties: dict[int, Duty], run: RunContainers, measurements: Told, slack: float = 0.0
 ) -> int | None:
-    """Return the fewest containers that ran at any moment, according to either Warren or the hosts.
+    """Return the fewest containers that ran at any moment. If Warren and the hosts disagree, use the lower count.
 
     ``slack`` is the uncertainty, in seconds, of the times in ``lives``.
     """

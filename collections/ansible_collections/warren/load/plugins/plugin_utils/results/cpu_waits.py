@@ -38,7 +38,7 @@ WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_de
 # A baseline of CPU waits needs at least this number and this fraction of samples that have no slow call.
 MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2
 MIN_HEADROOM = 0.5
-READS_PER_CREATE = 10  # assume that a create call's wait for a CPU is at most this many times a read call's duration
+READS_PER_CREATE = 10  # a create is assumed to wait for a CPU no longer than ten reads take
 SLACK = 0.05  # seconds by which clocks may differ beyond their measured uncertainty
 
 Span = tuple[float, float]

@@ -76,5 +76,5 @@ def added_to_waits(waited: Measurements, probed: list[Measurements]) -> Measurem
 
 
 def _worst(figures: list[Measurements]) -> Measurements:
-    """Return the largest figure, with the caveats of all of them. See with_gaps()."""
+    """Return the largest of the figures. It is marked as incomplete if any figure is incomplete."""
     return with_gaps(max(figures, key=rank), figures)

@@ -232,7 +232,7 @@ class Plan:
 
 
 def _shares(options: Options, each: str) -> dict[str, float]:
-    """Return each RPC's fraction of all calls, for the RPCs of the kind ``each``: "read" or "write".
+    """Return the fraction of the step's calls that each read RPC gets, or each write RPC if ``each`` is "write".
 
     If there is only one such RPC, its key is "" instead of its name.
     """
