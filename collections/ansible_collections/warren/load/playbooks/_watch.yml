@@ -12,15 +12,9 @@
         tasks_from: run/inspect
         rolespec_validate: false
 
-    - name: Check whether the fault can be injected
-      ansible.builtin.import_role:
-        name: warren.load.load
-        tasks_from: run/ask_about_fault
-        rolespec_validate: false
-
     - name: Watch the processes
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: run/watch
+        tasks_from: watch
         rolespec_validate: false
       vars: {load_watches: ["{{ inventory_hostname }}"]}

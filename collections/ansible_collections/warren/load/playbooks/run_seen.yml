@@ -9,5 +9,5 @@
     - name: Collect resource usage and profiles
       ansible.builtin.import_role:
         name: warren.load.load
-        tasks_from: run/collect
+        tasks_from: resources
         rolespec_validate: false

@@ -17,6 +17,7 @@ from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._released import run_variables
 from ansible_collections.warren.load.plugins.plugin_utils._run import stages
 from ansible_collections.warren.load.plugins.plugin_utils._run.host import Arguments, StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
@@ -41,6 +42,7 @@ class ActionModule(ProgressAction):
         options = self.validate_argument_spec(SPEC)[1]
         self._task_vars, self._for_ansible = task_vars, Result()
         self._run = Run(Variables(task_vars, self._templar, self._loader))
+        run_variables.adopt(self._run)
         try:
             result = stages.perform(options["stage"], self._run, self, options["host"] or "")
         except StageError as error:
@@ -50,7 +52,9 @@ class ActionModule(ProgressAction):
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
         task, name = self._task.copy(), f"warren.load.{module}"
-        task.action, task.args, task.check_mode = name, _given(arguments), check_mode or self._task.check_mode
+        defaults = next((one[name] for one in reversed(task.module_defaults or []) if name in one), {})
+        task.args = self._templar.template(defaults) | _given(arguments)
+        task.action, task.check_mode = name, check_mode or self._task.check_mode
         action = action_loader.get(
             name if action_loader.has_plugin(name) else "ansible.builtin.normal",
             task=task,

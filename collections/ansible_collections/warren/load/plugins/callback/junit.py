@@ -308,7 +308,9 @@ class CallbackModule(CallbackBase):
 
     def _record_stage(self, result: t.Any, failure: str = "") -> bool:
         """Record the phases that a stage of role load has logged. Return whether one of them explains ``failure``."""
-        state, stage, explained = State(), result.task.args.get("stage"), False
+        state, stage = State(), result.task.args.get("stage")
+        # Steps can run at the same time, so the new logs may also be those of other tasks.
+        failed = result.result.get("phase") if failure else None
         for phase, log in state.phases.items():
             if self._logged.get(phase) == log:
                 continue
@@ -316,9 +318,8 @@ class CallbackModule(CallbackBase):
             if log["error"] is None:
                 self._record_phase(result, phase, "passed", seconds=log["seconds"])
             else:
-                message = failure or _message(self._masked(result, {"msg": log["error"]}))
+                message = failure if phase == failed else _message(self._masked(result, {"msg": log["error"]}))
                 self._record_phase(result, phase, "error", message, log["seconds"])
-                explained = True
         if stage in ("prepare", "conclude", "finish"):
             if stage == "conclude":
                 self._record_judgement(state.judgement)
@@ -326,7 +327,7 @@ class CallbackModule(CallbackBase):
             for phase in (one for one in OF_EVERY_RUN if stage == "finish" and (PHASES, one) not in self._cases):
                 self._record_phase(result, phase, "skipped", "the phase was skipped", 0.0)
             self._write()
-        return explained
+        return bool(failed and failed in state.phases and state.phases[failed]["error"] is not None)
 
     def _record_judgement(self, data: t.Mapping[str, t.Any]) -> None:
         if isinstance(data.get("judgements"), list):

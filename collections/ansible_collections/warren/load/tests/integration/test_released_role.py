@@ -33,11 +33,13 @@ READ = """
           left: "{{ load_cleanup.measurements.services_left }}"
           judged: "{{ load_judged.verdict }}"
           path: "{{ load_report.results_path }}"
+          untouched: "{{ load_scale is undefined }}"
 """
 AROUND_OWN_PLAY = """
 - ansible.builtin.import_playbook: warren.load.run_begin
 - hosts: generators[0]
   gather_facts: false
+  module_defaults: {warren.load.cleanup: {outstanding: "{{ 1 + 2 }}"}}
   tasks:
     - ansible.builtin.import_role: {name: warren.load.load, tasks_from: prepare}
       vars: {load_watched_apart: true}
@@ -46,6 +48,8 @@ AROUND_OWN_PLAY = """
         that: [load_await.measurements.running == load_sizes.containers, load_marks | first == 'simulator']
     - ansible.builtin.import_role: {name: warren.load.load, tasks_from: audited}
     - ansible.builtin.import_role: {name: warren.load.load, tasks_from: cleaned}
+    - ansible.builtin.assert:
+        that: lookup('file', load_work_dir ~ '/journal.jsonl') is search('"outstanding":.?3')
 - ansible.builtin.import_playbook: warren.load.run_end
 """
 WHOLE_ROLE_TWICE = """
@@ -85,6 +89,7 @@ def test_a_users_playbook_keeps_working(tmp_path, playbook, runs):
         "left": 0,
         "judged": "pass",
         "path": str(latest),
+        "untouched": True,
     }
     assert len(list(place.results.glob("2*/results.json"))) == runs
     assert place.outcome()["measurements"]["resources"]["manager_rss_max"]["value"] > 0

@@ -14,6 +14,7 @@ from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.modules import judge
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._released import run_variables
 from ansible_collections.warren.load.plugins.plugin_utils._run import assembly, cluster_lookup, stages, steps
 from ansible_collections.warren.load.plugins.plugin_utils._run.host import StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
@@ -135,6 +136,7 @@ class Tasks:
 
     def __call__(self, stage, host="", **variables):
         """Return the task's result."""
+        run_variables.adopt(self.run(**variables))
         try:
             return stages.perform(stage, self.run(**variables), self.host, host)
         except StageError as error:

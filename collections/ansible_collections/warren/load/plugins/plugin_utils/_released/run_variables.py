@@ -17,7 +17,6 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.state import Resu
 
 # OF_RUN and OF_OUTCOME map a variable's name, without its prefix, to the attribute that holds its value.
 OF_RUN = {
-    "scenario_read": "scenario",
     "containers_real": "real_workers",
     "hollow": "generator_has_fleet",
     "resources_here": "generator_inspects_managers",
@@ -75,7 +74,9 @@ def _planned(run: Run) -> Result:
 
 
 DERIVED: dict[str, Callable[[Run], object]] = {
-    "run_id": lambda run: run.id,
+    # A new run replaces the id that a play has set. Ansible keeps an id from -e, which outranks set_fact.
+    "run_id": lambda run: run.state.id if run.variables.get("load_begins") else run.id,
+    "scenario_read": lambda run: run.scenario | {"steps": run.with_values(run.scenario["steps"])},
     "begun": lambda run: run.state.started,
     "checked": lambda run: run.state.checked or {},
     "resumed": lambda run: {"phases": run.state.resumed},
@@ -111,6 +112,20 @@ DERIVED: dict[str, Callable[[Run], object]] = {
     "fault_deadline": _deadline("faults"),
     **{f"{phase}_deadline": _deadline(phase) for phase in ("latency", "throughput", "hold", "settle")},
 }
+
+
+def adopt(run: Run) -> None:
+    """Copy into the run's state what a playbook has registered itself, in place of calling the role's entry points."""
+    state, run_id = run.state, run.variables.get("load_run_id")
+    if run_id in state.all_ids and run_id != state.id:
+        return  # the variables are left from an earlier run
+    for name in ("preflight", "cleanup"):
+        if not getattr(state, name) and (given := run.variables.get(f"load_{name}")):
+            setattr(state, name, given)
+    if not state.plan and (plan := run.variables.get("load_planned", {}).get("plan")):
+        state.plan = plan
+    for key, record in run.variables.get("load_records", {}).items():
+        state.records.setdefault(key, record)
 
 
 def value(run: Run, name: str) -> object:

@@ -36,6 +36,7 @@ def check(run: Run, host: Host) -> None:
         except ScenarioError as error:
             raise StageError(str(error)) from error
         found = recorded.of_run(*context, run.settings)
+        prepared["steps"] = [step | {"vars": dict.fromkeys(step["vars"])} for step in prepared["steps"]]
         run.state.checked = {"scenario": prepared, "settings": found["settings"], "digests": found["digests"]}
         for warning in _unused(run, scenario):
             host.warn(warning)

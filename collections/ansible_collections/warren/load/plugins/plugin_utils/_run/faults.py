@@ -34,8 +34,9 @@ def ask(run: Run, host: Host) -> None:
 
 
 def refusals(run: Run) -> list[str]:
-    answers = (answer for of_host in run.state.fault_support.values() for answer in of_host.values())
-    return [answer["reason"] for answer in answers if answer.get("reason")] if run.fault else []
+    targets = run.fault["candidates"] if run.fault else []
+    answers = (run.state.fault_support.get(one["host"], {}).get(one["name"], {}) for one in targets)
+    return [answer["reason"] for answer in answers if answer.get("reason")]
 
 
 def refusal(run: Run) -> str:
@@ -78,7 +79,9 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
     }
     with run.phase(step["id"]):
         chosen = required(host.call("fault_target", arguments))
-    run.state.faults.append(Fault(target=chosen["targets"][0], notes=chosen["notes"], since=0.0, rows=[]))
+    run.state.faults.append(
+        Fault(target=chosen["targets"][0], notes=chosen["notes"], since=0.0, rows=[], announced=False)
+    )
 
 
 def inject(run: Run, host: Host) -> None:
@@ -103,15 +106,17 @@ def announce(run: Run, host: Host) -> None:
 
     The phase is told through a marker file, whose timestamp it uses as the time of the fault.
     """
-    fault = _current(run)[1]
+    key, fault = _current(run)
     host.files().write(f"{run.work_dir}/hit-{fault['target']}", "")
     host.say(" ".join([f"Injected fault {run.settings['fault']['kind']} on {fault['target']}.", *fault["notes"]]))
+    run.state.faults[key] = fault | {"announced": True}
 
 
 def keep(run: Run, host: Host) -> None:
     """Renew the fault until its time is up, then undo it. A killed process needs no renewal."""
     target, interval = current_target(run), float(run.variables.get("load_fault_renewal"))
-    while run.settings["fault"]["kind"] not in FATAL and _seconds_left(run) > 0:
+    step_failed = not _current(run)[1]["announced"]
+    while not step_failed and run.settings["fault"]["kind"] not in FATAL and _seconds_left(run) > 0:
         host.call("fault", {"state": "renewed", "dir": target["dir"], "run_id": run.id})
         host.sleep(min(interval, _seconds_left(run)))
     required(_undo(run, host))

@@ -68,10 +68,11 @@ class Run:
 
     @property
     def id(self) -> str:
-        """The run's id: load_run_id if it is set and not left from an earlier run, or else the generated id."""
+        """The generated id, unless the generator has a load_run_id that is not left from an earlier run."""
         generator = next(iter(self.variables.group("generators")), self.host)
-        given = (self.variables.get("load_run_id"), self.variables.of_host(generator, "load_run_id"))
-        return next((str(one) for one in given if one and one not in self.state.all_ids), self.state.id)
+        own = self.variables.get("load_run_id")
+        given = own if generator == self.host else self.variables.of_host(generator, "load_run_id") or own
+        return str(given) if given and given not in self.state.all_ids else self.state.id
 
     @property
     def has_libraries(self) -> bool:
@@ -136,6 +137,13 @@ class Run:
         """The scenario as it was when the run began."""
         return checked["scenario"] if (checked := self.state.checked) else self.read_scenario()
 
+    def with_values(self, steps: list[Step]) -> list[Step]:
+        """Return the steps with their `with` values. These may come from a vault, so the state has only their names."""
+        if not any(value is None for step in steps for value in step["vars"].values()):
+            return steps
+        values = {step["key"]: step["vars"] for step in self.read_scenario()["steps"]}
+        return [step | {"vars": values.get(step["key"], {})} for step in steps]
+
     @cached
     def _built_in_objectives(self) -> list[Result]:
         return list(self.variables.loader.load_from_file(self.variables.get("load_built_in_objectives")))
@@ -174,7 +182,8 @@ class Run:
     @cached
     def schedule(self) -> Schedule:
         more = {
-            "run_dir": self.work_dir,
+            # An overridden load_work_dir can refer to load_run_id, which only a generator has once the run has begun.
+            "run_dir": self.work_dir if "load_run_id" in self.variables else self._default_work_dir,
             "generators": self.generators,
             "marks": self.marks,
             "ask_after": self.variables.get("load_ask_after"),
@@ -331,6 +340,10 @@ class Run:
     @overridable("load_work_dir")
     def work_dir(self) -> str:
         """The run's folder on the generator."""
+        return self._default_work_dir
+
+    @property
+    def _default_work_dir(self) -> str:
         return f"{self.settings['dir']}/runs/{self.id}"
 
     @property

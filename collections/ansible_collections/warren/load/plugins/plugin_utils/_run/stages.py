@@ -34,6 +34,11 @@ def record_error(run: Run, _host: Host) -> None:
         run.fail(result.get("phase") or run.variables.get("load_phase") or name, message)
 
 
+def inspect(run: Run, host: Host) -> None:
+    watch.inspect(run, host)
+    faults.ask(run, host)
+
+
 def end_steps(run: Run, host: Host) -> Result:
     steps.find_lost_step(run, host)
     return cleanup.clean_up(run, host)
@@ -43,7 +48,7 @@ OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
     "check": check.check,
     "begin": check.begin,
     "prepare_generator": generators.prepare_generator,
-    "inspect": watch.inspect,
+    "inspect": inspect,
     "ask_about_fault": faults.ask,
     "prepare": prepare.prepare,
     "check_pulls": prepare.check_pulls,

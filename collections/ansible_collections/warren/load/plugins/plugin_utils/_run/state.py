@@ -87,6 +87,7 @@ class Fault(t.TypedDict):
     notes: list[str]
     since: float  # when the fault was injected, by the controller's monotonic clock
     rows: list[Result]  # the description of the fault that module `fault` returned
+    announced: bool  # whether the user and phase `recovery` have been told of it
 
 
 class Folder(MutableMapping[str, T]):

@@ -47,7 +47,8 @@ def lane(run: Run) -> list[Step]:
     own = run.host if run.host in run.variables.group(COMPANIONS) else ""
     if run.check_mode or (not own and run.errors):
         return []
-    return [step for step in run.scenario["steps"] if step["host"] == own and step["key"] not in run.state.resumed]
+    steps = [step for step in run.scenario["steps"] if step["host"] == own and step["key"] not in run.state.resumed]
+    return run.with_values(steps)
 
 
 def companions(run: Run) -> dict[str, str]:

@@ -9,10 +9,11 @@ import re
 from pathlib import Path
 
 import pytest
+from ansible.template import trust_as_template
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._released.run_variables import value
-from ansible_collections.warren.load.plugins.plugin_utils._run import conclude
+from ansible_collections.warren.load.plugins.plugin_utils._run import conclude, steps
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks, make_run
 
 SCENARIO = "steps: [{phase: create}, {phase: await}, {phase: latency}, {phase: hold}]"
@@ -134,3 +135,50 @@ def test_an_error_that_a_users_task_sets_reaches_the_generator(tmp_path):
         inventory_hostname="step-mine",
     )
     assert tasks.run().broken == {"mine": "Mine."}
+
+
+def test_a_work_folder_may_contain_the_run_id_before_there_is_one(tmp_path):
+    run = make_run(tmp_path, SCENARIO, {"load_work_dir": trust_as_template("/scratch/{{ load_run_id }}")})
+    del run.variables.context[0]["load_run_id"]
+    assert not Tasks(run)("check").get("failed")
+    assert Tasks(run).run(inventory_hostname="manager-1").lock_expiry > 0
+
+
+def test_the_values_of_a_users_step_are_not_written_to_disk(tmp_path):
+    tasks = Tasks(make_run(tmp_path, "steps: [{tasks: mine-tasks.yml, with: {token: from-a-vault}}]"))
+    tasks("check")
+    assert not [file for file in (tmp_path / "run").rglob("*.json") if "from-a-vault" in file.read_text()]
+    assert steps.lane(tasks.run())[0]["vars"] == {"token": "from-a-vault"}
+    assert value(tasks.run(), "scenario_read")["steps"][0]["vars"] == {"token": "from-a-vault"}
+
+
+def test_a_run_replaces_the_run_id_of_a_play(tmp_path):
+    tasks = Tasks(make_run(tmp_path, SCENARIO, {"load_run_id": "of-the-play"}))
+    tasks("begin")
+    published = value(tasks.run(load_begins=True), "run_id")
+    assert published not in ("", "of-the-play")
+    on_manager = tasks.run(inventory_hostname="manager-1", hostvars={"localhost": {"load_run_id": published}})
+    assert on_manager.id == published
+
+
+def test_a_playbooks_own_plan_and_records_are_cleaned_up_and_judged(tmp_path):
+    own = {
+        "load_planned": {"plan": {"containers": 6}},
+        "load_preflight": {"leader": "manager-1", "dialect": "tasks"},
+        "load_records": {"create": {"measurements": {"failed": 3}}},
+    }
+    tasks = Tasks(make_run(tmp_path, SCENARIO, own))
+    tasks("clean_up")
+    tasks("conclude")
+    assert len(tasks.host.called("cleanup")) == 1
+    assert tasks.host.results["measurements"]["create"]["failed"] == 3
+    assert tasks.host.results["run"]["dialect"] == "tasks"
+
+
+def test_the_plan_of_an_earlier_run_is_not_adopted(tmp_path):
+    first = Tasks(make_run(tmp_path, SCENARIO, {"load_run_id": ""}))
+    first.load_test()
+    published = {f"load_{name}": value(first.run(), name) for name in ("run_id", "planned", "records")}
+    for stage in ("check", "begin", "inspect"):
+        first(stage, **published)
+        assert (first.run().state.plan, dict(first.run().state.records)) == (None, {})

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import re
 
 
 def result(action, data=None, *, name="a task", host="gen", uuid="1"):
-    task = SimpleNamespace(action=action, resolved_action=action, _uuid=uuid, get_name=lambda: name)
+    task = SimpleNamespace(action=action, resolved_action=action, args={}, _uuid=uuid, get_name=lambda: name)
     return SimpleNamespace(task=task, host=host_named(host), result=data or {})
 
 
@@ -383,3 +383,14 @@ def test_it_never_raises(playing, tmp_path):
     for odd in (None, object()):
         playing.callback.v2_runner_on_ok(odd)
         playing.callback.v2_playbook_on_stats(odd)
+
+
+def test_steps_that_fail_together_each_have_their_own_error(playing, monkeypatch, tmp_path):
+    monkeypatch.setattr("ansible.constants.DEFAULT_LOCAL_TMP", str(tmp_path))
+    errors = {"create": "No leader.", "probe": "The disk is full."}
+    junit.State().phases.update({phase: {"seconds": 1.0, "error": text} for phase, text in errors.items()})
+    for phase, text in errors.items():
+        playing.callback.v2_runner_on_failed(result("warren.load._run", {"msg": text, "phase": phase}, host=phase))
+    playing.end(failures=2)
+    cases = ET.parse(playing.path).iter("testcase")
+    assert {case.get("name"): error.get("message") for case in cases for error in case.iter("error")} == errors

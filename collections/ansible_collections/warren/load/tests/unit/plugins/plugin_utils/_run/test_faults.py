@@ -13,6 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import faults
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
 
 NODES = ("worker-1", "worker-2", "worker-3")
+TURNS = ("choose_fault_target", "inject_fault", "announce_fault", "keep_fault")
 UNREACHABLE = {"failed": True, "msg": "worker: the host cannot be reached."}
 
 
@@ -20,7 +21,7 @@ UNREACHABLE = {"failed": True, "msg": "worker: the host cannot be reached."}
 def inject(run, monkeypatch):
     """Runs the tasks of faults.yml, and returns their Tasks."""
 
-    def start(answers=None, **settings):
+    def start(answers=None, turns=TURNS, **settings):
         tasks = Tasks(
             run(
                 "worker-loss",
@@ -46,8 +47,7 @@ def inject(run, monkeypatch):
             **(answers or {}),
         }
         step = tasks.run().schedule.step("faults")
-        turns = ["choose_fault_target", "inject_fault", "announce_fault", "keep_fault"] * settings.get("count", 1)
-        any(tasks(stage, load_step=step).get("failed") for stage in turns)
+        any(tasks(stage, load_step=step).get("failed") for stage in turns * settings.get("count", 1))
         tasks("finish_faults", load_step=step)
         return tasks
 
@@ -118,3 +118,14 @@ def test_a_host_that_cannot_be_hit_refuses_the_run(run):
     assert tasks("prepare")["msg"] == "It needs root."
     tasks("conclude")
     assert {module for module, _given, _time in tasks.host.calls} == {"fault"}
+
+
+def test_a_fault_that_cannot_be_announced_is_undone_at_once(inject):
+    tasks = inject(kind="pause", seconds=20, turns=["choose_fault_target", "inject_fault", "keep_fault"])
+    assert (times(tasks, "renewed"), times(tasks, "undone")) == ([], [0])
+
+
+def test_the_refusal_of_an_earlier_runs_fault_does_not_count(run):
+    later = run("worker-loss", workers=4)
+    later.state.fault_support["manager-1"] = {"manager-1": {"reason": "No netem."}}
+    assert faults.refusals(later) == []
