@@ -65,6 +65,8 @@ $(VENV)/.made:
 	@python="$(PYTHON)"; [ -n "$$python" ] || python=$$(PATH="$$CALLERS_PATH" scripts/find-python) && \
 	echo "==> making $(VENV) with $$python" && \
 	"$$python" -m venv $(VENV)
+	@# If a run with sudo created it, later runs without sudo could not write there.
+	@mkdir -p results
 	@pwd -P >$@
 
 RUN_REQUIREMENTS := constraints.txt requirements.txt $(COLLECTION)/requirements.txt

@@ -37,6 +37,13 @@ def group(title: str) -> Iterator[None]:
         print("::endgroup::", flush=True)
 
 
+def _terminate(process: subprocess.Popen[str]) -> None:
+    try:
+        process.send_signal(signal.SIGTERM)
+    except PermissionError:  # some versions of sudo accept signals only from root
+        subprocess.run(["sudo", "-n", "kill", "-TERM", str(process.pid)], check=False)
+
+
 class Ansible:
     """The virtual environment of this checkout. All uses of the action in a job share it."""
 
@@ -105,7 +112,7 @@ class Ansible:
                     if line.strip() and not recap:
                         tail.append(re.sub(r"\x1b\[[\d;]*m", "", line.rstrip())[:1000])
             except KeyboardInterrupt:
-                process.send_signal(signal.SIGTERM)
+                _terminate(process)
                 process.wait()
                 raise
         if not process.returncode:

@@ -20,14 +20,18 @@ def effective_settings(folder: Path) -> dict[str, Any]:
     """What ansible-config says is set when Ansible starts in this folder."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     done = subprocess.run(
-        ["ansible-config", "dump", "--only-changed", "--format", "json"],
+        ["ansible-config", "dump", "--type", "all", "--only-changed", "--format", "json"],
         cwd=folder,
         env=environment,
         check=True,
         capture_output=True,
         text=True,
     )
-    settings = {entry["name"]: entry["value"] for entry in json.loads(done.stdout) if "name" in entry}
+    entries = json.loads(done.stdout)
+    settings = {entry["name"]: entry["value"] for entry in entries if "name" in entry}
+    connections = [entry for entry in entries if "CONNECTION_PLUGINS" in entry]
+    settings["plugins"] = json.dumps(connections).replace(str(folder / "ansible.cfg"), "")
+    assert "ControlPersist" in settings["plugins"]
     assert settings.pop("CONFIG_FILE") == str(folder / "ansible.cfg")
     return settings
 

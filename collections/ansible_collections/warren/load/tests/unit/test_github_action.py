@@ -5,11 +5,13 @@
 """The composite action, in the cases that need no playbook."""
 
 import hashlib
+import importlib
 import json
 import shlex
 import sys
 import xml.etree.ElementTree as ET
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
@@ -166,3 +168,14 @@ def test_sudo_is_used_only_where_root_is_needed(job, tmp_path, inputs, as_root):
     (job.workspace / "as-root").touch()
     assert use_with_fake(job, inputs, load_small=PASS)[0].success
     assert [name for name in (job.workspace / "as-root").read_text().split() if name != "true"] == as_root
+
+
+def test_a_sudo_that_refuses_the_signal_is_stopped_as_root(monkeypatch):
+    def refuse(_signal):
+        raise PermissionError
+
+    monkeypatch.syspath_prepend(REPOSITORY / ".github/actions/load-test")
+    commands, ran = importlib.import_module("commands"), []
+    monkeypatch.setattr(commands.subprocess, "run", lambda command, check: ran.append(command))
+    commands._terminate(SimpleNamespace(pid=42, send_signal=refuse))
+    assert ran == [["sudo", "-n", "kill", "-TERM", "42"]]

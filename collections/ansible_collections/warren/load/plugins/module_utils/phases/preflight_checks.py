@@ -183,7 +183,14 @@ def _members(found: ClusterView, wanted: Wanted) -> Iterator[str]:
                 f"Manager {manager['name']} ({manager['api_address']}) {cluster}: take it out of the inventory's "
                 f"group managers, or join it to the cluster of {found['leader']}."
             )
-        elif not manager["reachable"] and not _is_voter(manager, found):
+        elif manager["reachable"] or _is_voter(manager, found):
+            continue
+        elif found["dialect"] == "containers":
+            yield (
+                f"Warren v1.1 and later can have only one manager, but the inventory also lists {manager['name']}: "
+                "give the warren_load_binary that cluster-up started, or take the host out of the group managers."
+            )
+        else:
             yield (
                 f"Manager {manager['name']} ({manager['api_address']}) does not answer, and the cluster has no such "
                 f"member (it has {some(found['voters'])}): start it and let it join, take it out of the inventory's "

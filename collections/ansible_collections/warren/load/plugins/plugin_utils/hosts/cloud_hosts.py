@@ -86,8 +86,6 @@ def derive(public: Public, around: Around) -> Facts:
     counts = {"manager": len(hosts["managers"]), "worker": len(hosts["workers"])}
     counts["generator"] = public.get("generator_hosts")
     use = suitability.intended_use(public, around.services_file)
-    if use["one_manager"]:
-        counts["manager"] = 1
     hours = public.get("expires_after")
     owner = label(public.get("owner", around.owner))
     spot = public.get("spot")

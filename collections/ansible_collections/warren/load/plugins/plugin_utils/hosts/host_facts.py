@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import dialect_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SIMULATOR
 
 if t.TYPE_CHECKING:
@@ -35,6 +36,14 @@ class HostFacts(t.TypedDict):
     errors: list[str]
 
 
+def defaults_to_one_manager(public: Public) -> bool:
+    """Return whether the planned Warren can have only one manager, and the user has not asked for more."""
+    if public.given("manager_hosts") is not None or public.get("managers", 1) != 1:
+        return False
+    binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
+    return bool((dialect_of(binary) or public.get("dialect")) == "containers")
+
+
 def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
     """Return the hosts' provider, names and owner (`mark`). `errors` has one message per invalid setting.
 
@@ -49,10 +58,11 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
             f"warren_load_provider to one of {', '.join(PROVIDERS)}."
         )
     kind = public.get("worker_kind")
+    managers = 1 if defaults_to_one_manager(public) else public.get("manager_hosts")
     generators = public.get("generator_hosts")
     return {
         "provider": provider,
-        "managers": [f"manager-{number}" for number in range(1, public.get("manager_hosts") + 1)],
+        "managers": [f"manager-{number}" for number in range(1, managers + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
         # Generator hosts are created only as network namespaces. A single generator is the controller itself.
         "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],

@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import servic
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
 
 from .expiry import MARGIN, hours_needed
+from .host_facts import defaults_to_one_manager
 from .provider import ROLES, Facts, Findings, IntendedUse, MachineType, Provider, Row
 
 if t.TYPE_CHECKING:
@@ -39,10 +40,9 @@ def intended_use(public: Public, read_services: t.Callable[[str], str]) -> Inten
     """Return the cluster and load that the settings plan for. ``containers`` is 0 if the settings name no load."""
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
     kind = public.get("worker_kind")
-    default_managers = public.given("manager_hosts") is None and public.given("managers") is None
     return {
         "binary": binary,
-        "one_manager": default_managers and (dialect_of(binary) or public.get("dialect")) == "containers",
+        "one_manager": defaults_to_one_manager(public),
         "dialect": public.get("dialect"),
         "managers": public.get("managers", 0),
         "real_workers": kind == "real",

@@ -77,7 +77,7 @@ def by_playbook(playbook: str, provider: str) -> Reasons:
     yield ALL.difference(used), "this playbook does not use it."
     if playbook == "hosts-up" and provider not in CLOUDS:
         yield (
-            TO_COME - {"binary", "worker_kind"} | {"hold", "settle"},
+            TO_COME - {"binary", "worker_kind", "dialect"} | {"hold", "settle"},
             "this playbook uses it only with a cloud provider.",
         )
     if playbook.startswith("hosts-"):

@@ -92,7 +92,7 @@ argument_specs:
       # Creating hosts
       warren_load_manager_hosts:
         description: >-
-          Number of manager hosts that the playbook C(hosts_up) creates. In a cloud, the default is 1 if C(warren_load_binary) is Warren v1.1 or later.
+          Number of manager hosts that the playbook C(hosts_up) creates. The default is 1 if C(warren_load_binary) is Warren v1.1 or later.
           Integer, 1 or more. Short name C(managers).
         type: raw
         default: 3

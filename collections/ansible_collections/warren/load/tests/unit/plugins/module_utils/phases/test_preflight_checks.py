@@ -37,6 +37,7 @@ def manager(number: int, **other: Any) -> dict[str, Any]:
 
 def cluster(**other: Any) -> dict[str, Any]:
     return {
+        "dialect": "tasks",
         "leader": "manager-1",
         "managers": [manager(1), manager(2), manager(3)],
         "voters": sorted(RAFT),
@@ -107,6 +108,11 @@ def test_a_fit_cluster() -> None:
             {"managers": [manager(1), {**manager(4), "reachable": False}]},
             {},
             "Manager manager-4 (10.0.0.4:8080) does not answer, and the cluster has no such member",
+        ),
+        (
+            {"managers": [manager(1), {**manager(4), "reachable": False}], "dialect": "containers"},
+            {},
+            "Warren v1.1 and later can have only one manager, but the inventory also lists manager-4: ",
         ),
         (
             {},

@@ -48,3 +48,12 @@ def test_the_mark_is_the_clusters_name_else_the_inventorys_place() -> None:
 def test_wrong_settings_are_a_sentence(values: dict[str, Any], sentence: str) -> None:
     (error,) = hosts(**values)["errors"]
     assert error.startswith(sentence)
+
+
+@pytest.mark.parametrize(
+    ("values", "count"),
+    [({}, 1), ({"warren_load_managers": 1}, 1), ({"warren_load_managers": 3}, 3), ({"managers": 3}, 3)],
+)
+def test_the_default_is_one_manager_if_warren_can_have_no_more(values, count):
+    release = "https://github.com/cuemby/warren/releases/download/v1.6.0/warren-linux-amd64.tar.gz"
+    assert len(hosts(warren_load_binary=release, **values)["managers"]) == count
