@@ -16,7 +16,6 @@ from .trees import Tree, as_tree
 class _Step(t.TypedDict):
     key: str
     id: str
-    phase: str
     stands_for: list[str]
 
 
@@ -44,7 +43,7 @@ def views(
     """Yield (row, measurements, audit) once for each step whose measurements the objective ``row`` reads.
 
     Each step is judged separately, because a top-level key of the measurements holds only the result of the last step
-    that wrote it. ``steps`` has a ``{key, id, phase, stands_for}`` for each step, where ``stands_for`` lists the
+    that wrote it. ``steps`` has a ``{key, id, stands_for}`` for each step, where ``stands_for`` lists the
     top-level keys that the step writes.
     """
     outlines = t.cast("Sequence[_Step]", steps)
@@ -60,8 +59,7 @@ def views(
     for step in own:
         found = measured.get(step["key"])
         # A throughput step keeps its latency measurements under the key "planned".
-        stand_in = as_tree(found).get("planned", found)
-        view = {key: found if key == step.get("phase") else stand_in for key in step["stands_for"]}
+        view = {key: as_tree(found).get("planned", found) if key == "latency" else found for key in step["stands_for"]}
         seen: Tree = {"steps": {**measured, named: found}} if named else view
         shared = {name: part for name, part in audit.items() if name != "steps"}
         yield (

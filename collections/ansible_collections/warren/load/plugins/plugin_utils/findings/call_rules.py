@@ -118,7 +118,7 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
 def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
     """Report list calls that failed, or were much slower than when idle, while services were created or deleted."""
     idle = evidence.value("latency.response_time.p50")
-    for phase in (name for name in evidence.measurements if evidence.get(f"{name}.reads")):
+    for phase in (name for name in evidence.measurements if name != "steps" and evidence.get(f"{name}.reads")):
         verb = "deleted" if "services_left" in tree_at(evidence.measurements, phase) else "created"
         calls, median = (
             evidence.counted(f"{phase}.reads.calls", "list"),

@@ -74,7 +74,9 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
                 "while the load was steady",
                 "File-backed memory is not counted.",
             )
-    asked = bool({"memory-bounded", "memory-plateau"} & set(evidence.objectives))
+    # The advice is to measure for longer, which only a run with a steady load can follow.
+    steady = {"latency", "hold"} & evidence.measurements.keys()
+    asked = steady and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
     if asked and evidence.get("resources.memory_growth") is None:
         for reason, name in list(reasons.items())[:1]:
             sentence = f"The memory trend of {name} is unknown: {reason}"
@@ -87,7 +89,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
 def measuring(evidence: Evidence) -> Iterator[Finding]:
     """Warn if the measurement calls themselves may have caused the managers' memory peak."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
-    sends_calls = evidence.get(f"{phase}.response_time") or evidence.get(f"{phase}.planned")
+    sends_calls = evidence.get(f"{phase}.method") or evidence.get(f"{phase}.planned")
     if not sends_calls or "manager-memory" not in evidence.missed or most is None:
         return
     rate = evidence.value("latency.rate_planned")

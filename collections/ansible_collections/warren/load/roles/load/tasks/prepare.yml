@@ -1,6 +1,6 @@
 ---
-- name: Forget the errors of an earlier load
-  ansible.builtin.set_fact: {load_trouble: "", load_broken: {}}
+- name: Forget the errors and results of an earlier load
+  ansible.builtin.set_fact: {load_trouble: "", load_broken: {}, load_preflight: {}, load_planned: {}, load_records: {}, load_cleanup: {}}
 
 - name: Prepare the load
   block:

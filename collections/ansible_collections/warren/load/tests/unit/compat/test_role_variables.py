@@ -9,6 +9,7 @@ import re
 from pathlib import Path
 
 import pytest
+import yaml
 from ansible.template import trust_as_template
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
@@ -182,3 +183,13 @@ def test_the_plan_of_an_earlier_run_is_not_adopted(tmp_path):
     for stage in ("check", "begin", "inspect"):
         first(stage, **published)
         assert (first.run().state.plan, dict(first.run().state.records)) == (None, {})
+
+
+def test_a_second_load_in_one_run_starts_without_the_results_of_the_first(tmp_path):
+    tasks = load_test(tmp_path)
+    published = {f"load_{name}": value(tasks.run(), name) for name in ("preflight", "planned", "records", "cleanup")}
+    first_task = yaml.safe_load(Path(COLLECTION, "roles/load/tasks/prepare.yml").read_text(encoding="utf-8"))[0]
+    tasks.host.answers["preflight"] = {"failed": True, "msg": "No leader."}
+    for stage in ("prepare", "check_pulls"):
+        tasks(stage, **published | first_task["ansible.builtin.set_fact"])
+    assert (tasks.run().state.plan, dict(tasks.run().state.records)) == (None, {})

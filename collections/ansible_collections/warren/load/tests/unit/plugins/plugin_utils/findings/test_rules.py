@@ -140,7 +140,7 @@ def test_a_tick_that_takes_longer_than_a_tick_is_told():
 def test_growth_that_is_not_known_is_told_where_an_objective_asks_for_it(scenario):
     growth = {"resources": {"managers": [{"name": "manager-1", "growth": {"why": "it was short"}}]}}
     asked = scenario in ("load", "api-throughput", "soak")
-    assert len(sentences(growth, **judged_as(scenario))) == asked
+    assert len(sentences(growth | {"latency": {}}, **judged_as(scenario))) == asked
 
 
 def test_audit_and_shared_host():
@@ -286,7 +286,7 @@ def test_growing_memory():
 def test_memory_that_was_not_watched_for_long_enough():
     why = "the load was steady for only 4 s, and a trend needs 90 s"
     rows = [{"name": name, "growth": {"rate": None, "why": why}} for name in ("manager-1", "manager-2")]
-    (found,) = find({"measurements": watched(*rows), **judged_as("load")})
+    (found,) = find({"measurements": watched(*rows) | {"latency": {}}, **judged_as("load")})
     assert found.sentence == f"The memory trend of manager-1 is unknown: {why}."
     assert "warren_load_latency_seconds" in found.because
 
@@ -537,3 +537,25 @@ def test_wrong_replies_come_with_an_example():
 def test_reads_that_are_slow_only_during_writes(during, idle, found):
     reads = {"calls": 50, "response_time": {"p50": {"value": during}}}
     assert sentences({"create": {"reads": reads}, "latency": {"response_time": {"p50": {"value": idle}}}}) == found
+
+
+def test_a_step_that_is_called_reads_is_no_write_phase():
+    assert sentences({"steps": {"reads": {"calls": 30, "error_count": 3}}}) == []
+
+
+@pytest.mark.parametrize(("phase", "blamed"), [("create", False), ("latency", True), ("throughput", True)])
+def test_only_a_peak_during_the_measured_calls_is_blamed_on_them(phase, blamed):
+    calls = {"method": "ListServices", "response_time": {}}
+    measured = {
+        "create": {"response_time": {"p50": 1.0}},
+        "latency": calls,
+        "throughput": {"planned": calls},
+        "resources": {"manager_rss_max": 600.0, "peaks": {"manager": {"phase": phase}}},
+    }
+    found = find({"measurements": measured, "judgement": {"objectives": [{"id": "manager-memory", "failing": True}]}})
+    assert ("measuring-was-the-load" in [one.id for one in found]) == blamed
+
+
+def test_a_scenario_without_a_steady_load_gets_no_advice_on_the_memory_trend():
+    growth = {"resources": {"managers": [{"name": "manager-1", "growth": {"why": "it was short"}}]}}
+    assert sentences(growth, **judged_as("load")) == []
