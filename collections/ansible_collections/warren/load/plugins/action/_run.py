@@ -52,7 +52,7 @@ class ActionModule(ProgressAction):
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
         task, name = self._task.copy(), f"warren.load.{module}"
-        defaults = next((one[name] for one in reversed(task.module_defaults or []) if name in one), {})
+        defaults: Result = next((one[name] for one in reversed(task.module_defaults or []) if name in one), {})
         task.args = self._templar.template(defaults) | _given(arguments)
         task.action, task.check_mode = name, check_mode or self._task.check_mode
         action = action_loader.get(

@@ -35,7 +35,7 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
         if of_phase.get(start) is not None:
             row = {"start": of_phase[start], "end": of_phase.get(end)}
             intervals.append(_interval(zero, "phase", phase, None, row))
-    if probe := t.cast("Probe | None", measured.get("probe")):
+    if probe := t.cast(Probe | None, measured.get("probe")):
         intervals += [_interval(zero, "outage", "writes", None, one) for one in probe["writes"]["outages"]]
         intervals += [
             _interval(zero, "outage", "reads", manager["name"], one)
@@ -43,7 +43,7 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
             for one in manager["outages"]
         ]
         intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in probe["terms"]]
-    if recovery := t.cast("Recovery | None", measured.get("recovery")):
+    if recovery := t.cast(Recovery | None, measured.get("recovery")):
         intervals += [_interval(zero, "node", "down", name, row) for name, row in _down(recovery["changes"])]
         if faults and recovery["touched"]:
             row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}
