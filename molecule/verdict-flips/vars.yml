@@ -19,7 +19,16 @@ verdict_flips_long:
 verdict_flips:
   - {defect: "", port: 21600, missed: [], long: true}
   - {defect: leak=1, port: 21700, missed: [memory-bounded], long: true}
-  - {defect: slow-list=1500, port: 21800, missed: [api-latency-p50, api-latency-p99, list-average]}
+  - defect: slow-list=1500
+    port: 21800
+    missed:
+      - api-latency-p50
+      - api-latency-p99
+      - list-average
+      - reads-during-create-p50
+      - reads-during-create-p99
+      - reads-during-delete-p50
+      - reads-during-delete-p99
   - {defect: orphan=10, port: 21800, missed: [no-leftover]}
   # Warren's workers know one manager, the one that died. Without them, no probe service is placed.
   - defect: crash=15

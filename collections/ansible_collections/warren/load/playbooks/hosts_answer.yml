@@ -16,6 +16,8 @@
         sleep: 2
         connect_timeout: 10
         timeout: "{{ hosts_answer_deadline | int }}"
+      # With pipelining, a broken pipe can hide why ssh ended.
+      vars: {ansible_pipelining: false}
       register: hosts_answer_host
       failed_when: false
 

@@ -24,6 +24,8 @@
       connection: ssh
       vars:
         ansible_python_interpreter: "{{ hostvars[cluster_first_host].ansible_python_interpreter | default('auto_silent') }}"
+        # With pipelining, a broken pipe can hide why ssh ended.
+        ansible_pipelining: false
       register: cluster_first_login_result
       failed_when: false
 
