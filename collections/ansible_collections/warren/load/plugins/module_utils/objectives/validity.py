@@ -20,8 +20,15 @@ from .trees import Tree, as_tree
 # A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
 _TIMEOUT_EXCUSE_SHARE = 0.5
 
-# Matches the paths of values that a CPU shortage during a phase can explain, and captures the phase's name.
-_UNFINISHED_WORK = re.compile(r"(await)\.|(\w+)\.(?:unconverged|containers_left)\b")
+# Maps a substring of a row's path to the phase whose ``cpu_shortage`` can explain a bad value.
+_CPU_SHORTAGE_PHASES = {
+    "await.": "await",
+    # Memory grows when calls pile up in a manager that is short of CPU.
+    "resources.manager_rss_max": "await",
+    "scale.unconverged": "scale",
+    "rolling_update.unconverged": "rolling_update",
+    "cleanup.containers_left": "cleanup",
+}
 
 
 def audit_reasons(audit: object) -> list[str]:
@@ -80,9 +87,7 @@ def why_invalid(
 
 def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured) -> str:
     """Return a message if waiting for a CPU explains why the value misses its limit, or "" otherwise."""
-    # Judge high memory like unfinished container starts, because calls pile up in a manager that is short of CPU.
-    path = "await.running" if "resources.manager_rss_max" in row.path else row.path
-    for phase in map("".join, _UNFINISHED_WORK.findall(path)):
+    for phase in (phase for part, phase in _CPU_SHORTAGE_PHASES.items() if part in row.path):
         if shortage := search(f"{phase}.cpu_shortage", measurements):
             return str(shortage)
     managers = as_tree(as_tree(audit).get("managers"))
