@@ -134,6 +134,7 @@ def derive(
     host = magic(variables).get("inventory_hostname", "localhost")  # undefined while a play's `hosts` is templated
     host_vars = magic(variables).get("hostvars") or {}  # undefined during a syntax check
     around = Surroundings(
+        cpus=os.cpu_count(),
         host=host,
         local=templar.template(variables.get("ansible_connection", "")) == "local"
         or host not in magic(variables)["groups"]["all"],

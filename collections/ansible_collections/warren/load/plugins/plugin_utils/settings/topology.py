@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.untrusted import addre
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, dialect_of, is_url
 
 from . import addresses, folders
-from .inventory import FLEETS, NEAR, Surroundings, machine_of
+from .inventory import FLEETS, NEAR, Surroundings, is_here, machine_of
 from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
@@ -28,6 +28,7 @@ SCALES: dict[str, Scale] = {
     "massive": {"services": 1000, "replicas": 10, "managers": 3, "workers": 100, "dialect": "tasks"},
     "custom": {"services": 50, "replicas": 3, "managers": 3, "workers": 10, "dialect": "tasks"},
 }
+HEAVY = ("medium", "large", "massive")
 SIMULATOR = "simulator"  # the value of warren_load_binary that selects the simulator
 WORDS = re.compile(r"[^A-Za-z0-9.-]+")
 
@@ -58,6 +59,7 @@ class Cluster:
             self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
         self.single_manager = self._limited_to_one_manager()
         self.default_managers: int = self.scale["managers"] if self.sandbox else len(self.inventory)
+        self.too_few_cpus = self._has_too_few_cpus()
         self.hosts = self.inventory[: self._manager_count()]
         self.dialect = self._dialect()
         self.tls: str = public.get("tls")
@@ -97,10 +99,18 @@ class Cluster:
         return folders.cluster_dir_on(self.public, self.around, self.name, host)
 
     def notes(self) -> list[str]:
-        """Return a sentence for each default that was adapted to the program."""
-        adapted = self.single_manager and self.public.given("managers") is None and self.default_managers > 1
-        note = f"Using 1 manager instead of {self.default_managers}: Warren v1.1 and later can have only one."
-        return [note] if adapted else []
+        """Return a sentence for each default that was adapted to the program or the machine."""
+        if self.public.given("managers") is not None or self.default_managers <= 1:
+            return []
+        start = f"Using 1 manager instead of {self.default_managers}"
+        if self.single_manager:
+            return [f"{start}: Warren v1.1 and later can have only one."]
+        if self.too_few_cpus and len(self.hosts) == 1:
+            return [
+                f"{start}: at this scale each needs a CPU, and this machine has {self.around.cpus}. To override this, "
+                f"set warren_load_managers={self.default_managers}."
+            ]
+        return []
 
     def _name(self) -> str:
         network = self.public.get("netns_name", "") if self.public.get("provider") == "netns" else ""
@@ -140,6 +150,15 @@ class Cluster:
             dialect = self._detected_dialect() or dialect_of(self.binary, self.public.given("binary_sha256"), downloads)
         return bool(dialect == "containers")
 
+    def _has_too_few_cpus(self) -> bool:
+        """Return whether the sandbox's default number of real managers would starve each other of CPU.
+
+        Every manager of a real Warren runs the scheduler's scans, which take most of a CPU from scale medium on.
+        """
+        cpus = self.around.cpus if is_here(self.around, self.generator) else None
+        heavy = self.public.get("scale") in HEAVY and not self.public.get("fault_target")
+        return bool(self.sandbox and self.binary and heavy and cpus and cpus < self.default_managers)
+
     def _detected_dialect(self) -> str:
         """Return the dialect that role binary found on the first manager, or "" before that."""
         program = self.around.of(self.inventory[0]).get("binary_program") if self.inventory else None
@@ -149,7 +168,9 @@ class Cluster:
         there = len(self.inventory)
         if not self.ours:
             return there
-        default = int(self.found.get("managers", 1 if self.single_manager else self.default_managers))
+        default = int(
+            self.found.get("managers", 1 if self.single_manager or self.too_few_cpus else self.default_managers)
+        )
         count = self.public.get("managers", max(1, default))
         if count > there > 0:
             self.public.errors.append(

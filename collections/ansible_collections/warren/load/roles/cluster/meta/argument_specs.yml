@@ -181,8 +181,8 @@ argument_specs:
         description: >-
           Size of the load. V(small) is 50 services of 3 containers, V(medium) 200 of 3, V(large) 1000 of 3, and
           V(massive) 1000 of 10. In that order, the sandbox has 2, 5, 10 or 100 workers. It has 1 manager at V(small),
-          else 3. V(custom) is your own load on the sandbox of V(large). One of V(small), V(medium), V(large),
-          V(massive), V(custom). Short name C(scale).
+          else 3, unless a real Warren cannot have 3 or lacks a CPU for each. V(custom) is your own load on the sandbox
+          of V(large). One of V(small), V(medium), V(large), V(massive), V(custom). Short name C(scale).
         type: str
         default: small
       warren_load_services:

@@ -40,14 +40,16 @@ def programs(tmp_path):
 
 
 @pytest.fixture
-def derive(tmp_path):
+def derive(tmp_path, monkeypatch):
+    monkeypatch.setattr("os.cpu_count", lambda: 3)
+
     def run(managers=5, facts=None, **settings):
         names = [f"manager-{number}" for number in range(1, managers + 1)]
         hosts = {name: {"ansible_connection": "local", "ansible_host": "127.0.0.1"} for name in ("localhost", *names)}
         variables = {
             "warren_load_sandbox": True,
             "warren_load_state_dir": str(tmp_path / "state"),
-            **{f"warren_load_{name}": value for name, value in settings.items()},
+            **{f"warren_load_{name.removeprefix('typed_')}": value for name, value in settings.items()},
             "ansible_connection": "local",
             "ansible_playbook_python": sys.executable,
             "groups": {"all": list(hosts), "managers": names, "generators": ["localhost"]},
@@ -65,6 +67,25 @@ def test_every_scale_gets_the_managers_that_the_program_can_have(derive, program
     assert (new["errors"], new["manager_hosts"]) == ([], ["manager-1"])
     assert new["_notes"] == ["Using 1 manager instead of 3: Warren v1.1 and later can have only one."]
     assert (old["errors"], len(old["manager_hosts"]), old["_notes"]) == ([], 3, [])
+
+
+def test_real_managers_that_would_starve_each_other_become_one(derive, programs, monkeypatch):
+    monkeypatch.setattr("os.cpu_count", lambda: 2)
+    found = derive(scale="medium", binary=programs["tasks"])
+    assert (found["errors"], found["manager_hosts"]) == ([], ["manager-1"])
+    assert found["_notes"] == [
+        "Using 1 manager instead of 3: at this scale each needs a CPU, and this machine has 2. To override this, set "
+        "warren_load_managers=3."
+    ]
+
+
+@pytest.mark.parametrize(
+    "settings", [{"typed_managers": 3}, {"fault_target": "leader"}, {"scale": "custom"}, {"binary": "simulator"}]
+)
+def test_two_cpus_keep_three_managers_that_are_asked_for_needed_or_cheap(derive, programs, monkeypatch, settings):
+    monkeypatch.setattr("os.cpu_count", lambda: 2)
+    found = derive(**{"scale": "medium", "binary": programs["tasks"], **settings})
+    assert (len(found["manager_hosts"]), found["_notes"]) == (3, [])
 
 
 def test_one_manager_by_default_or_by_choice_needs_no_note(derive, programs):
