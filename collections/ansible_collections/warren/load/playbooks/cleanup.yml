@@ -74,10 +74,11 @@
           ansible.builtin.debug:
             msg: "{{ inventory_hostname }} was not cleaned. The cleanup continues without it."
 
-# Stop the nodes before cleaning the cluster, because stopping a run's own sandbox removes its services too.
-- name: Stop the nodes that earlier runs started
+# Stopping a run's own sandbox removes its services too, which is faster than deleting them.
+- name: Stop the sandbox nodes that earlier runs started
   ansible.builtin.import_playbook: take_down.yml
   vars: {take_down_left: true}
+  when: lookup('warren.load.cluster').sandbox
 
 - name: Clean the cluster
   hosts: generators[0]
@@ -105,17 +106,24 @@
             cleanup_trouble: "{{ (ansible_failed_result | default({})).msg | default('unknown', true) }}"
 
 # Clean the hosts after the cluster, because Warren restarts containers while their services exist.
+# The generator takes part so that the playbook continues even if every worker is unreachable.
 - name: Clean the workers' hosts
-  hosts: "{{ groups['workers'] | default([]) }}"
+  hosts: &workers_and_generator "{{ (groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
   tasks:
-    - name: Remove the containers of earlier runs
-      ansible.builtin.import_role:
-        name: warren.load.load
-        tasks_from: cleanup/remove_containers
-        rolespec_validate: false
+    - name: Remove containers, and remember errors
+      block:
+        - name: Remove the containers of earlier runs
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: cleanup/remove_containers
+            rolespec_validate: false
+      rescue: &keep_host_trouble
+        - name: Remember the error
+          ansible.builtin.set_fact:
+            cleanup_host_trouble: "{{ (ansible_failed_result | default({})).msg | default('unknown', true) }}"
 
 - name: Check which containers are orphans
   hosts: generators[0]
@@ -130,27 +138,37 @@
         rolespec_validate: false
 
 - name: Finish cleaning the workers' hosts
-  hosts: "{{ groups['workers'] | default([]) }}"
+  hosts: *workers_and_generator
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
   tasks:
-    - name: Report or remove orphans
-      ansible.builtin.import_role:
-        name: warren.load.load
-        tasks_from: cleanup/remove_orphans
-        rolespec_validate: false
+    - name: Handle orphans, and remember errors
+      when: cleanup_host_trouble is not defined
+      block:
+        - name: Report or remove orphans
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: cleanup/remove_orphans
+            rolespec_validate: false
+      rescue: *keep_host_trouble
+
+# On other hosts, stop the nodes last: only the managers can tell which containers belong to a run.
+- name: Stop the nodes that earlier runs started
+  ansible.builtin.import_playbook: take_down.yml
+  vars: {take_down_left: true}
+  when: not lookup('warren.load.cluster').sandbox
 
 - name: Report the state of the cluster
-  hosts: generators[0]
+  hosts: *workers_and_generator
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
   tasks:
     - name: Check that the cluster is clean
       ansible.builtin.fail:
-        msg: "{{ cleanup_trouble }}"
-      when: cleanup_trouble is defined
+        msg: "{{ [cleanup_trouble | default(''), cleanup_host_trouble | default('')] | select | join(' ') }}"
+      when: cleanup_trouble is defined or cleanup_host_trouble is defined
 
 - name: Report what could not be stopped
   ansible.builtin.import_playbook: take_down_report.yml

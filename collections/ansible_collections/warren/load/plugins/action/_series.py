@@ -83,9 +83,6 @@ class ActionModule(ControllerAction):
 
         variables |= dict.fromkeys(typed.keys() & {"resume", "warren_load_resume"}, "")
         disposable = cluster["sandbox"] and not cluster["kept_nodes"]
-        # A quick run skips the cleanup if its sandbox is discarded anyway.
-        # The cleanup of Warren's container records would take a third of a quick run's time.
-        variables["load_discards_cluster"] = disposable and scenario == request.QUICK
         if not cluster["resume"]:
             series.save()
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")

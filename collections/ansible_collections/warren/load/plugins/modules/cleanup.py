@@ -21,7 +21,7 @@ description:
     the records itself. Warren v1.6.0 does not remove them. Warren's reconciler runs every 10 s, so purging a few
     hundred records takes 20 s to 32 s.
   - The module touches only services and records whose name contains a run id.
-  - The cleanup continues as long as it makes progress, and ends when nothing has changed for O(deadline) seconds.
+  - The cleanup ends when nothing has changed for O(deadline) seconds, and after ten times that at the latest.
     During an outage the module retries. It fails if no manager accepts connections for 30 s.
   - At the end, the module counts the services and records that remain.
 extends_documentation_fragment:
@@ -74,6 +74,13 @@ options:
     description: Whether to return RV(containers), which later tasks use to find leftover containers on the hosts.
     type: bool
     default: false
+  discard:
+    description:
+      - Whether the cluster is about to be stopped and wiped. The module then times the deletes for at most 60 s and
+        counts the records that Warren leaves behind, but does not purge them or release the run's claim.
+    type: bool
+    default: false
+    version_added: 0.3.0
 """
 
 EXAMPLES = r"""
@@ -98,6 +105,13 @@ measurements:
     - C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts
       records that had to be reported as failed more than once, because their worker kept reporting them as running.
       C(stuck) counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
+    - With O(discard), C(containers_discarded) counts the records that go away with the cluster, and C(services_left)
+      only the services that survived a delete.
+    - C(invariants) covers the whole of a single run. C(containers_ended) counts containers that stopped or failed
+      before their service was deleted, C(containers_extra) those created beyond the replicas, and C(containers_changed)
+      the larger of the two for each service. C(containers_missing) is the most that had stopped running at one time.
+      C(creates_lost) and C(deletes_lost) count acknowledged writes that had no effect.
+    - C(replies) is the result of calling each read RPC three times before the deletes.
   returned: always
   type: dict
   sample:
@@ -180,6 +194,7 @@ ARGUMENTS: Arguments = {
     "interval": {"type": "float", "default": 0.5},
     "hollow_workers": {"type": "path"},
     "tell_containers": {"type": "bool", "default": False},
+    "discard": {"type": "bool", "default": False},
 }
 
 

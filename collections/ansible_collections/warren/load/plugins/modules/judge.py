@@ -208,7 +208,7 @@ summary:
   description: The overall verdict in a sentence.
   returned: always
   type: str
-  sample: "pass: 10 of 13 objectives passed, 3 were not judged"
+  sample: "pass: 10 of 10 objectives passed"
 """
 
 import typing as t

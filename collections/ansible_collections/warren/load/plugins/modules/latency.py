@@ -19,7 +19,7 @@ description:
     until its reply. Response time is the sum of both.
   - Send lag includes the generator's own delay, reconnecting, and waiting for the server to accept more concurrent
     calls. Replies are timed without being decoded.
-  - Failed calls are counted by error message. The response time of a failed call is recorded as at least O(timeout).
+  - Failed calls are counted by error message. The times are those of the answered calls, and note how many are missing.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -87,7 +87,7 @@ measurements:
       probe service. C(probes.scheduler_period) is estimated from the placement timestamps, and its value is null if
       those timestamps show no regular period.
     - C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
-      counts as failed.
+      counts as answered.
     - C(answers) records when calls were answered. The report uses that record to compute the server's cost per call.
     - With several generators, C(generators) has the calls, response times, audit and clock offset of each generator.
   returned: always

@@ -71,7 +71,7 @@ summary:
   description: The overall verdict in a sentence.
   returned: always
   type: str
-  sample: "pass: 10 of 14 objectives passed, 4 were not judged"
+  sample: "pass: 10 of 10 objectives passed"
 files:
   description: What was written, relative to RV(results_path).
   returned: always

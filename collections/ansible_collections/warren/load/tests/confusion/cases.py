@@ -115,7 +115,11 @@ CASES = (
         {"leaked-heap": (FAIL, OPEN)},
     ),
     Case("a cache of 12 MB that fills", World("leak-detection", cache=12.0), {"leaked-heap": (PASS, OPEN), **GREEN}),
-    Case("5 % of the calls time out", World(timed_out=0.05), {P99: (FAIL,), "calls-answered": (FAIL,)}),
+    Case(
+        "5 % of the calls time out",
+        World(timed_out=0.05),
+        {P99: (UNKNOWN,), "exit code": ("2",), "calls-answered": (FAIL,)},
+    ),
     Case(
         "the generator is saturated",
         World(paused=0.3, pause=0.1, run_delay=300.0),
@@ -139,7 +143,7 @@ CASES = (
     Case(
         "5 % of the calls are refused on a starved host",
         World(model=Host(1.5, 3.0, refused=0.05)),
-        {P99: (FAIL,), "calls-answered": (FAIL,)},
+        {P99: (UNKNOWN, VOID), "calls-answered": (FAIL,)},
     ),
     Case("lists beside creates and deletes", World(model=Lists()), {WRONG: (PASS,)}),
     Case("a follower is 2 s behind", World(model=Lists(lag=2.0, follower=True)), {WRONG: (PASS,)}),

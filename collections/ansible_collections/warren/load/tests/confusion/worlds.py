@@ -195,8 +195,9 @@ def _probes(
         ticks.append(ticks[-1] + (world.later_tick if world.later_tick and ticks[-1] > seconds / 2 else world.tick))
     count = probe_results.default_count(seconds)
     probes: list[probe_results.Probe] = []
-    for slot, due in enumerate(probe_results.probe_times(count, seconds, source.getrandbits(31))):
-        if probes and probes[-1].done > (slot + 1) * seconds / count:
+    probing = probe_results.probing_time(seconds)
+    for slot, due in enumerate(probe_results.probe_times(count, probing, source.getrandbits(31))):
+        if probes and probes[-1].done > (slot + 1) * probing / count:
             probes[-1].slots += 1
             continue
         sent = max(due, probes[-1].done if probes else 0.0)

@@ -65,4 +65,4 @@ def test_empty_lists_beside_creates_are_wrong_replies(tmp_path):
         reads = run_phase(world, create, create.Options(new_run_id(), 3, 1, "image", rate=4), tmp_path)[0]["reads"]
     with gzip.open(tmp_path / "create-reads-samples.csv.gz", "rt") as file:
         wrong = [row for row in csv.DictReader(file) if row["error"].startswith("wrong reply")]
-    assert len(wrong) == reads["replies"]["wrong"] == reads["error_count"] > 0
+    assert len(wrong) == reads["replies"]["wrong"] > reads["error_count"] == 0

@@ -55,28 +55,28 @@ def defective(defect: str) -> World:
         pytest.param("wrong-field=5", "with replicas 3, not 2", marks=pytest.mark.long),
     ],
 )
-def test_wrong_lists_are_failed_calls(defect: str, example: str, tmp_path: Path) -> None:
+def test_wrong_lists_are_counted_and_keep_their_latency(defect: str, example: str, tmp_path: Path) -> None:
     run_id = new_run_id()
     with defective(defect) as world:
         run_phase(world, create, create.Options(run_id, 4, 2, "one"), tmp_path)
         measured = run_phase(world, latency, latency.Options(run_id, calls=100, rate=200), tmp_path).measurements
-    assert (measured["replies"]["wrong"], measured["ok"], measured["error_count"]) == (20, 80, 20)
+    assert (measured["replies"]["wrong"], measured["ok"], measured["error_count"]) == (20, 100, 0)
     assert example in measured["replies"]["examples"][0]
-    assert measured["response_time"]["p95"]["at_least"]
+    assert measured["response_time"]["max"]["value"] < 5000
     wrong = wrong_samples(tmp_path / "latency-samples.csv.gz")
     assert (sum(wrong), len(wrong)) == (20, 100)
 
 
 @pytest.mark.long
-def test_wrong_lists_are_no_throughput(tmp_path: Path) -> None:
+def test_wrong_lists_of_closed_loops_are_counted(tmp_path: Path) -> None:
     run_id = new_run_id()
     with defective("empty-list=2") as world:
         run_phase(world, create, create.Options(run_id, 4, 2, "one"), tmp_path)
         options = throughput.Options(run_id, calls=100, clients=4, calls_each=25, seconds=0.2, clock_factor=50)
         measured = run_phase(world, throughput, options, tmp_path).measurements
     for part in (measured["ab"], measured["parallel"]):
-        assert part["ok"] == 50
-        assert part["rate"]["value"] == pytest.approx(50 / part["duration"], abs=0.001)  # its rounding
+        assert part["ok"] == 100
+        assert part["rate"]["value"] == pytest.approx(100 / part["duration"], rel=1e-4)  # its rounding
     wrong = wrong_samples(tmp_path / "throughput-samples.csv.gz")
     assert (sum(wrong), len(wrong)) == (measured["replies"]["wrong"], measured["replies"]["answered"])
 

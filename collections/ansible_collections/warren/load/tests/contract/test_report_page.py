@@ -127,7 +127,7 @@ def assert_tables_instead_of_charts(page):
     assert not [box for chart in page.locator(".chart").all() if (box := chart.bounding_box()) and box["height"]]
     figure = page.locator("figure", has_text="Latency percentiles")
     figure.locator("summary").click()
-    assert "p99 (ms)" in figure.inner_text()
+    assert "p50 (ms)" in figure.inner_text()
 
 
 @pytest.mark.parametrize("release", ["2c78807", "7f81323"])

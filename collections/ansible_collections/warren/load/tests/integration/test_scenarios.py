@@ -12,6 +12,7 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.tests.support import documented
 
 SMALL = {
@@ -104,7 +105,6 @@ UNREACHABLE = """
             "- set_fact: {load_step_measurements: {size: big}}", "has no number for size", marks=pytest.mark.long
         ),
         pytest.param("- meta: end_host", "Step own did not finish", marks=pytest.mark.long),
-        pytest.param("- wait_for: {timeout: 60}", "Timed out after 5", marks=pytest.mark.long),
     ],
 )
 def test_a_run_whose_own_step_fails_still_cleans_up_and_reports(sandbox, tasks, reason):
@@ -147,3 +147,13 @@ def test_a_task_file_that_cannot_run_is_refused_before_anything_starts(sandbox, 
     assert reason in said
     assert "Start the first manager" not in said
     assert "mine.yml, line 3: " in (sandbox.results / "junit.xml").read_text()
+
+
+@pytest.mark.long
+def test_a_task_that_timed_out_leaves_no_process(sandbox, tmp_path):
+    pid_file = tmp_path / "pid"
+    tasks = f"- shell: echo $$ > {pid_file}; exec sleep 600"
+    code, said = play(sandbox, "steps: [{phase: create}, {tasks: own.yml, timeout: 5}]", tasks)
+    assert (code, statuses(sandbox)["own"], statuses(sandbox)["cleanup"]) == (2, "failed", "ok")
+    assert "Timed out after 5" in said
+    assert process_table.start_time(int(pid_file.read_text())) is None

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.call import Call, 
 from ansible_collections.warren.load.plugins.module_utils.api.channel import PLAINTEXT
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Answer, Created, Manager
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
@@ -30,6 +30,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
+from ansible_collections.warren.load.tests.support.lookups import look_up
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 IMAGE = "registry.k8s.io/pause:3.9"
@@ -122,7 +123,7 @@ class Warren:
         return self.answer("GetClusterInfo")
 
     async def call(self, method, request=None, timeout=10.0):
-        return self.answer(method)
+        return await self.read(method, request)
 
     def lean(self):
         return LeanClient(self)
@@ -134,11 +135,7 @@ class Warren:
         return send
 
     async def read(self, method, request=None, timeout=10.0):
-        if method != "GetService":
-            return self.answer(method)
-        if request.id not in self.services:
-            raise NotFound("service not found")
-        return message("GetServiceResponse")(service=self.services[request.id])
+        return look_up(self, method, request) or self.answer(method)
 
     async def write(self, method, request=None, deadline_s=30.0):
         if method == "DeleteService":

@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
@@ -20,6 +21,8 @@ class Ran(t.NamedTuple):
 
     measurements: dict[str, t.Any]
     problems: list[str]
+    rpcs: dict[str, t.Any]
+    stopped: str | None
 
 
 def run_phase(world: World, phase: t.Any, options: t.Any, folder: Path, deadline: float = 180.0) -> Ran:
@@ -30,8 +33,11 @@ def run_phase(world: World, phase: t.Any, options: t.Any, folder: Path, deadline
 
     async def main(stop: loop.Stop) -> Ran:
         async with await Cluster.connect(managers, world.security(), world.dialect.value) as cluster:
-            with Reporter(folder, phase.__name__.rpartition(".")[2], deadline, stop) as reporter:
+            with (
+                Reporter(folder, phase.__name__.rpartition(".")[2], deadline, stop) as reporter,
+                call_times.recording() as calls,
+            ):
                 measured: dict[str, t.Any] = await phase.run(cluster, options, reporter)
-        return Ran(measured, reporter.problems)
+        return Ran(measured, reporter.problems, calls.counts(), reporter.ended_early)
 
     return loop.run(main)

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from . import call_times
 from .channel import GRPC_IMPORT_ERROR, Resolved, open_channel
 from .dialect import Dialect
 from .errors import Unimplemented, classify, from_rpc
@@ -83,10 +84,11 @@ class Client:
             )
         if request is None:
             request = message(METHODS[method].request)()
-        try:
-            reply = await self._calls[method](request, timeout=timeout)
-        except grpc.RpcError as error:
-            raise from_rpc(error, method) from error
+        with call_times.timing(method):
+            try:
+                reply = await self._calls[method](request, timeout=timeout)
+            except grpc.RpcError as error:
+                raise from_rpc(error, method) from error
         return decoded(method, reply)
 
     def raw(self, method: str) -> t.Any:
@@ -117,7 +119,8 @@ async def detect_dialect(address: str, resolved: Resolved, timeout: float = CALL
     async with Client(address, resolved, Dialect.CONTAINERS) as client:
         try:
             # Filter by a node id that does not exist, so that the reply is empty however many containers there are.
-            await client.call("ListContainers", message("ListContainersRequest")(node_id="-"), timeout)
+            with call_times.recording():  # an error is expected here, so keep the call out of the run's counts
+                await client.call("ListContainers", message("ListContainersRequest")(node_id="-"), timeout)
         except Unimplemented:
             return Dialect.TASKS
         return Dialect.CONTAINERS

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from . import call_times
 from .errors import Unimplemented, WarrenError
 
 if t.TYPE_CHECKING:
@@ -28,7 +29,8 @@ def unsupported(method: str) -> str:
 async def implemented(cluster: Cluster, method: str) -> bool:
     """Return whether the leader implements ``method``. The test request names no service, so it changes nothing."""
     try:
-        await cluster.write(method, None, PROBE_TIMEOUT)
+        with call_times.recording():  # an error is expected here, so keep the call out of the run's counts
+            await cluster.write(method, None, PROBE_TIMEOUT)
     except WarrenError as error:
         return not isinstance(error, Unimplemented)
     return True

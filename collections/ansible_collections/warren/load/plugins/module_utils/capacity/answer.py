@@ -21,9 +21,12 @@ Data = dict[str, t.Any]
 WARREN, GENERATOR, HOLLOW, CPU = "warren", "generator", "hollow-workers", "shared-cpu"
 LIMITED_BY = {GENERATOR: "the generator", HOLLOW: "the hollow workers", CPU: "a shared CPU"}
 # The kinds of failure at a load size. Causes are listed before their symptoms.
-CAUSES = ("crash", "unreachable", "creates", "heartbeats", "nodes", "containers", "memory", "scheduler", "calls")
+CAUSES = (
+    *("crash", "replies", "refusals", "unreachable", "creates", "heartbeats", "nodes", "containers", "memory"),
+    *("scheduler", "calls"),
+)
 OF_WORKERS = ("heartbeats", "nodes", "containers")
-NOT_FOR_LACK_OF_CPU = ("crash", "memory", "creates")
+NOT_FOR_LACK_OF_CPU = ("crash", "replies", "refusals", "memory", "creates")
 CPU_WAIT_LIMIT = 20.0  # maximum percent of the time that a manager may wait for a CPU held by other programs
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
@@ -120,9 +123,10 @@ def _capacity_measurement(name: str, found: Data, held: Data | None, failed: Dat
         return capacity | {"capped": setting} if held else {"value": None, "unit": name}
     if failed and found["fails_at"]:
         return capacity | {"low": value, "high": failed[name] - 1, "coverage": f"limited by {found['cause']}"}
+    capacity |= {"low": value, "high": None, "at_least": True}
     if found["holds"] == found["max_size"]:
-        return capacity | {"capped": "warren_load_capacity_max"}
-    return capacity | {"low": value, "high": None, "at_least": True}
+        capacity["coverage"] = f"the most that {found.get('capped_by') or 'warren_load_capacity_max'} allows"
+    return capacity
 
 
 def fits(rows: Sequence[Data]) -> dict[str, Growth]:

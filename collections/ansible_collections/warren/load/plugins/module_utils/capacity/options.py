@@ -81,6 +81,12 @@ class Options:
         return min(largest, max(1, self.max_containers // each)) if each and self.max_containers else largest
 
     @property
+    def capped_by(self) -> str:
+        """What determines the largest size."""
+        limited = self.largest < (self.max_size or MAX_SIZES[self.dimension])
+        return "the workers' free memory" if limited else "warren_load_capacity_max"
+
+    @property
     def first(self) -> int:
         """The size at which the search starts."""
         return min(self.largest, self.start or FIRST_SIZES.get(self.dimension) or getattr(self, self.dimension))

@@ -11,12 +11,16 @@ import time
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
+from ansible_collections.warren.load.plugins.module_utils.objectives.validity import only_timeouts
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
+from ansible_collections.warren.load.plugins.module_utils.phases.invariants import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import default_count
+from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watched
+from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplySummary, added
 from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MOST_PLANNED
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, quantity
 
@@ -45,6 +49,8 @@ NEAR = 0.7  # a value above this fraction of its limit counts as close to the li
 POLL_PAUSE = 10  # pause for this multiple of a poll's duration, so that polling adds little load
 # Maps the measurement key that an objective reads to the failure cause to report if that objective is missed.
 READS = {"resources": "memory", "await": "scheduler", "latency": "calls"}
+OVERLOAD = ("unreachable", "heartbeats", "nodes")  # the causes after which workers may go down
+AFTERMATH = 2 * NODE_DOWN_WITHIN  # seconds in which Warren may still replace the containers of such workers
 FIGURES = {
     "latency_p50": ("response_time", "p50"),
     "latency_p99": ("response_time", "p99"),
@@ -69,12 +75,14 @@ class Trials:
     """Tests one load size after another on a cluster.
 
     ``memory_limit`` is the managers' limit in MB, set once a size has been judged. ``near`` is true if the last size
-    came close to any limit.
+    came close to any limit. ``replies`` adds up the reply checks of all sizes.
     """
 
     def __init__(self, cluster: Cluster, options: Options, load: Load, fleets: Fleets, vitals: Vitals) -> None:
         self.memory_limit: float | None = None
         self.near = False
+        self.replies: ReplySummary | None = None
+        self._disturbed_at: float | None = None
         self._cluster = cluster
         self._options = options
         self._load = load
@@ -88,6 +96,22 @@ class Trials:
 
         The caller must discard the result if ``reporter`` was stopped during the test.
         """
+        since, removes_nodes = time.time(), shape.nodes < self._load.nodes + self._fleets.added
+        row = await self._try(shape, reporter, recovery)
+        # Warren rightly replaces the containers of workers that the search has removed or overloaded.
+        if removes_nodes or reporter.stopped() or any(one["cause"] in OVERLOAD for one in row["failures"]):
+            self._disturbed_at = time.time()
+            reporter.event(EXCUSED, since=since, until=None, services=None)
+        elif (
+            self._disturbed_at
+            and not row["failures"]
+            and time.time() > self._disturbed_at + self._wall_seconds(AFTERMATH)
+        ):
+            self._disturbed_at = None
+            reporter.event(EXCUSED, since=since, until=time.time(), services=None)
+        return row
+
+    async def _try(self, shape: Shape, reporter: Reporter, recovery: bool) -> Data:
         began = time.time()
         try:
             async with self._vitals.watching():
@@ -102,7 +126,8 @@ class Trials:
             if row["failures"] and (recovery or not certain) and not reporter.stopped():
                 row, certain = await self._measure(shape, reporter, f"{reporter.step}-again")
         except WarrenError as error:
-            return self._row(began, time.time(), [_failure("unreachable", f"the API failed: {error}")])
+            cause = "unreachable" if is_transient(error) else "refusals"
+            return self._row(began, time.time(), [_failure(cause, f"the API failed: {error}")])
         return row
 
     def _row(self, started: float, ended: float, failures: list[Failure]) -> Data:
@@ -196,8 +221,9 @@ class Trials:
         )
         before = self._fleets.snapshot()
         part = reporter.part(step)
-        async with self._vitals.watching():
+        async with self._vitals.watching(), watched(self._cluster, options.run_id, part):
             timed = await latency.run(self._cluster, calls, part)
+        self.replies = added(self.replies, timed["replies"])
         workers = self._worker_failures(
             shape, await self._poll(shape), before, self._fleets.snapshot(), " after the timed calls"
         )
@@ -216,7 +242,8 @@ class Trials:
             "resources": {"manager_rss_max": {"value": memory, "unit": "MB"}},
         }
         generator = self._vitals.generator(timed["started"], timed["ended"])
-        failures, certain, self.near = [], False, False
+        failures, self.near = _wrong_answers(timed), False
+        certain = bool(failures)
         for row in self._rows:
             cause = next(cause for key, cause in READS.items() if row.reads(key))
             judged = judge(measured, audit, [row], scale=options.scale, scenario=SCENARIO, fail_at=options.fail_at)
@@ -236,6 +263,18 @@ class Trials:
 
 def _failure(cause: str, evidence: str, of: str = WARREN) -> Failure:
     return Failure(cause=cause, of=of, evidence=evidence)
+
+
+def _wrong_answers(timed: Data) -> list[Failure]:
+    """Return the failures that no busy host can cause: wrong replies and refused calls."""
+    failures, replies = [], timed["replies"]
+    if replies["wrong"]:
+        text = f"{replies['wrong']} of {replies['checked']} replies were wrong: {replies['examples'][0]}"
+        failures.append(_failure("replies", text))
+    if refused := {text: count for text, count in timed["errors"].items() if not only_timeouts({text: count})}:
+        text = f"{sum(refused.values())} of {timed['calls']} calls failed: {next(iter(refused))}"
+        failures.append(_failure("refusals", text))
+    return failures
 
 
 def _objective_failure(cause: str, judged: Data, generator: Use | None, errors: dict[str, int]) -> Failure:

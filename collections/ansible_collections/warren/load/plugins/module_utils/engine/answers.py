@@ -31,8 +31,7 @@ def answers(recording: Recording) -> dict[str, t.Any] | None:
     seconds = max(recording.sent, default=0.0)
     if seconds <= 0:
         return None
-    ends = zip(recording.done, recording.outcome, strict=True)
-    done = sorted(moment for moment, failure in ends if not failure and moment <= seconds)
+    done = sorted(moment for moment in recording.answered().done if moment <= seconds)
     marks = [0, *(round(1e3 * done[rank - 1]) for rank in _ranks(len(done), min(MARKS, len(done))))]
     gaps = " ".join(str(later - mark) for mark, later in itertools.pairwise(marks))
     return {"start": recording.origin, "end": recording.origin + seconds, "count": len(done), "gaps": gaps}

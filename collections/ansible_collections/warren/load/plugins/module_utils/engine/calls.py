@@ -41,6 +41,7 @@ UNANSWERED = 1.0
 BATCH = 512  # calls that flush() converts at a time; larger batches would allocate new memory each time
 EDGE = 0.1  # seconds of unstalled time that the generator needs to send a request or read a whole reply
 CUT_OFF = "cut off: the phase ended before the reply came"
+WRONG = "wrong reply"  # the prefix of the message for a call that was answered with a wrong reply
 
 
 def describe_by_type(error: BaseException) -> str:
@@ -153,7 +154,7 @@ class Recording:
         part = Recording()
         part.texts = self.texts
         part.began, part.sending, part.duration = self.began, self.sending, self.duration
-        part.origin = self.origin
+        part.origin, part.gave_up = self.origin, self.gave_up
         part.unanswered = [one for one in self.unanswered if wanted(one[0])]
         columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
         for index, intended, sent, done, position, ready in columns:
@@ -163,10 +164,27 @@ class Recording:
                 part.failed += bool(position)
         return part
 
+    def answered(self) -> Recording:
+        """Return a recording of only the calls that got a reply, right or wrong, all marked as successful."""
+        if not self.unserved:
+            return self
+        part = Recording()
+        part.began, part.origin, part.sending, part.duration = self.began, self.origin, self.sending, self.duration
+        replied = {0, *(position for position, text in enumerate(self.texts) if text.startswith(WRONG))}
+        columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
+        for index, intended, sent, done, position, ready in columns:
+            if position in replied:
+                part.add(index, intended, sent, done, ready=ready)
+        return part
+
     def errors(self) -> dict[str, int]:
-        """Return the number of failed calls per error message, most frequent first."""
+        """Return the number of failed calls per error message, most frequent first. Wrong replies are included."""
         counts = Counter(position for position in self.outcome if position)
         return {self.texts[position]: times for position, times in counts.most_common()}
+
+    def failures(self) -> dict[str, int]:
+        """Return errors() without the wrong replies."""
+        return {text: times for text, times in self.errors().items() if not text.startswith(WRONG)}
 
     def _latencies_from(self, starts: Sequence[float]) -> list[float]:
         rows = zip(starts, self.done, self.outcome, strict=True)

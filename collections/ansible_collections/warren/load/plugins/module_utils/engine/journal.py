@@ -16,6 +16,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 BEGINS, ENDED = "phase-begins", "phase-ended"  # events that every phase logs; ENDED includes the phase's ``result``
+HIT = "hit-"  # with a node's name appended, a marker file that is created next to the journal when a fault hits it
 FAULT_OVER = "fault-over"  # marker file, created next to the journal once a run's last fault has ended
 
 

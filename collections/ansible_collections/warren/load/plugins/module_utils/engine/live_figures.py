@@ -11,6 +11,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import supports
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
 from .status import STATUS_PERIOD
@@ -55,9 +56,8 @@ class LiveFigures:
         """Return text such as ``, p50 1.8 ms, p99 7 ms``, or "" if no call has been answered yet."""
         if fresh or not self._text or time.monotonic() >= self._expires:
             self._expires = time.monotonic() + STATUS_PERIOD
-            self._text = "".join(
-                f", {name} {self._estimate(share)} ms" for name, share in SHARES.items() if self._buckets
-            )
+            shares = _supported(self._buckets.total()).items()
+            self._text = "".join(f", {name} {self._estimate(share)} ms" for name, share in shares)
         return self._text
 
     def text(self) -> str:
@@ -76,6 +76,14 @@ class LiveFigures:
 
 def final_text(recording: Recording) -> str:
     """Return the same text as LiveFigures.text(), but with exact values. Use it after the replies are validated."""
-    times = sorted(recording.response_time())
-    percentiles = "".join(f", {name} {number(quantile(times, share))} ms" for name, share in SHARES.items() if times)
-    return f"{percentiles}, {many(recording.unserved, 'error')}"
+    times = sorted(recording.answered().response_time())
+    shares = _supported(len(times)).items()
+    percentiles = "".join(f", {name} {number(quantile(times, share))} ms" for name, share in shares)
+    wrong = len(times) - (len(recording) - recording.failed)
+    text = f"{percentiles}, {many(recording.unserved - wrong, 'error')}"
+    return f"{text}, {many(wrong, 'wrong reply', 'wrong replies')}" if wrong else text
+
+
+def _supported(samples: int) -> dict[str, float]:
+    """Return the statistics to show, with the maximum in place of a percentile that needs more samples."""
+    return dict(pair if supports(samples, pair[1]) else ("max", 1.0) for pair in SHARES.items()) if samples else {}

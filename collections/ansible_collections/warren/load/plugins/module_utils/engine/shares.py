@@ -154,6 +154,9 @@ class Merged(Recording):
         """Return a merged recording with only the calls whose number passes ``wanted``."""
         return Merged([dataclasses.replace(part, recording=part.recording.only(wanted)) for part in self._parts])
 
+    def answered(self) -> Recording:
+        return Merged([dataclasses.replace(part, recording=part.recording.answered()) for part in self._parts])
+
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
         """Like Recording.waits(), but if ``stalled`` is given, correct each call by its own generator's stalls."""
         if stalled is None:

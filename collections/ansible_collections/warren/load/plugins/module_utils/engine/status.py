@@ -25,6 +25,7 @@ if t.TYPE_CHECKING:
 
 LEASE_AGE = 90.0  # seconds until an unrenewed lease expires; allows for a laptop that sleeps for a minute
 STATUS_PERIOD = 0.5  # minimum seconds between writes of status.json
+MOST_EXTENSIONS = 10  # a phase whose deadline is extended ends after this multiple of the deadline at the latest
 LEASE_PERIOD = 1.0  # seconds between checks of the lease file
 
 
@@ -90,6 +91,7 @@ class Lease:
         self._clock = clock
         self._deadline = deadline
         self._since = clock()  # the time from which the deadline is counted
+        self._began = self._since
         self._extended = False
         self._held = os.path.lexists(self._path)
         self._checked_at = self._since - LEASE_PERIOD
@@ -112,6 +114,8 @@ class Lease:
             if self._extended:
                 return f"nothing has changed for {self._deadline:g} s, so the deadline was reached"
             return f"the deadline of {self._deadline:g} s has passed"
+        if self._deadline is not None and now - self._began >= MOST_EXTENSIONS * self._deadline:
+            return f"it has taken {MOST_EXTENSIONS} times its deadline of {self._deadline:g} s"
         if self._held and self._lost is None and now - self._checked_at >= LEASE_PERIOD:
             self._checked_at = now
             self._lost = self._check_file(now)

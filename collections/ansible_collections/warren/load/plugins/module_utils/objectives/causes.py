@@ -13,21 +13,25 @@ from .model import Judgement
 # Maps each family of related objectives to the prefixes of their ids. Causes are listed before their symptoms.
 FAMILIES = {
     "crash": ("process-stability",),
+    "writes": ("writes-applied", "lost-writes"),
     "replies": ("wrong-replies",),
-    "writes": ("lost-writes",),
+    "refusals": ("calls-refused",),
     "failover": ("writes-recovered", "failover-", "write-outage", "read-outage", "wrong-target"),
     "calls": ("calls-answered", "api-latency", "write-latency", "list-average", "request-rate", "looks-answered"),
     "reads": ("reads-during",),
     "creates": ("failed-creations", "service-creation", "create-p99", "churn-failures"),
     "workers": ("worker-undetected", "worker-detection", "replicas-"),
-    "containers": ("containerd-", "containers-died", "containers-running", "load-held", "schedule", "start-p99"),
+    "containers": (
+        *("containerd-", "containers-died", "containers-stable", "containers-running"),
+        *("load-held", "schedule", "start-p99"),
+    ),
     "rollout": ("scale-converged", "update-"),
     "memory": ("manager-memory", "worker-memory", "memory-", "goroutines-plateau", "files-plateau"),
     "leaks": ("leaked-",),
     "capacity": ("capacity-",),
     "cleanup": ("no-leftover", "left-on-hosts", "delete-p99"),
 }
-_API_DEPENDENT = ("calls", "reads", "creates", "containers", "cleanup")
+_API_DEPENDENT = ("calls", "reads", "creates", "containers", "cleanup", "refusals")
 
 
 def family(entry: t.Mapping[str, object]) -> str:
@@ -56,6 +60,11 @@ def is_root(entry: t.Mapping[str, object]) -> bool:
     return family(entry) in ("crash", "replies", "writes")
 
 
+def breaks_off(entry: t.Mapping[str, object]) -> bool:
+    """Return whether missing this objective keeps the later steps of a run from finishing."""
+    return family(entry) in ("crash", "writes")
+
+
 def _overloaded(missed: t.Sequence[Judgement]) -> bool:
     """Return whether the manager is overloaded: containers are missing and the scheduler is slow."""
     return {"containers-running", "scheduler-latency"} <= {entry["id"] for entry in missed}
@@ -73,9 +82,11 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
         return other in _API_DEPENDENT
     if kind == "containers" and _overloaded(missed):
         return other in _API_DEPENDENT
+    if kind == "writes":
+        return other in ("replies", "cleanup") or entry["id"] == "leaked-services"
     unanswered = sum(_unanswered_calls(one) for one in missed)
     if kind == "replies":
-        # A wrong reply counts as a failed call, and a failed call's latency counts as the full timeout.
+        # Up to release 0.2, a wrong reply counted as a failed call whose latency was the full timeout.
         failed_calls = bool(entry.get("at_least") or _unanswered_calls(entry))
         return other in ("calls", "reads") and failed_calls and 2 * (cause["value"] or 0) >= unanswered
     if kind == "calls":

@@ -58,7 +58,10 @@ def conclude(
         # A run with a failed phase cannot pass, because the part that was not measured might have been worse.
         failed = f"the phase{'s' if len(broken) > 1 else ''} {' and '.join(broken)} failed"
         so_far = summary.partition(": ")[2]  # drop the verdict prefix
-        summary = f"{summary}; and {failed}" if verdict == "fail" else f"error: {failed}; {so_far}"
+        if verdict != "fail":
+            summary = f"error: {failed}; {so_far}"
+        elif not any(entry["verdict"] == "fail" and causes.breaks_off(entry) for entry in judgements):
+            summary += f"; and {failed}"
         verdict = "fail" if verdict == "fail" else "error"
     return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}
 
@@ -67,12 +70,13 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
     total = len(judgements)
     worst = [entry for entry in judgements if entry["verdict"] == verdict]
     if verdict == "pass":
-        left = counts["not judged"]
-        rest = f", {left} {'was' if left == 1 else 'were'} not judged" if left else ""
-        return f"pass: {counts['pass']} of {total} objectives passed{rest}"
+        left = [entry["label"] for entry in judgements if entry.get("incomplete")]
+        rest = f"; too little data for {some(left, 2)}" if left else ""
+        return f"pass: {counts['pass']} of {counts['pass'] + len(left)} objectives passed{rest}"
     if verdict == "not judged":
         return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
-    worst.sort(key=lambda entry: not causes.is_root(entry))
+    if verdict == "fail":  # name each cause, but not its consequences
+        worst = [group[0] for group in causes.grouped(worst)]
     shown = some([_format_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":
         return f"invalid: something other than Warren may have affected the result: {shown}"

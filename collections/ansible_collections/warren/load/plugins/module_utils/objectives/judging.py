@@ -23,7 +23,13 @@ If a row has no critical limit, its worst level is missed, so ``fail_at=critical
 
 The verdict is ``pass`` if the whole interval is on the good side of the limit, ``fail`` if it is all on the bad side,
 and otherwise ``inconclusive``. An unknown bound counts as bad. That includes a value that is only a lower bound
-(``at_least``) because calls failed or were never answered.
+(``at_least``) because the run stopped waiting.
+
+A tail percentile with too few samples for an upper bound is replaced by the largest sample, and the row says ``max``.
+If that sample misses the limit, the percentile decides between ``fail`` and ``inconclusive``.
+
+A latency is that of the answered calls. It is ``not judged``, and the run is not green, if the ``missing`` calls could
+move it beyond the limit.
 
 The generator's own delay can only make a value worse. A row's ``best`` is the value without any delay that the
 generator may have added. If ``best`` also misses the limit, the row fails, however busy the generator was. The row is
@@ -67,9 +73,9 @@ from .limits import (
     level_of,
     limit_text,
 )
-from .measured import Measured, format_value, parse_measurement
+from .measured import Measured, as_maximum, format_value, parse_measurement, quantile_of
 from .model import Judged, Judgement
-from .notes import explain, samples_needed
+from .notes import explain, samples_needed, too_few_note
 from .rows import Row, search
 from .trees import Tree, as_tree
 from .validity import audit_reasons, shortfalls, why_invalid
@@ -210,23 +216,47 @@ def _judge_row(
     if isinstance(measured, str):
         judgement["note"] = measured if measured != "was not measured" else row.if_missing or f"{row.path} {measured}"
         return judgement
+    check, undecided = LimitCheck(row, limits, fail_at), ""
+    if measured.max is not None and row.direction == "below" and quantile_of(row.statistic):
+        if measured.max <= measured.value or not check.fails(measured.max):
+            row, measured = as_maximum(row, measured)
+            judgement |= {"label": row.label, "statistic": row.statistic}
+        elif not check.fails(measured.value):
+            undecided = too_few_note(row, measured)
+    return _judge_value(judgement, row, measured, LimitCheck(row, limits, fail_at), measurements, audit, undecided)
+
+
+def _judge_value(
+    judgement: Judgement,
+    row: Row,
+    measured: Measured,
+    check: LimitCheck,
+    measurements: Tree,
+    audit: object,
+    undecided: str,
+) -> Judgement:
+    """Complete a judgement with its value and verdict. ``undecided`` is a reason why the row cannot pass, if any."""
     judgement |= {"value": measured.value, "low": measured.low, "high": measured.high, "at_least": measured.at_least}
     judgement |= {"n": measured.n, "effective": measured.effective}
     judgement["shown"] = format_value(row, measured)
-    judgement["level"] = level = level_of(measured.value, limits, row.direction, inclusive=row.inclusive)
-    check = LimitCheck(row, limits, fail_at)
+    judgement["level"] = level = check.level(measured.value)
     judgement["failing"] = check.fails(measured.value)
     verdict, judgement["by"] = check.verdict(measured)
+    verdict = "inconclusive" if undecided else verdict
     if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
         judgement.pop("required", None)  # the user capped the rate, so the objective is not expected to be judged
         judgement |= {"level": None, "failing": False}
         judgement["note"] = f"Warren kept up with {quantity(measured.value, row.unit)}, as capped by {measured.capped}"
         return judgement
-    if verdict == "pass" and not measured.complete:
-        judgement |= {"verdict": "not judged", "level": None, "failing": False}
-        judgement["note"] = f"{judgement['shown']}: the data is incomplete, so the true value may be worse"
+    unanswered = measured.missing and not judgement["failing"] and check.fails(measured.worst)
+    if unanswered or (verdict == "pass" and not measured.complete):
+        judgement |= {"verdict": "not judged", "level": None, "failing": False, "incomplete": True}
+        gap = "the calls without a reply could change it" if unanswered else "the data is incomplete"
+        judgement["note"] = f"{judgement['shown']}: {gap}, so the true value may be worse"
+        if unanswered:
+            judgement["required"] = True
         return judgement
-    judgement["note"] = explain(row, judgement, measured, verdict)
+    judgement["note"] = undecided or explain(row, judgement, measured, verdict)
     invalid_reason = why_invalid(row, measurements, audit, check, measured, verdict)
     judgement["verdict"] = "invalid" if invalid_reason else verdict
     judgement["note"] = invalid_reason or judgement["note"]
@@ -249,6 +279,7 @@ def _is_required(row: Row, measurements: Tree, marks: t.Sequence[str]) -> bool:
 def _make_advisory(judgement: Judgement) -> None:
     """Mark a judgement as not judged, but keep its value and store its original verdict under ``advisory``."""
     judgement.pop("required", None)
+    judgement.pop("incomplete", None)
     judgement["advisory"] = verdict = judgement["verdict"]
     if verdict != "not judged":
         limit = deciding_limit_text(judgement)

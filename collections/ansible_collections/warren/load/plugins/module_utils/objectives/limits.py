@@ -66,12 +66,12 @@ class LimitCheck:
         self._limits = limits
         self._worst = LEVELS.index("missed" if row.direction == "equal" else failing_level(limits, fail_at))
 
+    def level(self, value: float) -> str:
+        return level_of(value, self._limits, self._row.direction, inclusive=self._row.inclusive)
+
     def fails(self, value: float | None) -> bool:
         """Return whether a value fails the limit. An unknown value (None) always fails."""
-        if value is None:
-            return True
-        level = level_of(value, self._limits, self._row.direction, inclusive=self._row.inclusive)
-        return LEVELS.index(level) >= self._worst
+        return value is None or LEVELS.index(self.level(value)) >= self._worst
 
     def verdict(self, measured: Measured) -> tuple[str, str]:
         """Return the verdict (pass, fail or inconclusive) and its basis (``point`` or ``interval``)."""

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 import math
+import re
 
 from ansible_collections.warren.load.plugins.module_utils.units import (
     convert,
@@ -45,6 +46,12 @@ class Measured:
     """The part of a duration that was spent waiting for a timer. A busy host does not lengthen this part."""
     starved: float | None = None
     """The fraction of the value that can be explained by a manager waiting for a CPU during the measurement."""
+    max: float | None = None
+    """The largest sample. Set only if there are too few samples for the percentile."""
+    missing: int = 0
+    """The number of calls that got no reply, and are therefore not part of the value."""
+    worst: float | None = None
+    """The value if the ``missing`` calls were the slowest. None if it then has no bound."""
 
 
 def parse_measurement(found: object, row: Row) -> Measured | str:
@@ -61,7 +68,7 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
     factor = convert(1.0, str(given.get("unit") or row.measured_in or row.unit), row.unit)
     if factor is None:
         return f"was measured in {given.get('unit')}, not in {row.unit}"
-    if value < 0 and row.statistic not in _SIGNED and dimension(row.unit) != "growth":
+    if value < 0 and not (row.signed or row.statistic in _SIGNED or dimension(row.unit) == "growth"):
         what = (
             "a clock was adjusted, or two clocks differ"
             if dimension(row.unit) == "time"
@@ -86,6 +93,9 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
         n=count("n"),
         effective=count("effective"),
         largest=scaled("largest"),
+        max=scaled("max"),
+        missing=count("missing") or 0,
+        worst=scaled("worst"),
         at_least=given.get("at_least") is True,
         coverage=str(given.get("coverage") or ""),
         complete=given.get("complete") is not False,
@@ -93,6 +103,16 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
         timers=scaled("timers") or 0.0,
         starved=float(starved) if isinstance(starved := given.get("starved"), (int, float)) else None,
         example=str(given.get("example") or ""),
+    )
+
+
+def as_maximum(row: Row, measured: Measured) -> tuple[Row, Measured]:
+    """Return the objective and its value for the largest sample, in place of a percentile that has too few samples."""
+    label = re.sub(rf"\b{re.escape(row.statistic)}\b", "max", row.label)
+    largest = measured.value if measured.max is None else measured.max
+    return (
+        dataclasses.replace(row, statistic="max", label=label, exact=True),
+        dataclasses.replace(measured, value=largest, low=None, high=None, worst=None),
     )
 
 
@@ -120,6 +140,7 @@ def format_value(row: Row, measured: Measured) -> str:
     elif row.exact and measured.n:
         parts.append(f"of {_format_sample_count(measured.n, row)}")
     parts += [measured.coverage] if measured.coverage else []
+    parts += [f"{measured.missing} more not answered"] if measured.missing else []
     return f"{text} ({', '.join(parts)})" if parts else text
 
 

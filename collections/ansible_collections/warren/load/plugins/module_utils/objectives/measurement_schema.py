@@ -60,9 +60,17 @@ _PEAKS = Each(Fields({"phase": Leaf(), "after": Leaf("s")}))
 _UNREADABLE = Items(
     Fields({"count": Leaf("records"), **dict.fromkeys(("source", "host", "process", "example"), Leaf())})
 )
+_REPLIES = Fields(
+    {
+        **dict.fromkeys(("answered", "checked", "wrong"), Leaf("calls")),
+        "lag_allowed": Leaf("s"),
+        "examples": Items(Leaf()),
+    }
+)
 _CAPACITY = Fields(
     {
-        **dict.fromkeys(("dimension", "summary", "gave_out", "cause", "ended"), Leaf()),
+        **dict.fromkeys(("dimension", "summary", "gave_out", "cause", "ended", "capped_by"), Leaf()),
+        "replies": _REPLIES,
         **dict.fromkeys(("holds", "fails_at", "max_size", "predict"), Leaf("1")),
         **dict.fromkeys(("budget", "seconds", "duration"), Leaf("s")),
         **{name: Leaf(name) for name in ("nodes", "services", "containers")},
@@ -116,6 +124,7 @@ _PROCESS = Fields(
             {
                 "place": Leaf(),
                 "lost": Leaf(),
+                "crash": Items(Leaf()),
                 **{level: Leaf("1") for level in ("error", "warning", "refused")},
                 **{f"first_{level}": Leaf() for level in ("error", "warning", "refused")},
             }
@@ -130,6 +139,7 @@ _PROCESS = Fields(
         ),
         "open_files_growth": Leaf("1/min"),
         "goroutines_growth": Leaf("1/min"),
+        "rises": Each(Fields({"first": Leaf("1"), "last": Leaf("1")})),
         "metrics": Each(Fields({"start": Leaf("1"), "end": Leaf("1"), "max": Leaf("1")})),
         "containers": Fields(
             {"count": Leaf("1"), "count_peak": Leaf("1"), "memory_peak": Leaf("MB"), "shims_peak": Leaf("MB")}
@@ -194,13 +204,6 @@ _CALIBRATION = Fields(
         "response_time": _distribution("ms"),
         "stalled": Leaf("%"),
         "stall_max": Leaf("ms"),
-    }
-)
-_REPLIES = Fields(
-    {
-        **dict.fromkeys(("answered", "checked", "wrong"), Leaf("calls")),
-        "lag_allowed": Leaf("s"),
-        "examples": Items(Leaf()),
     }
 )
 _RATE: dict[str, Shape] = {"method": Leaf(), "low": Leaf("1/s"), "high": Leaf("1/s"), "seconds": Leaf("s")}
@@ -414,9 +417,27 @@ _CONTAINERS = Fields(
         "unreadable": _UNREADABLE,
     }
 )
+_INVARIANTS = Fields(
+    {
+        **{f"containers_{name}": Leaf("containers") for name in ("changed", "ended", "extra", "missing", "running")},
+        **dict.fromkeys(("services", "creates_lost", "deletes_lost", "writes_lost"), Leaf("services")),
+        "examples": Each(Items(Leaf())),
+        "unreadable": _UNREADABLE,
+    }
+)
+_RPC = Fields(
+    {
+        **dict.fromkeys(("method", "caller", "write"), Leaf()),
+        **dict.fromkeys(("calls", "failed", "refused"), Leaf("calls")),
+        **dict.fromkeys(("p50", "p99", "max"), Leaf("ms")),
+        "errors": _COUNTS,
+    }
+)
 MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
+        "invariants": _INVARIANTS,
+        "rpcs": Fields({"rows": Items(_RPC), "refused": Leaf("calls")}),
         "leaks": _LEAKS,
         "scale": Fields(_ROLLOUT),
         "rolling_update": Fields({**_ROLLOUT, "images": Items(Leaf()), "same_image": Leaf()}),
@@ -430,6 +451,8 @@ MEASUREMENTS = Fields(
                 "delete_time": _distribution("ms"),
                 "reads": _READS,
                 "services_left": Leaf("services"),
+                "invariants": _INVARIANTS,
+                "replies": _REPLIES,
                 "records_left": Leaf("records"),
                 "orphans": Leaf("records"),
                 "running": Leaf("records"),
@@ -478,6 +501,7 @@ MEASUREMENTS = Fields(
         "await": Fields(
             {
                 "expected": Leaf("containers"),
+                "lost": Leaf("services"),
                 "records": Leaf("records"),
                 "running": Leaf("containers"),
                 "settled": Leaf(),
@@ -595,6 +619,7 @@ MEASUREMENTS = Fields(
                 "worker_rss_max": Leaf("MB"),
                 "container_memory": Leaf("MB"),
                 "ended": Leaf("processes"),
+                "crashed": Leaf("processes"),
                 "log_errors": Leaf("1"),
                 "log_warnings": Leaf("1"),
                 "memory_growth": Leaf("MB/min"),
@@ -627,6 +652,9 @@ MEASUREMENTS = Fields(
                 "containers_removed_by_warren": Leaf("records"),
                 "containers_left_behind": Leaf("records"),
                 "containers_left": Leaf("records"),
+                "containers_discarded": Leaf("records"),
+                "invariants": _INVARIANTS,
+                "replies": _REPLIES,
                 "orphans_found": Leaf("records"),
                 "forced": Leaf("records"),
                 "stuck": Leaf("records"),
@@ -665,7 +693,7 @@ MEASUREMENTS = Fields(
 
 _NUMBER_KEYS = (
     *("value", "unit", "low", "high", "n", "effective", "largest", "timers", "at_least", "coverage", "complete"),
-    *("unjudged", "example", "starved"),
+    *("unjudged", "example", "starved", "max", "missing", "worst"),
 )
 
 

@@ -37,6 +37,7 @@ class Judgement(t.TypedDict):
     note: str
     advice: list[str]
     required: t.NotRequired[bool]  # the run cannot be green unless this objective is judged
+    incomplete: t.NotRequired[bool]  # the objective applies, but its data has gaps that keep it from passing
     advisory: t.NotRequired[str]  # the verdict that an advisory objective would have had
 
 

@@ -45,6 +45,15 @@ def explain(row: Row, judgement: Judgement, measured: Measured, verdict: str) ->
     return ""
 
 
+def too_few_note(row: Row, measured: Measured) -> str:
+    """Explain why a percentile with too few samples is inconclusive if its largest sample misses the limit."""
+    count, largest = measured.n or 0, quantity(measured.max or 0.0, row.unit)
+    return (
+        f"{count} {row.samples} are too few to bound {row.statistic}, and the largest is {largest}; needs about "
+        f"{samples_needed(row.statistic) - count} more {row.samples}"
+    )
+
+
 def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured, limit: float) -> str:
     """Explain an inconclusive verdict, and estimate how many more samples would decide it.
 
@@ -53,7 +62,8 @@ def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured, limit
     count = measured.n or 0
     shown = quantity(limit, row.unit)
     if measured.at_least and row.direction == "above" and judgement["failing"]:
-        return f"the value is only known to be at least {quantity(measured.value, row.unit)}"
+        reason = f" ({measured.coverage})" if measured.coverage else ""
+        return f"the value is only known to be at least {quantity(measured.value, row.unit)}{reason}"
     if measured.at_least and row.direction == "below":
         return (
             f"the value is only known to be at least {quantity(measured.value, row.unit)}, because the run stopped "

@@ -145,6 +145,7 @@ class Row:
     measured_in: str = ""
     advisory: bool = False
     promised: str = ""
+    signed: bool = False  # whether the value may be negative, as any measurement of a user's own step may
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
         """Return the limits that apply at the given scale."""
@@ -191,7 +192,8 @@ def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> li
         row = _parse_row(entry, position, shape)
         if any(row.id == other.id for other in rows):
             raise ObjectiveError(f"Objective '{row.id}' appears twice: give each a unique id.")
-        rows.append(row)
+        own = any(row.reads(f"steps.{name}") for name, known in step_shapes.items() if known is None)
+        rows.append(dataclasses.replace(row, signed=own))
     if all(row.disabled for row in rows):
         raise ObjectiveError("Every objective is switched off: a run that judges nothing cannot pass.")
     return rows
@@ -269,6 +271,7 @@ def _parse_row(entry: object, position: int, shape: Fields) -> Row:
     return Row(
         **{key: str(entry[key]) for key in REQUIRED if key != "limits"},
         label=label,
+        signed=False,
         junit_name=entry.get("junit_name", ""),
         inclusive=entry.get("inclusive", False),
         limits=limits,

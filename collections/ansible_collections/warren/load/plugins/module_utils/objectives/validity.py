@@ -6,14 +6,13 @@
 from __future__ import annotations
 
 import dataclasses
-import re
 
 from ansible_collections.warren.load.plugins.module_utils.units import (
     dimension,
 )
 
 from .limits import LimitCheck
-from .measured import Measured, format_value, parse_measurement
+from .measured import Measured, as_maximum, format_value, parse_measurement
 from .rows import Row, search
 from .trees import Tree, as_tree
 
@@ -25,6 +24,8 @@ _CPU_SHORTAGE_PHASES = {
     "await.": "await",
     # Memory grows when calls pile up in a manager that is short of CPU.
     "resources.manager_rss_max": "await",
+    # Warren replaces the containers of workers whose heartbeats are late.
+    "invariants.containers_changed": "await",
     "scale.unconverged": "scale",
     "rolling_update.unconverged": "rolling_update",
     "cleanup.containers_left": "cleanup",
@@ -68,6 +69,8 @@ def why_invalid(
     if not (row.timed or row.best):
         return ""
     best = parse_measurement(search(row.best, measurements), row) if row.best else ""
+    if isinstance(best, Measured) and row.statistic == "max":
+        best = as_maximum(row, best)[1]
     if row.best.startswith("create.") or ".reads." in row.best:
         audit = {}  # the audit covers only the calls of the latency phase
     if verdict == "pass":
@@ -97,18 +100,11 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
     if not waited or not isinstance(waited, (int, float)):
         return ""
     if counts_answers:
-        explained = _only_timeouts(search("latency.errors", measurements)) and (
+        explained = only_timeouts(search("latency.errors", measurements)) and (
             starved is None or waited >= _TIMEOUT_EXCUSE_SHARE
         )
     else:
-        # A failed call counts as the full timeout, but a CPU wait can excuse it only if it really timed out.
-        errors = search(re.sub(r"response_time\.\w+", "errors", row.path), measurements)
-        refused = measured.at_least and "response_time" in row.path and (errors is None or not _only_timeouts(errors))
-        explained = (
-            _is_cpu_sensitive(row)
-            and not refused
-            and check.verdict(_without_cpu_wait(row, measured, waited))[0] != "fail"
-        )
+        explained = _is_cpu_sensitive(row) and check.verdict(_without_cpu_wait(row, measured, waited))[0] != "fail"
     if not explained:
         return ""
     if starved is None:
@@ -116,7 +112,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
     return f"for {waited:.0%} of that time, a manager waited for a CPU that other programs or the hypervisor took"
 
 
-def _only_timeouts(errors: object) -> bool:
+def only_timeouts(errors: object) -> bool:
     """Return whether all failed calls timed out or were cut off, as opposed to being refused or answered wrongly."""
     texts = errors if isinstance(errors, dict) else ()
     return all("DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in texts)

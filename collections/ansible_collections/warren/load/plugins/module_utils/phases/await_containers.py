@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal,
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
+from . import lost_writes
 from .await_report import TickRow, by_looks, by_ticks, missing, scheduler_ticks, ticks
 from .container_ids import of_run
 from .create import CAP, CAPPED
@@ -37,6 +38,7 @@ LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's durat
 DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
 HOPELESS = 60.0  # seconds without a ready worker before giving up; Warren takes 40 s to mark a worker down
+STANDSTILL = 90.0  # seconds without a placement before giving up: three times the critical scheduler latency
 CLOCKS = 5.0  # seconds by which a duration may exceed the total wait, to allow for clock skew
 ATTEMPTS = 3  # give up after this many failed attempts per container
 COLUMNS = (
@@ -176,6 +178,22 @@ class _ContainerTracker:
         return sum(one.desired_state == "running" for one in self.records.values())
 
 
+class _Standstill:
+    """Detects a scheduler that has stopped with containers left to place, while all placed ones are running."""
+
+    def __init__(self) -> None:
+        self._most_placed = 0
+        self._since = time.monotonic()
+
+    def reason(self, running: int, placed: int) -> str | None:
+        """Record a poll, and return a reason to give up, or None."""
+        now = time.monotonic()
+        if placed > self._most_placed or running < placed:
+            self._since, self._most_placed = now, max(placed, self._most_placed)
+        idle = now - self._since
+        return f"the scheduler has placed no container for {idle:.0f} s" if idle >= STANDSTILL else None
+
+
 class _WorkerMonitor:
     """Polls the nodes periodically, because no container can start without a ready worker."""
 
@@ -211,15 +229,23 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     stamps: dict[str, int] = {}  # each service's creation time on the leader's clock, in ns
     retries = Retries(reporter)
     rolled_out = {row["id"]: row["rollouts"][-1][2] for row in of_run(events) if "rollouts" in row}
-    for service in await retries(observer.services):
+    asked = time.time()
+    services = await retries(observer.services)
+    await lost_writes.find(cluster, reporter, {one.id for one in services}, asked)
+    events = list(journal.read(reporter.journal.path))
+    lost = set(lost_writes.journaled(events).values()) & wanted.keys()
+    lost_replicas = sum(wanted.pop(name).replicas for name in lost)
+    for service in services:
         if options.owns(service.name):
             wanted.setdefault(service.name, _ExpectedService(service.replicas))
             # A service that was scaled or updated has containers that cannot be timed from its creation.
             if service.id in rolled_out:
                 wanted[service.name] = _ExpectedService(rolled_out[service.id])
             stamps[service.name] = nanoseconds(service.created_at)
-    expected = options.expected or sum(one.replicas for one in wanted.values())
-    if not expected:
+    expected = sum(one.replicas for one in wanted.values())
+    if options.expected:
+        expected = max(0, options.expected - lost_replicas)
+    if not (expected or lost):
         raise ValueError(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
@@ -227,7 +253,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     polls = Observer(cluster)
     workers = _WorkerMonitor(observer, reporter)
-    changes = Changes(reporter)
+    changes, standstill = Changes(reporter), _Standstill()
     started = time.monotonic()
     settled = False
     slowest = options.interval
@@ -237,15 +263,18 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         while True:
             poll_started = time.monotonic()
             try:
-                begun = sightings.take(await polls.containers())
+                polled = await polls.containers()
+                begun = sightings.take(polled)
                 table.append(samples.lines(_sample_row(one, wanted, stamps, sightings) for one in begun))
                 retries.answered()
-                changes.take(sightings.records.values(), time.time())
+                changes.take((one for one in polled if run_id_of(one.service_name) == options.run_id), time.time())
             except WarrenError as error:
                 retries.failed(error)
             running = sightings.running
             settled = running >= expected and (options.expected is not None or sightings.complete(wanted))
             give_up_reason = await workers.look() or retries.gone() or (None if settled else sightings.lost(wanted))
+            if not (settled or give_up_reason):
+                give_up_reason = standstill.reason(running, sightings.placed)
             text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
             reporter.progress(running, expected, "containers", text, now=settled or give_up_reason is not None)
             if settled:
@@ -282,6 +311,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         )
     found = {
         "expected": expected,
+        "lost": len(lost),
         "records": len(sightings.records),
         "running": sightings.running,
         "settled": settled,
@@ -312,7 +342,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "poll_cpu_estimate": sightings.records_read * DECODE,
         "last_running": max(sightings.running_at.values(), default=None),
     }
-    found["probes"] = await ProbeServices(cluster, options, reporter).finish() if settled else None
+    found["probes"] = await ProbeServices(cluster, options, reporter).finish() if settled and not lost else None
     return found | _clock_caveats(found, times.impossible)
 
 

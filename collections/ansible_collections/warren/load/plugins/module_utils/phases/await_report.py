@@ -124,15 +124,16 @@ def by_ticks(spread: dict[str, Number], count: int, period: float | None = None)
 
     The effective sample size is ``count``, the number of scheduler ticks. A container waits up to one tick ``period``
     (in seconds) for the next tick, purely by chance. Each interval is therefore one period wide, and starts one period
-    below the value, but not below 0. If the period was not measured, there is no interval.
+    below the value, but not below 0. If the period was not measured, there is no interval, and the passes are not
+    called ticks, because the scheduler may have no timer.
     """
     for one in spread.values():
         if one["value"] is not None:
-            one |= {"low": None, "high": None, "effective": count, "coverage": many(count, "tick")}
+            one |= {"low": None, "high": None, "effective": count, "coverage": many(count, "pass", "passes")}
             if period:
                 excess = max(0.0, one["value"] - period)
                 one |= {"low": excess, "high": None if one.get("at_least") else excess + period}
-                one["coverage"] += f" of {number(period)} s"
+                one["coverage"] = f"{many(count, 'tick')} of {number(period)} s"
     return spread
 
 
@@ -149,6 +150,8 @@ def by_looks(spread: dict[str, Number], between: float | None) -> dict[str, Numb
         if one["value"] is not None:
             low, high = one["low"], one["high"]
             one["value"] = round(one["value"], digits)
+            if largest := one.get("max"):
+                one["max"] = round(largest, digits)
             one["low"] = max(0.0, round((one["value"] if low is None else low) - between, digits))
             one["high"] = None if high is None else round(high, digits)
     return spread

@@ -59,7 +59,7 @@ async def calibrate(
         "rate": rate,
         "reply_bytes": size,
         "error_count": recording.failed,
-        "response_time": summary(recording.waits(DRAIN), "ms"),
+        "response_time": summary(recording.answered().waits(DRAIN), "ms"),
         "stalled": number(100 * audit.stalls.total / recording.duration, "%"),
         "stall_max": number(1e3 * audit.stall_max, "ms"),
     }

@@ -18,6 +18,7 @@ import typing as t
 import zlib
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
@@ -26,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import calls as
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, lasting, parts
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.stats import stalls as server_stalls
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import censored, number, summary
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies, number, summary
 
 from .methods import DEFAULT, WRITES, Mix, interleaved, joined, parse_mix, requests
 from .observing import check_positive, check_run_id, most_frequent
@@ -203,6 +204,14 @@ class Calls:
         counts = self.closed.most_common()
         return [f"{why} {'once' if times == 1 else f'{times} times'} while calls were made" for why, times in counts]
 
+    def tally(self, *recordings: Recording) -> None:
+        """Add the calls to the run's table of RPCs."""
+        for recording, name in itertools.product(recordings, self.mix):
+            tally(name, recording if len(self.mix) == 1 else recording.only(functools.partial(self._is_call_of, name)))
+
+    def _is_call_of(self, name: str, index: int) -> bool:
+        return self.plan[index % len(self.plan)] == name
+
     def slowest(self, recording: Recording) -> list[SlowCall]:
         """Return the calls with the longest response times, for ``latency.slowest`` in the results."""
         return slowest_calls(recording, lambda index: self.plan[index])
@@ -253,6 +262,11 @@ class Calls:
             await reporter.pause(ENQUEUE_TIMEOUT + ENQUEUE_SLACK)
 
 
+def tally(method: str, recording: Recording, *, judged: bool = True) -> None:
+    """Add the timed calls of one RPC to the run's table of RPCs. For ``judged``, see CallTimes.add_many()."""
+    call_times.current().add_many(method, recording.answered().service_time(), recording.failures(), judged=judged)
+
+
 def of_plan(
     recording: Recording, calls: int, seconds: float, options: CallOptions, paused: Stalls | None = None
 ) -> dict[str, t.Any]:
@@ -261,8 +275,8 @@ def of_plan(
     ``paused`` holds the generator's own stalls. If the window was too short, p99 and p999 are marked incomplete. If the
     rate was rising, the response times are marked as unjudged, because the limits assume a constant rate.
     """
-    starts, seconds = recording.due(), _covered_seconds(recording, seconds)
-    waits = recording.waits(options.timeout)
+    answered, seconds = recording.answered(), _covered_seconds(recording, seconds)
+    starts, waits = answered.due(), answered.waits(options.timeout)
     ends = [start + wait / 1e3 for start, wait in zip(starts, waits, strict=True)]
     cycle = server_stalls.cycle(server_stalls.stalls(starts, ends), seconds, periods(options.clock_factor))
     regular = cycle.calls if cycle is not None and cycle.steady else ()
@@ -348,19 +362,21 @@ def totals(
     """Return the counts, rate and latency summaries of a recording in which ``calls`` calls were to be sent.
 
     In a closed loop (``planned`` is false), a stalled server also delays the requests, so only service time is
-    reported. In ``response_time``, a failed or unanswered call counts as at least ``timeout`` seconds. ``server_time``
-    is a lower bound on the response time: it excludes the generator's delay, and counts calls that the generator did
-    not send as instant. ``regular`` holds the indexes of the calls that a periodic stall delayed.
+    reported. The times are those of the answered calls, including wrong replies; see latencies(). ``server_time`` is a
+    lower bound on the response time: it excludes the generator's delay, and counts calls that the generator did not
+    send as instant. ``regular`` holds the indexes of the answered calls that a periodic stall delayed.
     """
-    service_time, errors = recording.service_time(), Counter(recording.errors())
-    answered = len(service_time)
+    replied, errors = recording.answered(), Counter(recording.failures())
+    answered = len(replied)
     withheld = max(0, calls - len(recording) - len(recording.unanswered))
-    least = timeout * 1e3 if recording.unserved else None
+    # Calls that were not sent because too many had failed are missing through the server's fault too.
+    held_back = 0 if recording.gave_up else withheld
+    missing = max(0, calls - answered - held_back)
     response_time: list[float] = []
     server_time: list[float] = []
     if planned:
-        response_time = recording.waits(timeout)
-        server_time = recording.waits(timeout, (stalls or Stalls()).within) + [0.0] * withheld
+        response_time = replied.waits(timeout)
+        server_time = replied.waits(timeout, (stalls or Stalls()).within) + [0.0] * held_back
     sending = recording.sending
     return {
         "calls": calls,
@@ -371,9 +387,9 @@ def totals(
         "withheld": withheld,
         "rate_achieved": number(answered / sending if sending else None, "1/s", answered),
         "send_lag": summary(recording.send_lag() if planned else [], "ms"),
-        "service_time": summary(service_time, "ms"),
-        "response_time": censored(summary(response_time, "ms", regular=regular), least),
-        "server_time": censored(summary(server_time, "ms", regular=regular), least),
+        "service_time": latencies(replied.service_time(), missing),
+        "response_time": latencies(response_time, missing, regular),
+        "server_time": latencies(server_time, missing, regular),
         "duration": recording.duration,
     }
 

@@ -30,6 +30,7 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.trial import 
 from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import Vitals
 from ansible_collections.warren.load.plugins.module_utils.units import clock, some
 
+from .invariants import EXCUSED
 from .observing import Observer, foreign, ready_workers
 from .retries import Retries
 
@@ -64,12 +65,15 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     try:
         ended = await search.run()
     finally:
+        if fleets.added:  # Warren may replace the containers of the nodes that are removed now
+            reporter.event(EXCUSED, since=time.time(), until=None, services=None)
         with contextlib.suppress(WarrenError):  # the cleanup phase removes any remaining node records
             await load.resize_fleets(0)
     if reporter.stopped():
         reporter.end_early()
     found = {name: getattr(options, name) for name in ("dimension", "budget", "predict", "seconds")}
     found |= {"max_size": search.most, "sizes": search.rows, "ended": ended, "memory_limit": trials.memory_limit}
+    found |= {"capped_by": options.capped_by, "replies": trials.replies}
     answer = concluded(found | {"duration": time.monotonic() - started})
     reporter.progress(1, 1, "", answer["summary"], now=True)
     return answer

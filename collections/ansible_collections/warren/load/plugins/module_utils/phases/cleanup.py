@@ -7,7 +7,8 @@
 Warren has no call that deletes a container record, and in v1.6.0 DeleteService leaves the records forever. The
 reconciler, however, marks a failed record for shutdown, and deletes a record that is marked for shutdown and complete.
 A purge therefore takes two reconciler passes: report every record as failed, then report it as complete as soon as it
-is marked for shutdown. One pass before the purge shows whether it is needed (see leftovers.py).
+is marked for shutdown. One pass before the purge shows whether it is needed (see leftovers.py). A cluster that is about
+to be discarded needs no purge.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ import time
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError, is_transient
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     adding_run,
     claiming_run,
@@ -34,8 +35,9 @@ from ansible_collections.warren.load.plugins.module_utils.ownership.claims impor
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import added_nodes
+from . import added_nodes, lost_writes
 from .container_ids import Roll, of_run
+from .final_checks import FinalChecks
 from .leftovers import Leftovers
 from .observing import Observer, check_positive, check_run_id, is_running
 from .record_watch import Changes, of_journal
@@ -59,6 +61,10 @@ ASK_AGAIN = 20.0
 # The steps of purging a record, numbered in order to measure progress.
 # A purged record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
 REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
+DELETE_ATTEMPTS = 5  # give up on a service after this many deletes that were acknowledged or refused
+# Records that appear this many seconds after the last delete do not count as progress, because they may never stop.
+LATE_RECORDS = 30.0
+DISCARD_TIMEOUT = 60.0  # seconds for the timed deletes if the cluster is discarded anyway
 QUIET = 1.0  # seconds after the last delete before an empty list is trusted: a scheduler tick may still be writing
 
 
@@ -76,6 +82,7 @@ class Options:
     hollow_workers: str | None = None
     tell_containers: bool = False
     check_mode: bool = False
+    discard: bool = False
 
     def __post_init__(self) -> None:
         check_positive(outstanding=self.outstanding, interval=self.interval)
@@ -158,15 +165,19 @@ class Cleanup:
         self._steps: dict[str, int] = {}  # the furthest purge step that each service and record has reached, by id
         self._steps_taken = 0
         self._ids, self._deleted = _journaled_ids(journal.read(reporter.journal.path), options)
-        self._never_listed = self._ids - self._deleted
+        self._never_listed = self._ids - self._deleted.keys()
+        self._attempts: Counter[str] = Counter()  # the deletes of each service that got an answer
+        self._acknowledged: set[str] = set()  # the deletes that no poll has confirmed yet
+        self._late: set[str] = set()
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
-        self.leftovers = Leftovers()
+        self.leftovers = Leftovers(self._deleted)
         self.services: dict[str, ServiceRecord] = {}  # every owned service seen so far, by id
         self.containers: dict[str, Known] = {}  # every owned container record seen so far, by id
         self.services_left: set[str] = set()
         self.claims: set[str] = set()  # services that only mark the cluster as reserved by a run
         self.containers_left: dict[str, ContainerRecord] = {}
+        self.claim_records = 0  # the containers of claims, which ask for none
         self.orphans = 0
         self.failed_once: set[str] = set()
         self.forced: set[str] = set()
@@ -182,6 +193,9 @@ class Cleanup:
         await self._read(self._observer)
         if not self.left:
             await self._read(self._leader)
+        if self._acknowledged & self.services_left:
+            await lost_writes.find(self._cluster, self._reporter, self.services_left, time.time())
+        self._acknowledged &= self.services_left
 
     async def first_look(self) -> None:
         """Poll like look(), but retry through an outage. Raise the last error if the retries give up."""
@@ -200,7 +214,7 @@ class Cleanup:
         if step > self._steps.get(item_id, 0):
             self._steps_taken += step - self._steps.get(item_id, 0)
             self._steps[item_id] = step
-            if not self._silent:
+            if not self._silent and item_id not in self._late:
                 self._reporter.extend()
                 self.progress()
 
@@ -213,12 +227,15 @@ class Cleanup:
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
         ours = self._ids | self.services.keys()
-        self.containers_left = {
-            one.id: one
-            for one in await observer.containers()
-            if self._options.owns(one.service_name) or one.service_id in ours
-        }
+        records = [
+            one for one in await observer.containers() if self._options.owns(one.service_name) or one.service_id in ours
+        ]
+        # Warren would replace the containers of a claim, so they can be purged only once the claim is released.
+        self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
+        self.claim_records = len(records) - len(self.containers_left)
         for new in self.containers_left.keys() - self.containers.keys():
+            if self.last_delete and time.monotonic() - self.last_delete > LATE_RECORDS:
+                self._late.add(new)
             self.containers[new] = Known(
                 new, self.containers_left[new].service_id, self.containers_left[new].service_name
             )
@@ -250,7 +267,7 @@ class Cleanup:
     @property
     def vanished(self) -> int:
         """The number of services that this run created and did not delete, but that no longer exist."""
-        return len(self._ids - self._deleted - self.services.keys())
+        return len(self._ids - self._deleted.keys() - self.services.keys())
 
     @property
     def purged(self) -> int:
@@ -264,6 +281,16 @@ class Cleanup:
         return services | {one.id for one in self.containers.values() if probing_run(one.service_name)}
 
     @property
+    def undeletable(self) -> set[str]:
+        """The ids of the services that still exist after DELETE_ATTEMPTS deletes."""
+        return {one for one in self.services_left if self._attempts[one] >= DELETE_ATTEMPTS}
+
+    @property
+    def undeleted(self) -> set[str]:
+        """The ids of the services that still exist although a delete was acknowledged or failed."""
+        return self.services_left & self._attempts.keys()
+
+    @property
     def left(self) -> int:
         return len(self.services_left) + len(self.containers_left)
 
@@ -273,12 +300,13 @@ class Cleanup:
         gone = len(self.containers) - len(self.containers_left)
         services = len(self.services) - len(self.services_left)
         text = f"{services} of {len(self.services)} services deleted, {gone} of {len(self.containers)} records gone"
-        # Report progress in purge steps, because on a slow manager minutes pass before the first record is gone.
-        if self.left and self._steps_taken:
+        # Measure progress in purge steps, because on a slow manager minutes pass before the first record is gone.
+        if self.leftovers.discarding:
+            deleted = f"{services} of {len(self.services)} services deleted"
+            self._reporter.progress(services, len(self.services), "deletes", deleted, now=now)
+        elif self.left and self._steps_taken:
             steps = GONE * (len(self.services) + len(self.containers))
-            self._reporter.progress(
-                self._steps_taken, steps, "steps", f"{text}, step {self._steps_taken} of {steps}", now=now
-            )
+            self._reporter.progress(self._steps_taken, steps, "steps", text, now=now)
         else:
             self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
@@ -300,10 +328,14 @@ class Cleanup:
                         await self._cluster.write(method, request, deadline)
                 except WarrenError as error:
                     self.failed(error)
+                    if method == "DeleteService":
+                        self._attempts[request.id] += not is_transient(error)
                     broken = True  # probably no leader: poll again rather than let the other writes time out
                 else:
                     self.retries.answered()
                     if method == "DeleteService":
+                        self._attempts[request.id] += 1
+                        self._acknowledged.add(request.id)
                         self._reporter.event("deleted", ids=[request.id])
                         self._record_step(request.id, GONE)
                     else:
@@ -314,7 +346,7 @@ class Cleanup:
 
     async def delete_services(self) -> None:
         request = message("DeleteServiceRequest")
-        service_ids = sorted(self.services_left)
+        service_ids = sorted(self.services_left - self.undeletable)
         self._reporter.event("delete", ids=service_ids)
         self.leftovers.deleting()
         async with self.deletes.batch():
@@ -328,6 +360,8 @@ class Cleanup:
         """
         updates = []
         for one in self.leftovers.to_purge():
+            if one.service_id in self.services_left:
+                continue  # Warren would replace it
             if one.desired_state == "running" and one.actual_state != "failed":
                 if one.id in self.failed_once:
                     self.forced.add(one.id)
@@ -362,16 +396,17 @@ class Cleanup:
         """Poll once, then delete services or advance the purge. Return False when nothing more can be done."""
         await self.look()
         self.progress()
-        if self.services_left:
+        if self.services_left - self.undeletable:
             await self.delete_services()
             return True
-        if not self.containers_left:
+        purgeable = sum(one.service_id not in self.services_left for one in self.containers_left.values())
+        if not purgeable or (self.leftovers.discarding and not self.leftovers.waiting):
             self.last_gone = self.last_gone or time.time()
-            return time.monotonic() - self.last_delete < QUIET
+            return time.monotonic() - self.last_delete < QUIET and not self.leftovers.discarding
         self.last_gone = None
         if not await self.push_containers():
             await self.find_stuck()
-        return len(self.stuck) < len(self.containers_left)
+        return len(self.stuck) < purgeable
 
     async def run(self) -> None:
         while True:
@@ -386,7 +421,7 @@ class Cleanup:
             if self._reporter.stopped() or self.retries.gone():
                 self._reporter.end_early(self.retries.gone() or "")
                 return
-            if not self.services_left or self.failures:
+            if not self.services_left - self.undeletable or self.failures:
                 await self._reporter.pause(self._pause() - (time.monotonic() - started))
 
     def _pause(self) -> float:
@@ -414,36 +449,27 @@ def why_left(records: Iterable[ContainerRecord]) -> list[str]:
     return [f"{many(count, 'leftover container record')}: {reasons[state]}" for state, count in states.most_common()]
 
 
-def _journaled_ids(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[set[str], set[str]]:
-    """Return two sets of ids from the journal: the services that a run created, and those that it deleted."""
+def _journaled_ids(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[set[str], dict[str, float]]:
+    """Return the ids of the services that a run created, and the Unix time of each delete by service id."""
     created: set[str] = set()
-    deleted: set[str] = set()
+    deleted: dict[str, float] = {}
     for event in events:
         if event.get("id") and options.owns(str(event.get("service", ""))):
             created.add(str(event["id"]))
         elif event.get("event") == "delete":
-            deleted.update(map(str, event.get("ids") or []))
+            deleted.update(dict.fromkeys(map(str, event.get("ids") or []), event.get("t") or time.time()))
     return created, deleted
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Delete services, purge records and count leftovers. Return the ``cleanup`` module's measurements."""
     started = time.monotonic()
-    cleanup = Cleanup(cluster, options, reporter)
-    cleanup.leftovers.waiting = options.one_run
     counting = options.one_run and not options.check_mode
-    await cleanup.first_look()
-    for _again in range(2):  # one incomplete list does not prove that a service is gone
-        if cleanup.vanished:
-            await cleanup.first_look()
-    reported = [one.id for one in cleanup.containers_left.values() if is_running(one)]
+    cleanup, checks = await _first_look(cluster, options, reporter), FinalChecks(cluster, reporter)
+    if counting:
+        await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values())
     if options.tell_containers:
-        now = time.time()
-        Changes(reporter).take(cleanup.containers_left.values(), now)
-        damaged = Tally()
-        events = list(journal.read(reporter.journal.path, damaged.of(reporter.journal.path.name)))
-        told = {"services": of_run(events), "records": of_journal(events), "unreadable": damaged.rows()}
-        reporter.returned["containers"] = {"time": now, "running": reported, **told}
+        reporter.returned["containers"] = _containers(cleanup, reporter, checks.polled_at)
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:
         reporter.end_early(
@@ -452,72 +478,131 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         )
     if options.claim_only:
         await release(cluster, cleanup.claims, cleanup.retries)
-        reporter.progress(
-            0, 0, "records", "the services are kept, and the cluster is released for other runs", now=True
-        )
-        return {"services_vanished": vanished}
-    probes = cleanup.probes if options.one_run else set()  # the counts of a single run leave out probe services
-    orphans = sum(
-        one.service_id not in cleanup.services_left for one in cleanup.containers_left.values() if one.id not in probes
-    )
-    services_found, containers_found = len(cleanup.services.keys() - probes), len(cleanup.containers.keys() - probes)
+        text = "the services are kept, and the cluster is released for other runs"
+        reporter.progress(0, 0, "records", text, now=True)
+        return {"services_vanished": vanished, **(checks.measurements() if counting else {})}
+    found = _found(cleanup, options)
     if cleanup.left and not options.check_mode:
-        reporter.event("cleanup", services=services_found, containers=containers_found)
+        reporter.event("cleanup", services=found["services_found"], containers=found["containers_found"])
         measuring = cleanup.deletes.measuring() if counting else contextlib.nullcontext()
-        async with quiet(options.hollow_workers), renewing(cluster, options.run_id), measuring:
-            await cleanup.run()
-        try:
-            await cleanup.look()
-        except WarrenError as error:
-            reporter.problems.append(f"the final count of leftovers failed ({error}); the previous count is reported")
+        async with renewing(cluster, options.run_id), measuring:
+            await _remove(cleanup, options, reporter)
     if options.tell_containers:
         # Reread the journal to include containers that appeared during the cleanup, and the deletion times.
         reporter.returned["containers"]["services"] = of_run(journal.read(reporter.journal.path))
+    if not (options.check_mode or options.discard):
+        await _release(cluster, cleanup, options, reporter)
     cleanup.progress(now=True)
-    if not options.check_mode:
+    left = _left(cleanup, options)
+    reporter.event("cleaned", services_left=left["services_left"], containers_left=left["containers_left"])
+    return {
+        **found,
+        **left,
+        "services_vanished": vanished,
+        "containers_left_behind": cleanup.leftovers.left_behind if counting else None,
+        "duration": time.monotonic() - started,
+        **cleanup.deletes.measurements(),
+        **(checks.measurements() if counting else {}),
+    }
+
+
+async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) -> Cleanup:
+    cleanup = Cleanup(cluster, options, reporter)
+    cleanup.leftovers.waiting, cleanup.leftovers.discarding = options.one_run, options.discard
+    cleanup.retries = Retries(reporter, patient=not options.discard)
+    await cleanup.first_look()
+    for _again in range(2):  # one incomplete list does not prove that a service is gone
+        if cleanup.vanished:
+            await cleanup.first_look()
+    return cleanup
+
+
+def _containers(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> dict[str, object]:
+    """Return the module's return value ``containers``. ``journaled_at`` is 0 if the last poll is not in the journal."""
+    now = journaled_at or time.time()
+    if not journaled_at:
+        Changes(reporter).take(cleanup.containers_left.values(), now)
+    damaged = Tally()
+    events = list(journal.read(reporter.journal.path, damaged.of(reporter.journal.path.name)))
+    return {
+        "time": now,
+        "running": [one.id for one in cleanup.containers_left.values() if is_running(one)],
+        "services": of_run(events),
+        "records": of_journal(events),
+        "unreadable": damaged.rows(),
+    }
+
+
+async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
+    """Run the cleanup, then count what is left."""
+    async with quiet(options.hollow_workers):
         try:
-            await added_nodes.remove(cluster, options.owns)
-        except WarrenError as error:
-            cleanup.failures[str(error)] += 1
-        try:
-            await release(cluster, cleanup.claims, cleanup.retries)
-        except WarrenError as error:
+            await asyncio.wait_for(cleanup.run(), DISCARD_TIMEOUT if options.discard else None)
+        except asyncio.TimeoutError:
             reporter.problems.append(
-                f"the cluster is still claimed for this run ({error}); cleanup.yml releases the claim"
+                f"the deletes were stopped after {DISCARD_TIMEOUT:g} s, as the cluster is discarded"
             )
-        left = [one for one in cleanup.containers_left.values() if one.id not in cleanup.stuck]
-        tried = [one for one in left if one.id in cleanup.failed_once or one.desired_state != "running"]
-        reporter.problems += why_left(tried)
-        if untried := len(left) - len(tried):
-            reporter.problems.append(f"the purge had not reached {many(untried, 'container record')}")
+    try:
+        await cleanup.look()
+    except WarrenError as error:
+        reporter.problems.append(f"the final count of leftovers failed ({error}); the previous count is reported")
+
+
+async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
+    """Remove the added nodes and the claims, and report what could not be removed."""
+    try:
+        await added_nodes.remove(cluster, options.owns)
+    except WarrenError as error:
+        cleanup.failures[str(error)] += 1
+    try:
+        await release(cluster, cleanup.claims, cleanup.retries)
+    except WarrenError as error:
+        reporter.problems.append(f"the cluster is still claimed for this run ({error}); cleanup.yml releases the claim")
+    else:
+        if cleanup.claim_records and not reporter.ended_early:
+            cleanup.last_delete, cleanup.leftovers.waiting = time.monotonic(), False
+            await _remove(cleanup, options, reporter)
+    left = [one for one in cleanup.containers_left.values() if one.id not in cleanup.stuck]
+    tried = [one for one in left if one.id in cleanup.failed_once or one.desired_state != "running"]
+    reporter.problems += why_left(tried)
+    if untried := len(left) - len(tried):
+        reporter.problems.append(f"the purge had not reached {many(untried, 'container record')}")
     if cleanup.stuck:
         reporter.problems.append(
             f"{len(cleanup.stuck)} container records cannot be purged, as their nodes are no longer registered"
         )
-    reporter.event("cleaned", services_left=len(cleanup.services_left), containers_left=len(cleanup.containers_left))
+
+
+def _found(cleanup: Cleanup, options: Options) -> dict[str, int]:
+    """Count what the first poll found. The counts of a single run leave out probe services."""
+    probes = cleanup.probes if options.one_run else set()
+    records = (one for one in cleanup.containers_left.values() if one.id not in probes)
+    return {
+        "services_found": len(cleanup.services.keys() - probes),
+        "containers_found": len(cleanup.containers.keys() - probes),
+        "orphans_found": sum(one.service_id not in cleanup.services_left for one in records),
+    }
+
+
+def _left(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
+    """Count what was removed and what is left. What goes away with a discarded cluster is not left."""
     names = [service.name for service in cleanup.services.values()]
     names += [one.service_name for one in cleanup.containers.values()]
     probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()
-    by_warren = cleanup.leftovers.removed_by_warren
+    by_warren, records = cleanup.leftovers.removed_by_warren, len(cleanup.containers_left)
     return {
-        "services_found": services_found,
         "services_deleted": len(cleanup.services.keys() - cleanup.services_left - probes),
         "probes_removed": len(probes),
-        "services_left": len(cleanup.services_left),
-        "services_vanished": vanished,
-        "containers_found": containers_found,
+        "services_left": len(cleanup.undeleted if options.discard else cleanup.services_left),
         "containers_purged": cleanup.purged - len(probes & cleanup.containers.keys() - by_warren),
         "containers_removed_by_warren": len(by_warren - probes),
-        "containers_left_behind": cleanup.leftovers.left_behind if counting else None,
-        "containers_left": len(cleanup.containers_left),
-        "orphans_found": orphans,
+        "containers_left": 0 if options.discard else records,
+        **({"containers_discarded": records} if options.discard else {}),
         "forced": len(cleanup.forced),
         "stuck": len(cleanup.stuck),
         "writes": cleanup.writes,
         "failures": dict(cleanup.failures.most_common()),
         "runs": sorted({run_id for name in names if (run_id := owning_run(name)) is not None}),
-        "duration": time.monotonic() - started,
-        **cleanup.deletes.measurements(),
         "first_delete": cleanup.first_delete,
         "last_gone": None if cleanup.left else cleanup.last_gone,
     }

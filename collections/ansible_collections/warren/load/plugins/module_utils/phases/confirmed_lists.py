@@ -5,7 +5,7 @@
 """Read a list again before concluding that an item is missing. PRIVATE to the collection.
 
 A faulty Warren can omit items from a reply. A phase that believed a single reply would then stop measuring those items,
-or never delete them. reply_checks.py counts such wrong replies.
+or never delete them. The caller counts such wrong replies.
 """
 
 from __future__ import annotations
@@ -32,6 +32,7 @@ class ConfirmedList:
     def __init__(self, *, polled: bool = False) -> None:
         self._polled = polled
         self._ids: set[str] | None = None
+        self.omitted: set[str] = set()  # the ids that the last read first lacked, though listed before and after
 
     async def read(self, fetch: Callable[[], Awaitable[list[_Item]]]) -> list[_Item]:
         """Fetch the list. If in doubt, refetch until two non-empty reads agree, and return the union of all reads.
@@ -40,6 +41,7 @@ class ConfirmedList:
         """
         items = await fetch()
         ids = {item.id for item in items}
+        absent = (self._ids or set()) - ids
         if self._needs_confirming(ids):
             found = {item.id: item for item in items}
             for _read in range(MAX_READS - 1):
@@ -49,7 +51,7 @@ class ConfirmedList:
                 if agree:
                     break
             items, ids = list(found.values()), set(found)
-        self._ids = ids
+        self._ids, self.omitted = ids, absent & ids
         return items
 
     def _needs_confirming(self, ids: set[str]) -> bool:

@@ -22,6 +22,8 @@ if t.TYPE_CHECKING:
 
 UPDATING_PHASES = ("scale", "rolling_update")
 FAULT_PHASES = ("fault_target", "recovery")
+# The journal events for acknowledged creates and deletes that had no effect. ``services`` has the names by id.
+LOST, UNDELETED = "lost", "undeleted"
 
 
 @dataclasses.dataclass
@@ -46,7 +48,8 @@ class Expected:
     """The services that should exist according to the journal. ``services`` holds them by id.
 
     ``updates_began`` is the time at which the run began to change services, so later replies may show other field
-    values. ``faults`` is true if the run injects faults.
+    values. ``faults`` is true if the run injects faults. A service whose create or delete was lost is left out, so that
+    the replies which reflect the loss do not count as wrong too.
     """
 
     def __init__(self, events: Iterable[Mapping[str, t.Any]]) -> None:
@@ -74,6 +77,9 @@ class Expected:
         elif kind in ("created", "found", "probed") and event["id"]:
             name, resent = event["service"], event.get("attempts") != 1
             self.services[event["id"]] = Service(name, event["id"], self._requested_fields.pop(name, {}), when, resent)
+        elif kind in (LOST, UNDELETED):
+            for service_id in event["services"]:
+                self.services.pop(service_id, None)
         elif kind in ("delete", "deleted"):
             for service in filter(None, map(self.services.get, event["ids"])):
                 service.delete_sent = min(service.delete_sent, when)

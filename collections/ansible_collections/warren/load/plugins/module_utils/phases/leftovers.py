@@ -6,6 +6,8 @@
 Warren may remove or stop the records of a deleted service immediately, on its reconciler's next pass, or never. An
 immediate purge would hide which of these happens. So the purge starts with a single record, the canary, whose change of
 state shows that the reconciler has run, whatever its period. Records that this pass did not touch were left behind.
+
+No canary is needed if Warren has touched none of the records of services that were deleted long ago.
 """
 
 from __future__ import annotations
@@ -22,17 +24,21 @@ if t.TYPE_CHECKING:
 CANARY_TIMEOUT = 60.0
 # If a record vanishes within this many seconds of a delete, it counts as removed by Warren, even during its purge.
 SOON = 10.0
+LONG_AGO = 45.0  # seconds after a delete by which Warren would have removed the records, if it ever does
 
 
 class Leftovers:
     """Tracks the records of deleted services, and decides when each may be purged.
 
     At first only one record, the canary, is purged, to see what Warren's reconciler does with the others. Set
-    ``waiting`` to False to purge all records immediately.
+    ``waiting`` to False to purge all records immediately, and ``discarding`` to purge none but the canary. ``deleted``
+    has the Unix time of each earlier delete, by service id.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, deleted: t.Mapping[str, float] | None = None) -> None:
         self.waiting = True
+        self.discarding = False
+        self._deleted_earlier = deleted or {}
         self._canary: str | None = None
         self._reconciler_ran = False  # whether an earlier poll showed that Warren's reconciler has run
         self._warren_active = False  # whether the last poll showed more records stopped or removed by Warren
@@ -46,7 +52,14 @@ class Leftovers:
 
     def deleting(self) -> None:
         """Record the time of a delete. Call this just before deleting services."""
+        if self._deleted_at is None and self._leaves_records():
+            self.waiting = False
         self._deleted_at = time.monotonic()
+
+    def _leaves_records(self) -> bool:
+        """Return whether every service that was deleted long ago still has containers that are meant to run."""
+        old = {one for one, at in self._deleted_earlier.items() if time.time() - at >= LONG_AGO}
+        return bool(old) and old <= {one.service_id for one in self._present.values() if _should_run(one)}
 
     def _since_delete(self) -> float:
         return math.inf if self._deleted_at is None else time.monotonic() - self._deleted_at
@@ -92,7 +105,9 @@ class Leftovers:
             done = (self._reconciler_ran and not self._warren_active) or self._since_delete() >= CANARY_TIMEOUT
             self.waiting = self._canary is not None and not done
             self._reconciler_ran = passed
-        if self.waiting:
+        if self.discarding:
+            records = [one for one in records if one.id == self._canary]
+        elif self.waiting:
             early = self._handled | self._orphaned | {self._canary}
             records = [one for one in records if one.id in early]
         self._reported.update(one.id for one in records)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.client import decoded, whole
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     NoLeader,
@@ -95,6 +96,7 @@ class Observer:
         self._lists = {"services": ConfirmedList(), "nodes": ConfirmedList()}
         self._lists["containers"] = ConfirmedList(polled=not leader_only)
         self._lengths: dict[str, int] = {}
+        self._answered_by: set[str] = set()
         self.looks = 0
         self.time = 0.0
         self.bytes = 0
@@ -116,7 +118,11 @@ class Observer:
         async def fetch() -> list[t.Any]:
             return list(getattr(decoded(method, await self._fetch(method)), field))
 
-        return await self._lists[field].read(fetch)
+        items = await self._lists[field].read(fetch)
+        # Another manager may lag, so only the replies of a single one can contradict each other.
+        if self._lists[field].omitted and len(self._answered_by) == 1:
+            call_times.current().add_wrong(method, f"{method} lacked {field} that it listed before and after")
+        return items
 
     async def reply(self, method: str) -> bytes:
         """Return the raw reply to a list call, to be decoded later.
@@ -140,10 +146,13 @@ class Observer:
             except (grpc.RpcError, WarrenError) as error:
                 self._preferred_manager = None
                 last = error if isinstance(error, WarrenError) else from_rpc(error, method)
+                call_times.current().add(method, time.monotonic() - started, last)
                 continue
             self._preferred_manager = name
+            self._answered_by.add(name)
             self.looks += 1
             self.last_time = time.monotonic() - started
+            call_times.current().add(method, self.last_time)
             self.time += self.last_time
             self.bytes += len(reply)
             return reply

@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.outages import b
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .calling import describe
+from .calling import describe, tally
 from .methods import requests
 from .observing import check_positive, check_run_id, most_frequent
 
@@ -242,6 +242,8 @@ def _measurements(
     width = len(streams)
     until = max(recording.sent, default=0.0)
     parts = {stream: recording.only(lambda index, n=n: index % width == n) for n, stream in enumerate(streams)}  # type: ignore[misc]
+    for (_name, method), part in parts.items():
+        tally(method, part)
     probe_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
     acknowledged = [
         (done, name) for (name, method), part in parts.items() if method == WRITE for done in _success_times(part)

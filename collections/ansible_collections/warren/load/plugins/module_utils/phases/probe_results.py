@@ -12,6 +12,7 @@ import random
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.stats.periods import timer_period
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import (
     Number,
@@ -60,6 +61,11 @@ def default_count(seconds: float, clock_factor: float = 1.0) -> int:
     return max(1, min(MOST, round(seconds * clock_factor / SPACING)))
 
 
+def probing_time(seconds: float, clock_factor: float = 1.0) -> float:
+    """Return for how much of a window probes are created, so that the last is usually placed before it ends."""
+    return max(seconds - SCHEDULER_TICK / clock_factor, 0.9 * seconds)
+
+
 def probe_times(count: int, seconds: float, seed: int) -> list[float]:
     """Return a random time in each of ``count`` equal slots, to cover the window without syncing with any timer."""
     source = random.Random(f"probes {seed}")
@@ -83,7 +89,8 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         # In 97.5 % of runs, the longest of n uniformly distributed waits is within this factor of the true maximum.
         factor = 0.025 ** (-1 / len(waits))
         value = latency["p99"]["value"] or 0.0
-        latency["p99"] = number(value, "s", len(waits), value / factor, value * factor)
+        latency["p99"].pop("effective", None)
+        latency["p99"] |= number(value, "s", len(waits), value / factor, value * factor)
     for figure in latency.values():
         figure["coverage"] = f"probe services, {len(unplaced)} never placed" if unplaced else "probe services"
         # Some probe services could not be timed, because no poll was answered or the leader's clock was adjusted.

@@ -16,16 +16,17 @@ import contextlib
 import time
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, probing_run
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import stalled_midway
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
+from . import lost_writes
 from .container_ids import Roll
 from .observing import nanoseconds
-from .probe_results import ENOUGH, Probe, measurements, probe_times
+from .probe_results import ENOUGH, Probe, measurements, probe_times, probing_time
 from .workload import Kind
 
 if t.TYPE_CHECKING:
@@ -89,6 +90,7 @@ class ProbeServices:
         self._probes: list[Probe] = []
         self._pending: list[Probe] = []  # probes that were created, but not yet seen with a container
         self._failed_deletes = 0
+        self._managers_gone = False  # whether every manager refused the connection at the last poll
         self._closing = asyncio.Event()
         self._tasks: list[asyncio.Task[None]] = []
         if self._count:  # read the journal now, so that it is not read while calls are timed
@@ -106,7 +108,7 @@ class ProbeServices:
         """
         if self._count and seconds:
             self._tasks = [
-                asyncio.create_task(self._create_all(seconds, seed)),
+                asyncio.create_task(self._create_all(probing_time(seconds, self._clock_factor), seed)),
                 asyncio.create_task(self._poll_during_window()),
             ]
         try:
@@ -124,10 +126,11 @@ class ProbeServices:
         if not self._count:
             return None
         await asyncio.gather(*self._tasks)
-        if len(self._probes) < ENOUGH:
+        if len(self._probes) < ENOUGH and not self._managers_gone:
             await self._create_after_tick()
         await self._wait(0)
-        await asyncio.gather(*map(self._delete, self._pending))
+        if not self._managers_gone:
+            await asyncio.gather(*map(self._delete, self._pending))
         if self._failed_deletes:
             self._reporter.problems.append(
                 f"{many(self._failed_deletes, 'probe service')} could not be deleted, so the cleanup will try again"
@@ -180,12 +183,14 @@ class ProbeServices:
 
     async def _wait(self, remaining: int) -> bool:
         """Poll until at most ``remaining`` probes are pending. Return False on timeout or if the phase is stopped."""
+        if self._pending:
+            await self._drop_lost()
         while len(self._pending) > remaining:
             overdue = time.monotonic() - self._pending[0].done >= PLACEMENT_TIMEOUT
             took = await self._poll()
             if len(self._pending) <= remaining:
                 break
-            if overdue or self._reporter.stopped():
+            if overdue or self._managers_gone or self._reporter.stopped():
                 return False
             total = len(self._probes)
             placed = total - len(self._pending)
@@ -193,12 +198,20 @@ class ProbeServices:
             await self._reporter.pause(min(POLL_INTERVAL, self._poll_pause(FINAL_POLL_INTERVAL, took)))
         return True
 
+    async def _drop_lost(self) -> None:
+        """Stop waiting for the probes whose create was acknowledged but lost. They cannot be timed."""
+        await lost_writes.look(self._cluster, self._reporter)
+        lost = lost_writes.journaled(journal.read(self._reporter.journal.path))
+        for probe in [one for one in self._pending if one.id in lost]:
+            self._pending.remove(probe)
+            probe.polled = None
+
     async def _poll(self) -> float:
         """Poll each pending probe, and delete those that were placed. Return the seconds that the reads took.
 
         The server filters by service, so a reply has one record, and decoding it does not delay the timed calls.
         """
-        took = 0.0
+        took, self._managers_gone = 0.0, False
         for probe in list(self._pending):
             began = time.monotonic()
             request = message("ListContainersRequest")(service_id=probe.id)
@@ -206,6 +219,7 @@ class ProbeServices:
                 reply = await self._cluster.read("ListContainers", request, timeout=self._timeout(10.0))
             except WarrenError as error:
                 self._reporter.retries[str(error)] += 1
+                self._managers_gone = isinstance(error, Unreachable) and error.refused
                 return time.monotonic() - began
             took += time.monotonic() - began
             probe.polled = began

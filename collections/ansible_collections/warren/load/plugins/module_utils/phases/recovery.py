@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 )
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
+from .invariants import EXCUSED
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
 from .record_watch import Changes
 from .retries import Retries
@@ -44,7 +45,7 @@ if t.TYPE_CHECKING:
 
 FAULT_OVER = journal.FAULT_OVER  # deprecated
 
-LOAD_OVER, HIT = "load-over", "hit-"
+LOAD_OVER, HIT = "load-over", journal.HIT
 LOOK_SHARE = 20  # polling uses at most 1/20 of the time
 # The seconds that Warren v1.6.0 needs after a fault to mark a silent worker down.
 # The cluster never counts as recovered until Warren has had time to notice a silent worker.
@@ -52,6 +53,7 @@ KNOWN = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
 NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK  # give up after this long without a ready worker, on Warren's clock
 DETECTION_TIMEOUT = 240.0  # seconds to wait for a slower Warren to mark a silent worker down
 UNCHANGED = 60.0  # give up after this many seconds without any change
+MARKER_DELAY = 5.0  # seconds by which a ``hit-NAME`` file may be written after its fault
 MOST = 200  # maximum number of node status changes in the results
 
 
@@ -110,12 +112,14 @@ class Over:
     silent: bool = False
     hit: dict[str, float] = dataclasses.field(default_factory=dict)  # the Unix time of the fault on each node
     last_hit: float = 0.0
+    first_hit: float = math.inf
 
     def look(self, folder: Path) -> None:
         self.load = self.load or (folder / LOAD_OVER).exists()
         if self.fault:
             return
         self.hit = {mark.name.removeprefix(HIT): mark.stat().st_mtime for mark in folder.glob(f"{HIT}*")}
+        self.first_hit = min([self.first_hit, *self.hit.values()])
         try:
             content = json.loads((folder / journal.FAULT_OVER).read_text(encoding="utf-8"))
         except (OSError, ValueError):  # the file is missing or only partly written
@@ -213,11 +217,30 @@ class Sightings:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measurements:
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
-        return await _watch(cluster, options, reporter, Changes(reporter, shared))
+        sightings, over = Sightings(options.run_id), Over()
+        found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over)
+        if over.hit:
+            until = time.time() if found["settled"] else None
+            period = {"since": over.first_hit - MARKER_DELAY, "until": until, "services": _affected(sightings, over)}
+            shared.write(reporter.phase, {"event": EXCUSED, **period})
+        return found
 
 
-async def _watch(cluster: Cluster, options: Options, reporter: Reporter, changes: Changes) -> Measurements:
-    polls, sightings, over = Observer(cluster), Sightings(options.run_id), Over()
+def _affected(sightings: Sightings, over: Over) -> list[str] | None:
+    """Return the ids of the services with a container on a worker that was hit or went down.
+
+    Return None if the fault hit a manager, which can affect every service.
+    """
+    if over.hit.keys() - sightings.status.keys():
+        return None
+    nodes = {*over.hit, *sightings.down(over.lost)}
+    return sorted({one.service_id for one in sightings.ever.values() if one.node_id in nodes})
+
+
+async def _watch(
+    cluster: Cluster, options: Options, reporter: Reporter, changes: Changes, sightings: Sightings, over: Over
+) -> Measurements:
+    polls = Observer(cluster)
     folder, factor = Path(options.beside), options.clock_factor
     started = last = time.time()
     slowest, looks = 0.0, 0

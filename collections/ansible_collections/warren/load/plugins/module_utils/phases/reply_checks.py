@@ -5,7 +5,7 @@
 
     checks = ReplyChecks(cluster, manager, reporter)
     recording = await open_loop(call, ...)  # calls of the lean client; the engine keeps their replies
-    await checks.apply(recording)  # before any statistics: wrong replies become failed calls
+    await checks.apply(recording)  # before any statistics: marks the calls with wrong replies
     measurements["replies"] = checks.summary()
 
 There are two sources of truth. The journal says which services were acknowledged and deleted. And ids are never
@@ -23,8 +23,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.client import deco
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
+from . import lost_writes
 from .expected_services import Expected, Service
 
 if t.TYPE_CHECKING:
@@ -37,7 +39,6 @@ if t.TYPE_CHECKING:
 
     from .messages import ServiceRecord
 
-WRONG = "wrong reply"  # the prefix of the error message for a call with a wrong reply
 CLOCK_SLACK = 0.05  # seconds by which journal times and call times may disagree
 FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
 LEADER_TIMEOUT = 1.0  # seconds to wait for a leader to be found
@@ -61,6 +62,20 @@ class ReplySummary(t.TypedDict):
     examples: list[str]
 
 
+def added(first: ReplySummary | None, second: ReplySummary) -> ReplySummary:
+    """Return the sum of two summaries."""
+    if first is None:
+        return second
+    checked = first["checked"] + second["checked"]
+    return {
+        "answered": first["answered"] + second["answered"],
+        "checked": checked,
+        "wrong": (first["wrong"] or 0) + (second["wrong"] or 0) if checked else None,
+        "lag_allowed": second["lag_allowed"],
+        "examples": [*first["examples"], *second["examples"]][:MAX_EXAMPLES],
+    }
+
+
 class Defect(t.NamedTuple):
     """A defect in a reply. It counts only for calls that ran entirely between the times ``after`` and ``before``."""
 
@@ -80,7 +95,7 @@ class ReplyTally:
         self._lag = 0.0
 
     def check(self, recording: Recording, expected: Expected, lag: float) -> None:
-        """Turn the calls with wrong replies into failed calls. The manager may be ``lag`` seconds behind."""
+        """Mark the calls with wrong replies. The manager may be ``lag`` seconds behind."""
         self._lag = max(self._lag, lag)
         self._answered += len(recording) - recording.failed
         replies, recording.replies.kept = recording.replies.kept, []
@@ -120,16 +135,19 @@ class ReplyChecks(ReplyTally):
         self._was_leader = led
         self._cluster = cluster
         self._manager = manager
-        self._journal = reporter.journal.path
+        self._reporter = reporter
 
     async def apply(self, recording: Recording) -> None:
         """Run check(), allowing for how far this manager may lag behind the leader.
 
         Decoding the replies is slow, so do not call this while calls are being timed.
         """
-        expected = Expected(journal.read(self._journal))
-        # During a fault, a manager may be partitioned or replaying its log, so allow any lag.
-        self.check(recording, expected, math.inf if expected.faults else await self._allowed_lag())
+        if any(reply.method == "ListServices" for reply in recording.replies.kept):
+            await lost_writes.look(self._cluster, self._reporter)
+        expected = Expected(journal.read(self._reporter.journal.path))
+        # After a fault on a manager, any of them may be partitioned or replaying its log, so allow any lag.
+        hit = any((self._reporter.run_dir / f"{journal.HIT}{name}").exists() for name in self._cluster.managers)
+        self.check(recording, expected, math.inf if hit else await self._allowed_lag())
 
     async def _allowed_lag(self) -> float:
         try:

@@ -66,7 +66,7 @@ class Rollout:
             text = f"{waiting} of {many(len(ours), 'service')} are not running their desired number of replicas"
             if reason := self._reporter.stopped():
                 raise ValueError(f"nothing was changed, because {text} and {reason}")
-            self._reporter.progress(0, len(ours), "services", f"waiting: {text}")
+            self._reporter.progress(0, len(ours), "rollouts", f"waiting: {text}")
             await self._pause()
 
     async def run(
@@ -144,7 +144,7 @@ class Rollout:
                 over = bool(reason) or (done and (waited > stop_timeout or not any(one.stopping for one in targets)))
                 desired, running, _updated, stopping, _fewest = _totals(targets)
                 text = f"{len(ends)} of {len(targets)} services done, {running} of {desired} replicas available"
-                reporter.progress(len(ends), len(targets), "services", f"{text}, {stopping} stopping", now=over)
+                reporter.progress(len(ends), len(targets), "rollouts", f"{text}, {stopping} stopping", now=over)
                 if over:
                     break
         if sending.done():

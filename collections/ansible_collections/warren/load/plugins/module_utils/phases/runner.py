@@ -17,6 +17,7 @@ from pathlib import Path
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.channel import GRPC_IMPORT_ERROR, MODES, Security
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
@@ -207,8 +208,8 @@ def run_phase(
     The run's exclusive claim on the cluster is renewed while the phase runs. Pass ``renews_claim=False`` if the phase
     renews and releases that claim itself. ``patience`` is deprecated and ignored: every phase retries its connection.
 
-    The module returns ``measurements``, ``audit``, ``problems``, ``retries`` and ``stopped``, which is the reason why
-    the phase ended early, or null.
+    The module returns ``measurements``, ``audit``, ``problems``, ``retries``, ``rpcs`` and ``stopped``, which is the
+    reason why the phase ended early, or null.
     """
     module = _module({**CONNECTION, **RUN, **arguments})
     params = {**module.params, "check_mode": module.check_mode}
@@ -219,10 +220,15 @@ def run_phase(
 
     async def body(stop: Stop) -> dict[str, t.Any]:
         options = options_of(kind, params)
-        with Reporter(work_dir, name, params["deadline"], stop, step=step, run_dir=run_dir) as reporter:
+        with (
+            Reporter(work_dir, name, params["deadline"], stop, step=step, run_dir=run_dir) as reporter,
+            call_times.recording() as calls,
+        ):
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
             reporter.event(journal.BEGINS, step=step, options=journaled)
-            async with await Retries(reporter)(lambda: connect(params)) as cluster:
+            # Nothing restarts the managers of a cluster that is about to be discarded, so do not wait for them.
+            retries = Retries(reporter, patient=not params.get("discard"))
+            async with await retries(lambda: connect(params)) as cluster:
                 watching = params.get("watch_containers")
                 async with (
                     renewing(cluster, params["run_id"] if renews_claim and not module.check_mode else None),
@@ -236,6 +242,7 @@ def run_phase(
                 "stopped": reporter.ended_early,
                 "problems": reporter.problems,
                 "retries": most_frequent(reporter.retries),
+                "rpcs": calls.counts(),
             }
 
     knows_check_mode = any(field.name == "check_mode" for field in dataclasses.fields(kind))
@@ -267,6 +274,8 @@ def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bo
     params = {**module.params, "check_mode": module.check_mode}
 
     async def body(_stop: Stop) -> Mapping[str, object]:
-        return await query(lambda: connect(params, may_pin=may_pin), options_of(kind, params))
+        with call_times.recording() as calls:
+            found = await query(lambda: connect(params, may_pin=may_pin), options_of(kind, params))
+        return {**found, "rpcs": calls.counts()} if params.get("run_id") else found
 
     module.exit_json(changed=False, **_guarded(module, body))

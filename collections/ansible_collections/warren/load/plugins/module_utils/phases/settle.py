@@ -16,8 +16,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import r
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
 from .cleanup import Cleanup
+from .final_checks import FinalChecks
 from .observing import Observer, check_positive, check_run_id, is_running
-from .record_watch import Changes
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -49,11 +49,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started, began = time.monotonic(), time.time()
     cleanup = Cleanup(cluster, options, reporter, silent=True)
     await cleanup.first_look()
-    # Journal which containers are still alive before any service is deleted.
-    # A container that had already ended must not be counted as stopped by the deletes.
-    Changes(reporter).take(cleanup.containers_left.values(), time.time())
+    checks = FinalChecks(cluster, reporter)
+    await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values())
     async with cleanup.deletes.measuring():
-        while cleanup.services_left and not (reporter.stopped() or cleanup.retries.gone()):
+        while cleanup.services_left - cleanup.undeletable and not (reporter.stopped() or cleanup.retries.gone()):
             refused = cleanup.failures.total()
             await cleanup.delete_services()
             try:
@@ -93,5 +92,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "running": sum(is_running(one) for one in records),
         "states": dict(Counter(one.actual_state for one in records).most_common()),
         **cleanup.deletes.measurements(),
+        **checks.measurements(),
         "duration": time.monotonic() - started,
     }

@@ -43,7 +43,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
     unpack,
 )
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
 
 from .calling import COLUMNS, CallOptions, Calls, describe, encoded_requests, find_manager, hopeless, shortfall
 from .methods import parse_mix
@@ -132,10 +132,9 @@ class Sender:
             await checks.apply(own)
             parts[name] = part
             self._reporter.problems += [f"Generator {name}: {text}" for text in part.problems]
-            times = summary(own.waits(self._options.timeout), "ms")
-            rows.append(
-                row | {"sent": len(own), "ok": len(own) - own.failed, "response_time": times, "audit": part.audit}
-            )
+            answered = own.answered()
+            times = latencies(answered.waits(self._options.timeout), len(own) + len(own.unanswered) - len(answered))
+            rows.append(row | {"sent": len(own), "ok": len(answered), "response_time": times, "audit": part.audit})
         merged = Merged(list(parts.values()))
         merged.left_out += sum(row["calls"] for row in rows if row["lost"])
         self.measurements = {"generators": rows}

@@ -176,15 +176,15 @@ class _Loop:
 
     @functools.cached_property
     def rate(self) -> Number:
-        """Successful calls per second, with a confidence interval derived from the gaps between replies."""
-        columns = zip(self.recording.done, self.recording.outcome, strict=True)
-        between = rate_number([done for done, position in columns if not position], 0.0, "1/s")
+        """Answered calls per second, with a confidence interval derived from the gaps between replies."""
+        between = rate_number(self.recording.answered().done, 0.0, "1/s")
         return number(self.reached(), "1/s", between["n"], between["low"], between["high"])
 
     def reached(self) -> float:
-        """Return the number of successful calls per second."""
+        """Return the number of answered calls per second."""
         recording = self.recording
-        return len(recording.service_time()) / recording.duration if recording.duration else 0.0
+        answered = len(recording) - sum(recording.failures().values())
+        return answered / recording.duration if recording.duration else 0.0
 
     def told(self) -> dict[str, t.Any]:
         """Return this loop's measurements. A closed loop has no response time or send lag."""
@@ -266,6 +266,7 @@ class _ThroughputTest:
                 warm_up = WarmUp(call, count, options, self._reporter)
                 await warm_up.closed(concurrency)
                 self.warmed = await warm_up.told()
+                calls.tally(await warm_up.recording())
             progress = self._progress_callback(f"{concurrency} at a time")
             keep = self._sample_writer(method, name)
             with Share() as share:
@@ -278,6 +279,7 @@ class _ThroughputTest:
                     seconds,
                 )
         await self._check(recording, method, name)
+        calls.tally(recording)
         self._count_part(recording, whole=fixed_count)
         return _Loop(name, concurrency, calls, recording, share)
 
@@ -302,6 +304,7 @@ class _ThroughputTest:
             with Share() as share:
                 recording = merged(await asyncio.gather(*loops), each, time.monotonic() - started)
         await self._check(recording, calls.plan.__getitem__, "parallel")
+        calls.tally(recording)
         self._count_part(recording)
         return _Loop("parallel", options.clients, calls, recording, share)
 
@@ -348,7 +351,7 @@ class _ThroughputTest:
                             drain=options.timeout,
                             ended=reporter.stopped,
                             hopeless=hopeless(count) if options.give_up else None,
-                            progress=self._progress_callback(f"planned at {rate:.0f}/s"),
+                            progress=self._progress_callback(f"planned at {rate:.0f}/s", "calls"),
                             keep=self._sample_writer(calls.plan.__getitem__, "planned"),
                             describe=describe,
                         )
@@ -368,6 +371,7 @@ class _ThroughputTest:
             reporter.problems.append(f"{missing_load}: {GAVE_UP}")
         reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, missing_load)}
         reporter.problems += calls.closings()
+        calls.tally(warmed, recording)
         await calls.settle(reporter, warmed, recording)
         return {
             **mix_facts(calls),
@@ -435,7 +439,7 @@ class _ThroughputTest:
         else:
             self._total = self._done
 
-    def _progress_callback(self, label: str) -> Callable[[int], None]:
+    def _progress_callback(self, label: str, unit: str = "closed-loop calls") -> Callable[[int], None]:
         """Return a progress callback for the next loop. The count never drops, even if callers report out of order."""
         self._figures = LiveFigures()
 
@@ -443,6 +447,6 @@ class _ThroughputTest:
             self._reported = max(self._reported, self._done + done)
             total = max(self._reported, self._total)
             text = f"{self._reported} of {total} calls, {label}{self._figures.text()}"
-            self._reporter.progress(self._reported, total, "calls", text, now=self._reported == total)
+            self._reporter.progress(self._reported, total, unit, text, now=self._reported == total)
 
         return report

@@ -10,7 +10,7 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import censored, summary
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
 
 from .timed_reads import TimedReads
 
@@ -68,13 +68,12 @@ class TimedDeletes:
     def measurements(self) -> dict[str, t.Any]:
         """Return ``reads``, and ``delete_time``: the ms from each service's first delete to the end of its last.
 
-        If a service's last delete also failed, its time is a lower bound.
+        A service whose last delete also failed counts as missing.
         """
         first = {one.service_id: one.sent for one in reversed(self._deletes)}
         last = {one.service_id: one for one in self._deletes}
-        times = {service: 1e3 * (one.done - first[service]) for service, one in last.items()}
-        failed = [times[service] for service, one in last.items() if one.error]
+        times = [1e3 * (one.done - first[service]) for service, one in last.items() if not one.error]
         return {
-            "delete_time": censored(summary(times.values(), "ms"), min(failed, default=None)),
+            "delete_time": latencies(times, len(last) - len(times)),
             "reads": None if self._reads is None else self._reads.measurements(),
         }

@@ -23,9 +23,9 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Stalls
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import censored, summary
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
 
-from .calling import COLUMNS, describe, slowest_calls
+from .calling import COLUMNS, describe, slowest_calls, tally
 from .expected_services import Expected
 from .observing import LEADER_PATIENCE, most_frequent
 from .reply_checks import ReplyChecks
@@ -68,18 +68,19 @@ def needs_more(longest: float, seconds: float, reads: int) -> bool:
 
 
 def summarize(recording: Recording, stalls: Stalls, rate: float) -> dict[str, t.Any]:
-    """Return the measurements of the reads. A failed read counts as at least TIMEOUT, as in the latency phase."""
-    least = 1e3 * TIMEOUT if recording.failed else None
+    """Return the measurements of the reads. The times are those of the answered reads."""
+    answered = recording.answered()
+    failed = len(recording) - len(answered)
     return {
         "calls": len(recording),
-        "ok": len(recording) - recording.failed,
-        "errors": most_frequent(Counter(recording.errors())),
-        "error_count": recording.failed,
+        "ok": len(answered),
+        "errors": most_frequent(Counter(recording.failures())),
+        "error_count": failed,
         "rate_planned": rate,
         "started": recording.origin,
         "ended": recording.origin + max(recording.done),
-        "response_time": censored(summary(recording.waits(TIMEOUT), "ms"), least),
-        "server_time": censored(summary(recording.waits(TIMEOUT, stalls.within), "ms"), least),
+        "response_time": latencies(answered.waits(TIMEOUT), failed),
+        "server_time": latencies(answered.waits(TIMEOUT, stalls.within), failed),
         "slowest": slowest_calls(recording, lambda _index: METHOD),
     }
 
@@ -115,6 +116,7 @@ class TimedReads:
         await self._stack.aclose()
         if self._checks is None or error is not None:
             return
+        tally(METHOD, self._recording, judged=False)
         failed = self._recording.failed
         await self._checks.apply(self._recording)
         if self._recording.failed > failed:  # rewrite the samples, to mark wrong replies as failed

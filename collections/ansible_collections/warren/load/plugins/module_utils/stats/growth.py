@@ -5,7 +5,8 @@
 """Fits ``a + b * size ** k`` to show how a measurement grows with size. Pure. PRIVATE to the collection.
 
 Errors are assumed to be relative. The interval of k is its profile-likelihood interval, and a prediction's interval
-covers every exponent in that interval.
+covers every exponent in that interval. It also covers every sum of a linear and a quadratic cost that fits as well,
+because such a sum looks like a power law over a few sizes, but outgrows it.
 """
 
 from __future__ import annotations
@@ -20,6 +21,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
 EXPONENTS = [step / 20 for step in range(10, 61)]  # candidate exponents, 0.5 to 3
+# The candidate ratios of the quadratic to the linear cost at the largest size, 0.01 to 100.
+MIXTURES = [10 ** (step / 10) for step in range(-20, 21)]
 FEWEST_SIZES = 4  # three parameters to fit, plus one degree of freedom for the error
 LEAST_ERROR = 0.01  # floor for the relative error, because a few points can fit a curve by chance
 LINEAR = 1.1  # the highest exponent that still counts as linear
@@ -28,9 +31,10 @@ LEAST_RISE = 1.5  # factor by which a measurement must have grown to be called s
 
 @dataclasses.dataclass(frozen=True)
 class _Curve:
-    """A weighted least-squares fit that is linear in ``size ** exponent``."""
+    """A weighted least-squares fit that is linear in ``size ** exponent + quadratic * size ** 2``."""
 
     exponent: float
+    quadratic: float
     center: float
     level: float
     slope: float
@@ -39,22 +43,26 @@ class _Curve:
     residual: float
 
     def at(self, size: float) -> float:
-        return self.level + self.slope * (size**self.exponent - self.center)
+        return self.level + self.slope * (_basis(size, self.exponent, self.quadratic) - self.center)
 
     def reach(self, size: float) -> float:
         """Return the standard error of a new measurement at ``size``, assuming a relative error of 1."""
-        distance = size**self.exponent - self.center
+        distance = _basis(size, self.exponent, self.quadratic) - self.center
         return math.sqrt(self.at(size) ** 2 + 1 / self.weight + distance**2 / self.spread)
 
 
-def _fit_curve(sizes: Sequence[float], values: Sequence[float], exponent: float) -> _Curve:
-    points = [(size**exponent, values[at], values[at] ** -2) for at, size in enumerate(sizes)]
+def _basis(size: float, exponent: float, quadratic: float) -> float:
+    return math.pow(size, exponent) + quadratic * size * size
+
+
+def _fit_curve(sizes: Sequence[float], values: Sequence[float], exponent: float, quadratic: float = 0.0) -> _Curve:
+    points = [(_basis(size, exponent, quadratic), values[at], values[at] ** -2) for at, size in enumerate(sizes)]
     weight = sum(w for _x, _y, w in points)
     center, level = sum(w * x for x, _y, w in points) / weight, sum(w * y for _x, y, w in points) / weight
     spread = sum(w * (x - center) ** 2 for x, _y, w in points)
     slope = sum(w * (x - center) * (y - level) for x, y, w in points) / spread
     residual = sum(w * (y - level - slope * (x - center)) ** 2 for x, y, w in points)
-    return _Curve(exponent, center, level, slope, weight, spread, residual)
+    return _Curve(exponent, quadratic, center, level, slope, weight, spread, residual)
 
 
 class Growth:
@@ -69,6 +77,8 @@ class Growth:
         freedom = len(sizes) - 3
         self._error = quantile(0.975, freedom) * max(LEAST_ERROR, math.sqrt(self._best.residual / freedom))
         self._plausible = [curve for curve in curves if curve.residual <= self._best.residual + self._error**2]
+        mixtures = (_fit_curve(sizes, values, 1.0, ratio / max(sizes)) for ratio in MIXTURES)
+        self._mixtures = [curve for curve in mixtures if curve.residual <= self._best.residual + self._error**2]
 
     @property
     def exponent(self) -> tuple[float, float, float]:
@@ -84,6 +94,8 @@ class Growth:
     def at(self, size: float) -> tuple[float, float, float]:
         """Predict the measurement at ``size``, with its interval: ``(value, low, high)``."""
         bounds = [
-            curve.at(size) + sign * self._error * curve.reach(size) for curve in self._plausible for sign in (-1, 1)
+            curve.at(size) + sign * self._error * curve.reach(size)
+            for curve in (*self._plausible, *self._mixtures)
+            for sign in (-1, 1)
         ]
         return max(0.0, self._best.at(size)), max(0.0, min(bounds)), max(0.0, *bounds)

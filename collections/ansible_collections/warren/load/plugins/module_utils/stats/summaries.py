@@ -11,7 +11,7 @@ import typing as t
 from itertools import pairwise
 
 from .means import mean_interval
-from .quantiles import quantile, quantile_interval, samples_to_bound
+from .quantiles import nearest_rank, quantile, quantile_interval, samples_to_bound
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Sequence
@@ -26,6 +26,9 @@ class Number(t.TypedDict):
 
     - ``effective``: the effective sample size, if smaller than ``n``.
     - ``largest``: the largest sample, if ``n`` would be enough for an upper bound but ``effective`` is not.
+    - ``max``: the largest sample, if ``n`` is too small to bound this tail percentile. It is judged and shown instead.
+    - ``missing``: the number of calls that got no reply. ``worst`` is the value if they were all slower than every
+      answered call, or None if they would then determine the value.
     - ``at_least``: the value is a lower bound, because the measured activity had not finished.
     - ``coverage``, ``complete``: how much of the data was observed. An incomplete number can fail an objective, but
       cannot pass one.
@@ -40,6 +43,9 @@ class Number(t.TypedDict):
     n: int
     effective: t.NotRequired[int]
     largest: t.NotRequired[float | None]
+    max: t.NotRequired[float | None]
+    missing: t.NotRequired[int]
+    worst: t.NotRequired[float | None]
     at_least: t.NotRequired[bool]
     coverage: t.NotRequired[str]
     complete: t.NotRequired[bool]
@@ -72,7 +78,14 @@ def quantile_number(
         result["effective"] = effective
         if high is None and len(ordered) >= samples_to_bound(q):
             result["largest"] = _rounded(ordered[-1])
+    if not supports(len(ordered), q):
+        result["max"] = _rounded(ordered[-1])
     return result
+
+
+def supports(samples: int, q: float) -> bool:
+    """Return whether there are enough samples to report quantile ``q``: 72 for p95, 368 for p99, any for a median."""
+    return q <= PERCENTILES["p50"] or samples >= samples_to_bound(q)
 
 
 def mean_number(values: Sequence[float], unit: str) -> Number:
@@ -122,6 +135,18 @@ def summary(
     return result
 
 
+def latencies(times: Sequence[float], missing: int, regular: Collection[int] = ()) -> dict[str, Number]:
+    """Return the summary() of the answered calls' ``times`` in ms, noting what the ``missing`` calls could change."""
+    spread = summary(times, "ms", regular=regular)
+    if missing:
+        ordered = sorted(times)
+        for name, one in spread.items():
+            rank = 1 if name == "min" else nearest_rank(len(ordered) + missing, PERCENTILES.get(name, 1.0))
+            one["missing"] = missing
+            one["worst"] = _rounded(ordered[rank - 1]) if rank <= len(ordered) else None
+    return spread
+
+
 def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:
     """Mark a summary() of times as right-censored: times of ``least`` or more are only lower bounds.
 
@@ -135,6 +160,8 @@ def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number
         if name == "mean" or any(end is not None and end >= least for end in ends):
             one["high"] = None
             one.pop("largest", None)
+        if (one.get("max") or 0.0) >= least and (one["value"] or 0.0) < least:
+            del one["max"]  # a lower bound cannot stand in for the percentile
         if one["value"] is not None and (name == "mean" or one["value"] >= least):
             one["at_least"] = True
     return spread

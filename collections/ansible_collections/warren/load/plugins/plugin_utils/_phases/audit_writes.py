@@ -13,4 +13,4 @@ class AuditWrites(Phase):
     title = "Compare acknowledged creates with the cluster"
     beside = "never"
     resume = "again"
-    needs_services = after_failure = audits_writes = True
+    needs_services = after_failure = True

@@ -132,6 +132,10 @@ class Await(Phase):
     def steady_since(self, measurements: Measurements) -> float | None:
         return value_at(measurements, "last_running") if measurements.get("settled") else None
 
+    def reason_to_give_up(self, measurements: Measurements) -> str:
+        lost = count_at(measurements, "lost")
+        return f"Warren lost {many(lost, 'acknowledged service')}" if lost else ""
+
     def estimate(self, options: Options) -> Span:
         earlier = timing.from_earlier_runs(options, self.name, timing.START / timing.speed_up(options))
         return timing.starting(options, options["containers"], earlier)

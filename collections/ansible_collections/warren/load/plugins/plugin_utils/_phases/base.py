@@ -124,6 +124,10 @@ class Phase:
         """
         return None
 
+    def reason_to_give_up(self, measurements: Measurements) -> str:
+        """Return why the verdict is certain after this step, so that the later steps can be skipped, or ""."""
+        return ""
+
     # Plan
 
     def estimate(self, options: Options) -> Span | None:
@@ -142,8 +146,6 @@ class Phase:
 
     reported = True
     """Whether the step has a row in the results and a JUnit case."""
-    audits_writes = False
-    """Whether the phase judges lost services, so that the cleanup need not report them."""
     merged = False
     """Whether all steps of the phase are judged together. Otherwise each is judged separately."""
     yields: tuple[str, ...] = ()

@@ -9,13 +9,15 @@ import collections
 import csv
 import heapq
 import io
+import itertools
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
 from ansible_collections.warren.load.plugins.module_utils.api.timers import cycles_seen
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, lasting
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG
 from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import unguarded
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
 from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SAMPLES
@@ -50,7 +52,7 @@ class Calls(Phase):
             "give_up": options["give_up"],
             "seed": options["seed"],
             "shares_host_with": options["shares_host_with"],
-            "watch_containers": options["real_workers"],
+            "watch_containers": True,
             "clock_factor": timing.clock_factor(options),
             **probe_services.arguments(options, spread=self.is_shared(options)),
         }
@@ -91,8 +93,9 @@ class Calls(Phase):
         calls = [
             tuple(float(row[name]) for name in ("origin_unix_s", "intended_s", "sent_s", "done_s")) for row in rows
         ]
-        errors = collections.Counter(row["error"] for row in rows if row["error"])
-        answered = [call for call, row in zip(calls, rows, strict=True) if not row["error"]]
+        failed = [row["error"] and not row["error"].startswith(WRONG) for row in rows]
+        errors = collections.Counter(row["error"] for row in itertools.compress(rows, failed))
+        answered = [call for call, error in zip(calls, failed, strict=True) if not error]
         slowest = heapq.nlargest(SLOWEST, zip(calls, rows, strict=True), key=lambda one: one[0][3] - one[0][1])
         return {
             "method": "+".join(dict.fromkeys(row["method"] for row in rows)),
@@ -103,8 +106,8 @@ class Calls(Phase):
             "error_count": errors.total(),
             "rate_planned": None if step.options.get("concurrency") else step.options.get("rate"),
             "concurrency": step.options.get("concurrency"),
-            "service_time": summary([1e3 * (done - sent) for _origin, _intended, sent, done in answered], "ms"),
-            "response_time": summary([1e3 * (done - intended) for _origin, intended, _sent, done in answered], "ms"),
+            "service_time": latencies([1e3 * (done - sent) for _origin, _due, sent, done in answered], errors.total()),
+            "response_time": latencies([1e3 * (done - due) for _origin, due, _sent, done in answered], errors.total()),
             "slowest": [
                 {
                     "due": round(origin + intended, 3),

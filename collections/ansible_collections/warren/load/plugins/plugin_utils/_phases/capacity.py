@@ -107,7 +107,10 @@ class Capacity(Phase):
     resume = "never"
     standalone = True
     sections = {"capacity": _section}
-    undecided_advice = "Give the managers their own hosts, or raise warren_load_capacity_budget if the time ran out."
+    undecided_advice = (
+        "Raise warren_load_capacity_max or warren_load_capacity_budget if the search ended there, or else give the "
+        "managers their own hosts."
+    )
 
     def arguments(self, options: Options) -> Arguments:
         hollow = [options["python"], options["simulator"], "hollow-workers", "start", *options["_flags"]["hollow"]]

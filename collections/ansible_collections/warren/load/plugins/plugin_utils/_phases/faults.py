@@ -138,4 +138,11 @@ class Faults(PartOfFault):
             return {}
         rows = [row for one in run.of_phase(self.name) for row in rows_at(one, "rows")]
         probe, recovery, seen = tree_at(run.measurements, "probe"), tree_at(run.measurements, "recovery"), run.seen
-        return fault_figures.measured(rows, probe, seen.hosts, seen.generator, recovery, seen.fault_target)
+        found = fault_figures.measured(rows, probe, seen.hosts, seen.generator, recovery, seen.fault_target)
+        resources = tree_at(run.measurements, "resources")
+        if ended := tree_at(resources, "ended"):
+            killed = {one["target"] for one in rows_at(found, "faults.faults") if one["kind"] in FATAL}
+            processes = (row for kind in ("managers", "workers", "others") for row in rows_at(resources, kind))
+            crashed = sum(bool(row["ended"] or row["restarts"]) for row in processes if row["name"] not in killed)
+            found["resources"] = resources | {"crashed": ended | {"value": crashed}}
+        return found

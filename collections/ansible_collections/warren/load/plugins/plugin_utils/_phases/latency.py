@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     lookup,
     read,
     rows_at,
+    tail_of,
     text_at,
     value_at,
 )
@@ -37,17 +38,22 @@ def _rates_section(document: Results) -> Iterator[Entry]:
     yield "API Latency by Rate"
     cells: list[tuple[str, ...]] = []
     several_methods = len({row["method"] for row in rows}) > 1
-    heading = ""
+    heading, tail = "", _tail(rows)
     for row in rows:
         if several_methods and row["method"] != heading:
             heading = text_at(row, "method")
             cells.append((heading,))
         low, high = read(row, "low"), read(row, "high")
         rate = f"{high}" if low == high else f"{low} to {high}"
-        times = (read(row, f"response_time.{name}") for name in ("p50", "p99"))
+        times = (read(row, f"response_time.{name}") for name in ("p50", tail))
         texts = (f"{'≥ ' if time.at_least else ''}{time}ms" if time else "–" for time in times)
         cells.append((rate, str(row["calls"]), str(row["error_count"]), *texts))
-    yield Table(("Calls/s", "Calls", "Errors", "p50", "p99"), tuple(cells), (13, 7, 7, 9, 9))
+    yield Table(("Calls/s", "Calls", "Errors", "p50", tail), tuple(cells), (13, 7, 7, 9, 9))
+
+
+def _tail(rows: list[Measurements]) -> str:
+    """Return the tail statistic for a table: p99, or the maximum if a row has too few calls for that."""
+    return "max" if any(tail_of(row.get("response_time")) == "max" for row in rows) else "p99"
 
 
 def _generators_section(document: Results) -> Iterator[Entry]:
@@ -56,12 +62,12 @@ def _generators_section(document: Results) -> Iterator[Entry]:
     if not rows:
         return
     yield "Generators"
-    head = ("Generator", "Sent", "p99", "Send lag p99", "Clock ahead", "Audit")
-    yield Table(head, tuple(map(_generator, rows)), (16, 16, 9, 13, 17, 0))
+    head = ("Generator", "Sent", _tail(rows), "Send lag p99", "Clock ahead", "Audit")
+    yield Table(head, tuple(_generator(row, _tail(rows)) for row in rows), (16, 16, 9, 13, 17, 0))
 
 
-def _generator(row: Measurements) -> tuple[str, ...]:
-    times = (value_at(row, "response_time.p99"), value_at(row, "audit.send_lag_p99_ms"))
+def _generator(row: Measurements, tail: str) -> tuple[str, ...]:
+    times = (value_at(row, f"response_time.{tail}"), value_at(row, "audit.send_lag_p99_ms"))
     clock = "–"
     if (offset := read(row, "clock_offset")) and offset.low is not None and offset.high is not None:
         clock = f"{1e3 * offset.value:+.1f} ± {500 * (offset.high - offset.low):.1f} ms"

@@ -69,6 +69,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
     marks: list[str]
     ask_after: float  # if no container runs after this many seconds, containerd is inspected on the workers' hosts
     real_workers: bool
+    discards_cluster: t.NotRequired[bool]
     hollow_pid_file: str | None
     shares_host_with: list[str]
     memory: WorkerMemory

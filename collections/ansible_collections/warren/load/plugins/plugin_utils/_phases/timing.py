@@ -66,6 +66,8 @@ def starting(options: RunOptions, containers: int, earlier: Span | None = None) 
 def cleanup(options: RunOptions, containers: int) -> Span:
     """Estimate the time to delete the services and purge their containers."""
     tick, deletes = RECONCILER_TICK / speed_up(options), options["services"] * CREATE[0]
+    if options.get("discards_cluster"):
+        return deletes, options["services"] * CREATE[1] + tick
     return from_earlier_runs(options, "cleanup", 3 * tick) or (
         deletes + 2 * tick + containers * PURGE[0],
         deletes + 3 * tick + containers * PURGE[1],

@@ -5,8 +5,6 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
-
 from .host import Host, required
 from .run import Run
 from .state import Result
@@ -18,20 +16,18 @@ def clean_up(run: Run, host: Host) -> Result:
     state, settings = run.state, run.settings
     if run.check_mode:
         return {}
-    audits = (step["key"] for step in run.scenario["steps"] if phase_of(step).audits_writes)
     arguments = {
         **settings["connection"],
         "run_id": run.id,
         "work_dir": run.work_dir,
-        "losses_judged": any("measurements" in state.records.get(key, {}) for key in audits),
+        "losses_judged": True,
         "tell_containers": run.real_workers,
     }
     try:
-        # ab.yml and repeat.yml set load_discards_cluster for a sandbox that ends with the run.
-        if state.plan and not (settings["keep"] or run.variables.get("load_discards_cluster")):
+        if state.plan and not settings["keep"]:
             with run.phase("cleanup"):
                 own = {"hollow_workers": run.hollow_pid_file, "deadline": run.cleanup_deadline}
-                state.cleanup = host.call("cleanup", {**arguments, **own})
+                state.cleanup = host.call("cleanup", {**arguments, **own, "discard": run.discards_cluster})
                 required(state.cleanup)
     finally:
         # A cleanup releases the claim itself, and the claim on a temporary cluster disappears with that cluster.

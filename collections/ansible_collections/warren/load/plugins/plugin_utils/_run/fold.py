@@ -19,9 +19,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cost,
     cpu_shortage,
     cpu_waits,
+    invariants,
     process_figures,
     published_targets,
     replies,
+    rpcs,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     rows_at,
@@ -62,7 +64,9 @@ def fold(
         measurements["resources"] = peaks.located(tree_at(measurements, "resources"), measurements)
     found = {
         "cost": _cost(folding),
-        "hollow": seen.hollow,
+        "hollow": {name: value for name, value in seen.hollow.items() if name != "rpcs"},
+        "rpcs": rpcs.measured(records.values(), seen.hollow, faults=bool(seen.fault_target)),
+        "invariants": invariants.measured(records.values(), measurements),
         "replies": replies.measured(records.values()),
         "published": published_targets.measured(measurements),
         "profiles": seen.profiles.get("profiles"),

@@ -20,6 +20,7 @@ from .run import Run
 from .state import Result
 from .variables import overridable
 
+RELEASE = "claim release"  # a key that no step can have
 cached = functools.cached_property
 
 
@@ -78,9 +79,8 @@ class Outcome:
         # If the run keeps its services, they are checked once more when its claim on the cluster is released.
         release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
-        return t.cast(
-            "dict[str, Record]", {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
-        )
+        records = {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
+        return t.cast("dict[str, Record]", records | ({RELEASE: release} if release is not cleanup else {}))
 
     @overridable("load_results")
     def by_phase(self) -> dict[str, Record]:

@@ -19,6 +19,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions, Step
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import tested_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
@@ -188,6 +189,7 @@ class Run:
             "marks": self.marks,
             "ask_after": self.variables.get("load_ask_after"),
             "real_workers": self.real_workers,
+            "discards_cluster": self.discards_cluster,
             "shares_host_with": self.shares_host_with(self.settings["generator"]),
             "hollow_pid_file": self.hollow_pid_file,
             "memory": self.state.preflight.get("memory") or {},
@@ -303,6 +305,20 @@ class Run:
     def real_workers(self) -> bool:
         """Whether any worker runs real containers. This is assumed for a cluster that is known only by its address."""
         return bool(self.settings["container_hosts"]) or "hollow" not in self.marks
+
+    @property
+    def discards_cluster(self) -> bool:
+        """Whether the run wipes the cluster when it ends, so that container records need no purge.
+
+        Real workers still need the purge, because it is what makes them stop their containers.
+        """
+        settings = self.settings
+        if not settings["ours"] or settings["keep"] or self.real_workers:
+            return False
+        if settings["sandbox"]:
+            return not settings["kept_nodes"]
+        first = settings["manager_hosts"][:1]
+        return any(lookup(self.variables.of_host(host, "manager_founded"), "labels.run") == "yes" for host in first)
 
     @property
     def costs(self) -> str:

@@ -15,9 +15,11 @@ from .host import Host
 from .run import Run
 from .state import Result
 
+START_SLACK = 10.0  # seconds between a task's timeout and the killing of its processes
 
-def record_error(run: Run, _host: Host) -> None:
-    """Record the failure that a rescue section caught."""
+
+def record_error(run: Run, _host: Host) -> Result | None:
+    """Record the failure that a rescue section caught. If a user's task timed out, return where its processes are."""
     result, task = run.variables.raw("ansible_failed_result"), run.variables.raw("ansible_failed_task")
     message, name = str(result.get("msg") or "unknown"), task["name"] or task["action"]
     step: Step | None = run.variables.get("load_step")
@@ -28,10 +30,29 @@ def record_error(run: Run, _host: Host) -> None:
             step["id"], f'Step {step["id"]} failed in task "{name}": {message}' if step["phase"] == TASKS else message
         )
         run.state.records.setdefault(step["key"], {})
-    elif run.host in run.state.generators_to_prepare:
+        return _timed_out(run, step, result, task) if step["phase"] == TASKS else None
+    if run.host in run.state.generators_to_prepare:
         run.state.generators[run.host] = message
     else:
         run.fail(result.get("phase") or run.variables.get("load_phase") or name, message)
+    return None
+
+
+def _timed_out(run: Run, step: Step, result: Result, task: Result) -> Result | None:
+    """Return the hosts and the age of the processes that a task left running if it timed out."""
+    items = [one for one in result.get("results") or [result] if isinstance(one, dict)]
+    if not (task["no_log"] or any("timedout" in one or "expected time frame" in str(one.get("msg")) for one in items)):
+        return None
+    # In a loop, the task records only its last delegate. The other items usually name theirs.
+    named = (run.host, task["delegate_to"], *(one.get(one.get("ansible_loop_var")) for one in items))
+    known = {run.host, "localhost", *run.variables.group("all")}
+    return {
+        "timed_out_on": list(dict.fromkeys(host for host in named if isinstance(host, str) and host in known)),
+        # The keywords of a task with a loop may still be templates.
+        "seconds": len(items) * (task["timeout"] if isinstance(task["timeout"], int) else step["timeout"])
+        + START_SLACK,
+        "become": task["become"] is True,
+    }
 
 
 def inspect(run: Run, host: Host) -> None:

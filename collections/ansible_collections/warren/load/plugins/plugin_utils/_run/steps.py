@@ -98,7 +98,11 @@ def start(run: Run, host: Host, step: Step) -> Result:
             # Inspect only the first few workers by name, because Warren fills those first.
             return {"next": "run/ask_workers.yml", "workers": sorted(run.settings["container_hosts"])[:MOST_ASKED]}
         result = run.state.records[step["key"]] = result | {"step": step["id"]}
-        return required(result)
+        required(result)
+        reason = phase_of(step).reason_to_give_up(result.get("measurements", {}))
+        if reason and run.settings["give_up"]:
+            raise StageError(f"{reason}, so the remaining steps were skipped (warren_load_give_up=false runs them).")
+        return result
 
 
 def _begin(run: Run, host: Host, step: Step) -> bool:

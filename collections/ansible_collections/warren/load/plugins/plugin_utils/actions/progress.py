@@ -180,6 +180,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         pause = FIRST_POLL
         here = getattr(self._connection, "transport", "") == "local"
         text = ""
+        state: tuple[str, object] = (text, None)
         while True:
             time.sleep(pause)
             if os.getppid() != playbook:
@@ -195,8 +196,9 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                     )
                 continue
             answered = now
-            before, text = text, masked(untrusted.line(str(poll.status.get("text") or text)))
-            if self.deadline_moves and text != before:
+            text = masked(untrusted.line(str(poll.status.get("text") or text)))
+            before, state = state, (text, poll.status.get("done"))
+            if self.deadline_moves and state != before:
                 moved = now
             if isinstance(engine_pid := poll.status.get("pid"), int):
                 pid = engine_pid

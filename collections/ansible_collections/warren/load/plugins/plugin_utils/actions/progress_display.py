@@ -18,6 +18,7 @@ if t.TYPE_CHECKING:
 
 
 FIRST_LINE = 1.0  # seconds before the first progress line, so that a quick step prints only its final line
+STEADY = ("s", "calls", "services")  # units that advance at a steady pace, so that the time left can be estimated
 LINE = 15.0  # seconds between two progress lines in a log
 
 
@@ -97,7 +98,7 @@ class StepProgress:
         if (unit, total) != self._counted_work or not done or done < self._start[1]:
             self._counted_work, self._start = (unit, total), (now, done)
         since, first = self._start
-        if done >= total:
+        if done >= total or unit not in STEADY:
             return None
         if unit == "s":
             return total - done

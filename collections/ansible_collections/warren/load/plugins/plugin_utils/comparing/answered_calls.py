@@ -11,6 +11,7 @@ import gzip
 import typing as t
 import zlib
 
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
@@ -46,7 +47,7 @@ def _sampled(path: Path) -> Iterator[tuple[str, float]]:
         if {"origin_unix_s", "done_s"} <= columns:
             for row in rows:
                 method = row.get("method") or implied
-                if method and row["done_s"] and not row.get("error"):
+                if method and row["done_s"] and (row.get("error") or WRONG).startswith(WRONG):
                     yield method, float(row["origin_unix_s"]) + float(row["done_s"])
 
 

@@ -9,8 +9,10 @@ from __future__ import annotations
 import collections
 import dataclasses
 import math
+import re
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
@@ -131,10 +133,16 @@ def _failures(base: RunSet, new: RunSet) -> Iterator[str]:
             )
 
 
+def _label(entry: Judgement) -> str:
+    """Return an objective's label with its own percentile, even if a run with few samples judged the maximum."""
+    percentile = re.search(r"-(p\d+)\b", entry["id"])
+    return re.sub(r"\bmax\b", percentile[1], entry["label"]) if percentile else entry["label"]
+
+
 def failed_objectives(runs: RunSet) -> collections.Counter[tuple[str, bool]]:
     """Count the runs in which each objective failed, keyed by (label, whether it requires an exact value)."""
     return collections.Counter(
-        (str(entry["label"]), entry["direction"] == "equal")
+        (_label(entry), entry["direction"] == "equal")
         for document in runs.documents
         for entry in document["judgement"]["objectives"]
         if entry["verdict"] == "fail"

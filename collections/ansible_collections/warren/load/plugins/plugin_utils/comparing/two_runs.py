@@ -19,7 +19,13 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.report.model import Report
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import SIGNS, program_text, value_text
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import Value, lookup, read, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    Value,
+    lookup,
+    read,
+    value_at,
+    value_of,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .conditions import differences
@@ -137,6 +143,9 @@ def _value(entry: Judgement | None, unit: str) -> float | None:
 def _figures(base: Results, new: Results) -> Iterator[Row]:
     for label, path in _FIGURES:
         found = [lookup(document["measurements"], path) for document in (base, new)]
+        if any(value_at(entry, "max") is not None for entry in found):  # too few samples for the percentile
+            label, path = f"{label.rpartition(' ')[0]} max", f"{path.rpartition('.')[0]}.max"
+            found = [lookup(document["measurements"], path) for document in (base, new)]
         old, now = (value_of(entry) for entry in found)
         if old is None and now is None:
             continue

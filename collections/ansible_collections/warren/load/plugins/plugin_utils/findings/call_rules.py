@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     count_at,
     counts_at,
     lookup,
+    tail_of,
     tree_at,
     value_at,
 )
@@ -82,8 +83,8 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
     planned, achieved = evidence.value("latency.rate_planned"), evidence.value("latency.rate_achieved")
     if planned:
         planned *= mean_share(str(evidence.get("latency.arrivals")))
-    if planned and achieved is not None and achieved < 0.9 * planned:
-        sentence = f"{number(achieved)} calls a second were sent instead of the planned {number(planned)}"
+    if planned and achieved is not None and achieved < 0.9 * planned and not errors:
+        sentence = f"{number(achieved)} calls a second were answered instead of the planned {number(planned)}"
         yield Finding("latency-rate", "warning", sentence)
     if evidence.count("latency.concurrency"):
         yield Finding(
@@ -93,14 +94,15 @@ def latency(evidence: Evidence) -> Iterator[Finding]:
             "objective judges it",
             _OMISSION,
         )
-    lag, response = evidence.value("latency.send_lag.p99"), evidence.value("latency.response_time.p99")
+    tail = tail_of(evidence.get("latency.response_time"))
+    lag, response = evidence.value(f"latency.send_lag.{tail}"), evidence.value(f"latency.response_time.{tail}")
     if lag is not None and response and lag > 1.0 and lag > 0.5 * response:
         own = value_at(evidence.audit, "generator.send_lag_p99_ms")
         whose = "the generator's own send lag"
         if own is not None and own < 0.5 * lag:
             whose = "send lag: calls waited for a new connection, or for the server to accept more concurrent calls"
         yield Finding(
-            "send-lag", "warning", f"{number(lag)} of the {number(response)} ms response time at p99 is {whose}"
+            "send-lag", "warning", f"{number(lag)} of the {number(response)} ms response time at {tail} is {whose}"
         )
 
 
@@ -127,7 +129,7 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
         if errors := evidence.count(f"{phase}.reads.error_count"):
             causes = listed(evidence.counts(f"{phase}.reads.errors"))
             sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
-            yield Finding(f"reads-failed-{phase}", "problem", sentence)
+            yield Finding(f"reads-failed-{phase}", "note" if evidence.get("faults.faults") else "problem", sentence)
         elif median and median > max(SLOW_READ, TIMES_SLOWER * (idle or 0.0)):
             later = f", and {number(idle)} ms in the latency phase" if idle else ""
             yield Finding(
@@ -140,7 +142,7 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
 
 def floor(evidence: Evidence) -> Iterator[Finding]:
     """Warn if most of the measured latency comes from the generator's own host."""
-    for name in ("p99", "p50"):
+    for name in (tail_of(evidence.get("latency.response_time")), "p50"):
         alone = evidence.value(f"latency.calibration.response_time.{name}")
         response = evidence.value(f"latency.response_time.{name}")
         if alone is not None and response and response > 1.0 and alone > 0.5 * response:

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     lookup,
     read,
     require,
+    tail_of,
 )
 
 from .evidence import MOST_DEATHS, Evidence, Finding, listed, only_scheduler
@@ -153,10 +154,11 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
             f"The scheduler ran every {number(measured)} s",
             f"In v1.6.0 it runs every {number(usual)} s." if changed and evidence.clock_factor == 1 else "",
         )
-    p99 = evidence.value("await.scheduling_latency.p99")
+    tail = tail_of(evidence.get("await.scheduling_latency"))
+    p99 = evidence.value(f"await.scheduling_latency.{tail}")
     if p99 is None:
         return
-    sentence = f"Scheduling the load took {number(p99)} s at p99"
+    sentence = f"Scheduling the load took {number(p99)} s at {'most' if tail == 'max' else tail}"
     if not measured:
         because = f"The scheduler's period was not measured; in v1.6.0 it is {number(SCHEDULER_TICK)} s."
         yield Finding("scheduling", "warning" if p99 > SCHEDULER_TICK else "note", sentence, because)
@@ -210,7 +212,7 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
     if missed := evidence.count("hollow.missed_deadlines"):
         yield Finding(
             "heartbeats-missed",
-            "problem",
+            "problem" if evidence.missed else "warning",
             f"Hollow workers missed {many(missed, 'heartbeat deadline')}",
             "Check whether the managers are overloaded. A hollow worker's heartbeat times out after 5 s, and v1.6.0 "
             "commits once for every container in a heartbeat.",

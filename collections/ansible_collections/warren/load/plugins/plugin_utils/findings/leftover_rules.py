@@ -126,7 +126,8 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
 def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.keep:
         services = evidence.count("create.created") + evidence.count("create.found")
-        stayed = many(services - evidence.count("cleanup.services_vanished"), "service")
+        lost = evidence.count("invariants.creates_lost") or evidence.count("cleanup.services_vanished")
+        stayed = many(services - lost, "service")
         if evidence.get("settle"):  # the settle step has deleted the created services
             records = evidence.counted("settle.records_left", "container record")
             stayed = f"{evidence.counted('settle.services_left', 'service')} and {records} of deleted services"
@@ -158,8 +159,9 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     duration = evidence.value("cleanup.duration")
     within = f" in {number(duration)} s" if duration is not None else ""
     if behind := evidence.count("cleanup.containers_left_behind"):
-        sentence = f"DeleteService left {many(behind, 'container record')} behind; the run removed {purged}{within}"
-        yield Finding("records-purged", "note", sentence)
+        discarded = evidence.value("cleanup.containers_discarded") is not None
+        fate = "they went away with the cluster" if discarded else f"the run removed {purged}{within}"
+        yield Finding("records-purged", "note", f"DeleteService left {many(behind, 'container record')} behind; {fate}")
     elif purged:  # earlier steps left the records, or the results are from a release that did not count them
         yield Finding("records-purged", "note", f"The cleanup removed {many(purged, 'container record')}{within}")
     if removed := evidence.count("cleanup.containers_removed_by_warren"):

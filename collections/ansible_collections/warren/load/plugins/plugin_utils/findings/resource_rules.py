@@ -29,11 +29,15 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
     for row in evidence.processes():
         if row.get("name") in hit:
             continue  # the run's own fault killed this process
+        stack = texts_at(row, "log.crash")
+        because = f"{stack[0]}{', in ' if stack[1:] else ''}{', called by '.join(stack[1:])}." if stack else ""
         if row.get("restarts"):
             times = "once" if row["restarts"] == 1 else f"{row['restarts']} times"
-            yield Finding("process-restarted", "problem", f"{row.get('name')} exited and was restarted {times}")
+            yield Finding(
+                "process-restarted", "problem", f"{row.get('name')} exited and was restarted {times}", because
+            )
         if row.get("ended"):
-            yield Finding("process-ended", "problem", f"{row.get('name')} exited during the run")
+            yield Finding("process-ended", "problem", f"{row.get('name')} exited during the run", because)
 
 
 def logs(evidence: Evidence) -> Iterator[Finding]:

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
-from . import call_rules, container_rules, fault_rules, leftover_rules, resource_rules, rollout_rules
+from . import call_rules, container_rules, fault_rules, invariant_rules, leftover_rules, resource_rules, rollout_rules
 from .evidence import Evidence, Finding
 
 SEVERITIES = ("problem", "warning", "note")
@@ -51,7 +51,9 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
     for part in evidence.measurements.values():
         for row in rows_at(part, "unreadable"):
             sources.setdefault(text_at(row, "source"), []).append(row)
-    for source, rows in sources.items():
+    for source, found in sources.items():
+        # Several measurements read the journal, and report the same damage.
+        rows = found[:1] if source == "journal.jsonl" else found
         places = list(dict.fromkeys(filter(None, (text_at(row, "process") or text_at(row, "host") for row in rows))))
         where = f" ({some(places, 1)})" if places else ""
         yield Finding(
@@ -68,6 +70,10 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     phases_failed,
     call_rules.audit_void,
     unreadable_records,
+    invariant_rules.writes,
+    invariant_rules.containers,
+    invariant_rules.rpcs,
+    invariant_rules.leaks,
     container_rules.creations,
     container_rules.running,
     rollout_rules.unconverged,

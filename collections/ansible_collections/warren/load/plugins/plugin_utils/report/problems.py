@@ -21,15 +21,16 @@ from .wording import limit_text, value_text
 _EVIDENCE = {
     "crash": ("process-", "log-"),
     "replies": ("wrong-replies",),
+    "refusals": ("rpc-refused",),
     "writes": ("writes-",),
     "failover": ("writes-never", "write-outage", "later-outage", "leader", "wrong-target"),
-    "calls": ("latency-", "throughput-errors", "periodic-stall", "measuring-was", "manager-disturbed"),
+    "calls": ("latency-", "throughput-errors", "periodic-stall", "measuring-was"),
     "reads": ("reads-",),
     "creates": ("create-", "churn-slow", "churn-late"),
     "workers": ("workers-", "placed-on-lost", "containers-missing"),
     "containers": ("containerd-", "containers-", "not-running", "load-short", "schedul", "workers-down", "burst-"),
     "rollout": ("unconverged-", "downtime-", "not-stopped-"),
-    "memory": ("memory-grows", "fills-up"),
+    "memory": ("memory-grows", "rising-memory", "fills-up"),
     "leaks": ("leak",),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
@@ -37,7 +38,8 @@ _DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-dist
 _NEXT_STEPS = {
     "invalid": "Run again on an idle host, or give the generator a host of its own.",
     "inconclusive": (
-        "Run again with more samples: raise warren_load_latency_calls for latency, or warren_load_hold for growth."
+        "Run again with more samples: raise warren_load_latency_calls for latency, warren_load_services for creates "
+        "and containers, or warren_load_hold for growth."
     ),
 }
 
@@ -55,6 +57,13 @@ def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem,
             problem = _group_problem(group, left)
             left = [finding for finding in left if finding not in problem.findings]
             found.setdefault(verdict, []).append(problem)
+    if found.get("fail") and any(causes.breaks_off(entry) for entry in rows if entry["verdict"] == "fail"):
+        # What could not be measured after a crash or a lost write is a consequence, and needs no advice.
+        first, *others = found["fail"]
+        failed = [finding for finding in findings if finding.id.startswith("phase-failed")]
+        undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]
+        covered = (*first.objectives, *(name for one in undecided for name in one.objectives))
+        return (dataclasses.replace(first, objectives=covered, findings=(*first.findings, *failed)), *others)
     broken = [
         Problem(finding.sentence, "error", (), (), (finding.because,) if finding.because else (), findings=(finding,))
         for finding in findings
@@ -63,6 +72,11 @@ def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem,
     unproven = [entry for entry in rows if entry.get("required") and entry["verdict"] == "not judged"]
     if unproven and not broken:
         evidence = tuple(f"{entry['label']}: {entry['note']}" for entry in unproven)
+        prefixes = tuple(prefix for entry in unproven for prefix in _EVIDENCE.get(causes.family(entry), ()))
+        evidence = (
+            *(one.sentence for one in left if one.severity == "problem" and one.id.startswith(prefixes)),
+            *evidence,
+        )
         problem = Problem("Required objectives could not be judged", "not judged", (), evidence, ())
         broken.append(dataclasses.replace(problem, objectives=tuple(entry["id"] for entry in unproven)))
     return (*found.get("fail", ()), *broken, *found.get("invalid", ()), *found.get("inconclusive", ()))

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import itertools
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
@@ -22,7 +23,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.entries import
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     lookup,
+    read,
     rows_at,
+    tail_of,
     text_at,
     texts_at,
     tree_at,
@@ -44,11 +47,11 @@ def sections(document: Results) -> tuple[Section, ...]:
     """Return the sections that the run has figures for."""
     sources: dict[str, Callable[[Results], Iterator[Entry]]]
     if standalone := standalone_phase(document):  # such a phase varies the load, so the usual sections do not apply
-        sources = {**standalone.sections, "steps": _steps, "profiles": _profiles}
+        sources = {**standalone.sections, "steps": _steps, "rpcs": _rpcs, "profiles": _profiles}
     else:
         sources = {"configuration": _configuration, "results": _results, "steps": _steps}
         sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
-        sources |= {"memory": _memory, "profiles": _profiles}
+        sources |= {"memory": _memory, "rpcs": _rpcs, "profiles": _profiles}
     return tuple(
         Section(
             name,
@@ -80,9 +83,10 @@ def _results(document: Results) -> Iterator[Entry]:
     yield "Results"
     duration = run.get("duration")
     yield fact("Total Duration", f"{duration:.0f}s" if duration is not None else "unknown")
-    rate = value_at(measured, "create.rate")
+    judged = "create.overall_rate" if value_at(measured, "create.overall_rate") is not None else "create.rate"
+    rate = value_at(measured, judged)
     detail = f"{number(rate)} services/s" if rate is not None else "not measured"
-    if lookup(measured, "create.rate.capped"):
+    if lookup(measured, f"{judged}.capped"):
         detail += ", as capped"
     yield fact("Service Creation Rate", detail)
     failed = count_at(measured, "create.failed")
@@ -129,8 +133,9 @@ def _results(document: Results) -> Iterator[Entry]:
         text += f", {count_at(measured, 'latency.error_count') or 0} errors"
         if unsent := count_at(measured, "latency.unsent"):
             text += f", {unsent} unsent"
-        lag = value_at(measured, "latency.send_lag.p99")
-        yield fact("Measured Calls", text + (f", send lag p99 {number(lag)}ms" if lag is not None else ""))
+        tail = tail_of(lookup(measured, "latency.send_lag"))
+        lag = value_at(measured, f"latency.send_lag.{tail}")
+        yield fact("Measured Calls", text + (f", send lag {tail} {number(lag)}ms" if lag is not None else ""))
     yield from _cost(measured)
     if warmed := count_at(measured, "latency.warm_up.calls"):
         seconds = value_at(measured, "latency.warm_up.seconds") or 0.0
@@ -142,6 +147,8 @@ def _results(document: Results) -> Iterator[Entry]:
         spent = value_at(measured, "cleanup.duration")
         own = count_at(measured, "cleanup.containers_removed_by_warren")
         text = f"{purged} records purged, " + (f"{own} removed by Warren, " if own else "") + f"{left} left"
+        if (discarded := count_at(measured, "cleanup.containers_discarded")) is not None:
+            text = f"{discarded} records discarded with the cluster" + (f", {own} removed by Warren" if own else "")
         yield fact("Cleanup", text + (f", {number(spent)}s" if spent else ""))
 
 
@@ -245,6 +252,21 @@ def _memory(document: Results) -> Iterator[Entry]:
             sign = "✓" if good else "✗" if entry["verdict"] == "fail" else "!"
             touched = f" ({'+'.join(touching(entry))})" if touching(entry) else ""
             yield Note(f"{sign} {text}{touched}", entry["level"])
+
+
+def _rpcs(document: Results) -> Iterator[Entry]:
+    """Yield the table of all calls of the run and of its hollow workers."""
+    rows = rows_at(document["measurements"], "rpcs.rows")
+    if not rows:
+        return
+    yield "All Calls"
+    cells: list[tuple[str, ...]] = []
+    for caller, own in itertools.groupby(rows, key=lambda row: text_at(row, "caller")):
+        cells.append((f"from the {caller}",))
+        for row in own:
+            times = (f"{time}ms" if (time := read(row, name)) else "–" for name in ("p50", "p99", "max"))
+            cells.append((text_at(row, "method"), str(row["calls"]), str(row["failed"]), *times))
+    yield Table(("RPC", "Calls", "Failed", "p50", "p99", "max"), tuple(cells), (22, 8, 7, 9, 9, 9))
 
 
 def _profiles(document: Results) -> Iterator[Entry]:

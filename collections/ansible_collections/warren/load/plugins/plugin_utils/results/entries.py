@@ -9,7 +9,7 @@ from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Table
 
-from .measurement import Value, read
+from .measurement import Value, count_at, read
 
 Entry = str | Fact | Table | Note
 """An entry of a section. A plain string is the section's title."""
@@ -20,11 +20,16 @@ def fact(name: str, text: object) -> Fact:
 
 
 def percentiles(name: str, spread: object, wanted: str = "p50 p95 p99") -> Iterator[Entry]:
-    """Yield a line such as ``p50 1.2ms, p99 3.4ms``, unless none of the ``wanted`` statistics was measured."""
+    """Yield a line such as ``p50 1.2ms, p99 3.4ms``, unless none of the ``wanted`` statistics was measured.
+
+    The maximum takes the place of the percentiles that have too few samples.
+    """
+    statistics = dict.fromkeys("max" if read(spread, f"{name}.max") else name for name in wanted.split())
     parts = [
         f"{statistic} {'≥ ' if found.at_least else ''}{found}{found.unit}"
-        for statistic in wanted.split()
+        for statistic in statistics
         if isinstance(found := read(spread, statistic), Value)
     ]
     if parts:
-        yield fact(name, ", ".join(parts))
+        missing = count_at(spread, "p50.missing")
+        yield fact(name, ", ".join(parts) + (f"; {missing} not answered" if missing else ""))

@@ -77,6 +77,11 @@ def value_of(entry: object) -> float | None:
     return value_at(entry)
 
 
+def tail_of(spread: object) -> str:
+    """Return the name of a distribution's tail statistic: p99, or max if there are too few samples for that."""
+    return "p99" if value_at(spread, "p99.max") is None else "max"
+
+
 def count_at(tree: object, *paths: str) -> int | None:
     """Return the sum of the counts at the paths, or None if none of them was measured."""
     found = [value for path in paths if (value := value_at(tree, path)) is not None]

@@ -9,7 +9,9 @@ from collections.abc import Iterable, Iterator, Mapping
 
 from .measurement import (
     count_at,
+    counts_at,
     texts_at,
+    tree_at,
 )
 from .model import Measurements, Record
 
@@ -18,7 +20,7 @@ MAX_EXAMPLES = 5
 
 def measured(records: Iterable[Record]) -> Measurements:
     """Return the totals over all steps and rounds, or {} if no step checked replies."""
-    parts = [part for record in records for part in _summaries(record.get("measurements"))]
+    parts = [part for record in records for part in (*_summaries(record.get("measurements")), *_wrong_polls(record))]
     if not parts:
         return {}
     answered, checked, wrong = (
@@ -33,6 +35,12 @@ def measured(records: Iterable[Record]) -> Measurements:
         "wrong": (count | ({"example": examples[0]} if examples else {})) if checked else None,
         "examples": examples,
     }
+
+
+def _wrong_polls(record: Record) -> Iterator[Measurements]:
+    for counts in tree_at(record, "rpcs").values():
+        for example, count in counts_at(counts, "wrong").items():
+            yield {"answered": count, "checked": count, "wrong": count, "examples": [example]}
 
 
 def _summaries(measurements: object) -> Iterator[Measurements]:

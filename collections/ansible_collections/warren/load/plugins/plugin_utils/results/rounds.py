@@ -31,7 +31,7 @@ Row = Measurements
 
 ADDED = (
     *("services", "created", "found", "failed", "ambiguous", "left_out", "attempts", "retries", "duration", "stalled"),
-    *("expected", "records", "running", "unscheduled", "not_running", "impossible"),
+    *("expected", "records", "running", "unscheduled", "not_running", "impossible", "lost"),
     *("polls", "poll_time", "poll_bytes", "poll_cpu_estimate"),
 )
 COUNTS = ("causes", "states", "placement")
@@ -126,7 +126,8 @@ def _reads(rounds: list[Row]) -> Row:
     """Merge the reads that ran during the writes, taking each statistic from the round in which it was worst."""
     found = dict(max(rounds, key=lambda one: _slowest(tree_at(one, "response_time"))))
     for spread in ("response_time", "server_time"):
-        found[spread] = {name: max(_subtrees(rounds, f"{spread}.{name}"), key=rank) for name in tree_at(found, spread)}
+        figures = {name: _subtrees(rounds, f"{spread}.{name}") for name in tree_at(found, spread)}
+        found[spread] = {name: with_gaps(max(own, key=rank), own) for name, own in figures.items()}
     found["errors"] = _counted(rounds, "errors")
     return found | {name: _total(rounds, name) for name in ("calls", "ok", "error_count")}
 
@@ -138,8 +139,17 @@ def _worst(spreads: list[Row]) -> Row:
 
 
 def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
-    """Return a copy of ``figure`` that is marked incomplete, or as a lower bound, if any of ``others`` is."""
-    figure = dict(figure)
+    """Return a copy of ``figure`` with the gaps of all ``others``, which include it.
+
+    The gaps are incomplete data, lower bounds, missing calls, and the maximum of too few samples.
+    """
+    figure, others = dict(figure), list(others)
+    if missing := [one for one in others if one.get("missing")]:
+        worst = [value_at(one, "worst") for one in missing]
+        figure["missing"] = sum(count_at(one, "missing") or 0 for one in missing)
+        figure["worst"] = None if None in worst else max(rank(figure), *filter(None, worst), 0.0)
+    if "max" in figure:
+        figure["max"] = max(value_at(one, "max") or rank(one) for one in others)
     for one in others:
         if one.get("complete") is False:
             figure |= {"complete": False, "coverage": one["coverage"]}

@@ -173,7 +173,7 @@ class Plan:
             found.append(
                 "The services stay because warren_load_keep is set: run cleanup.yml when you no longer need them."
             )
-        elif containers:
+        elif containers and not run.get("discards_cluster"):
             found.append(
                 Remark(
                     "If Warren keeps the container records of deleted services, as v1.6.0 does, the run purges the "
@@ -195,7 +195,7 @@ class Plan:
             )
         return found + [
             f"{entry['label']} will have {entry['n']} {entry['of']} and needs {entry['needed']} for an upper bound: "
-            "it can fail but not pass."
+            + ("it can fail but not pass." if entry["statistic"] == "p50" else "the slowest is judged instead.")
             for entry in self.samples
             if not entry["enough"]
         ]

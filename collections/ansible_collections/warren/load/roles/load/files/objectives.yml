@@ -513,7 +513,6 @@
   path: replies.wrong
   unit: calls
   direction: equal
-  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   limits: {target: 0}
   timed: false
   promised: "replies.answered > `0`"
@@ -522,6 +521,38 @@
     - results.json has an example of each kind (measurements.replies.examples). Look for a cache, a swallowed error or a race in that RPC.
     - If somebody else changed or deleted the run's services meanwhile, run again on a cluster of your own.
 
+- id: calls-refused
+  label: Refused calls
+  sentence: Every RPC that the run or its hollow workers call works. Each read RPC is called at least three times.
+  junit_name: No RPC refuses a valid call.
+  source: "an invariant of every run: a valid request gets an answer"
+  statistic: count
+  path: rpcs.refused
+  unit: calls
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  if_missing: no call was counted
+  advice:
+    - The table All Calls in the report has the counts of each RPC.
+
+- id: writes-applied
+  label: Writes without effect
+  sentence: Every acknowledged create and delete takes effect.
+  junit_name: Every acknowledged create and delete takes effect.
+  source: "an invariant of every run: a write is acknowledged only once it is committed"
+  statistic: count
+  path: invariants.writes_lost
+  unit: services
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  promised: invariants.unreadable
+  if_missing: the services were not checked at the end of the run
+  advice:
+    - samples/journal.jsonl says when each write was sent and acknowledged.
+    - If somebody else deleted the run's services meanwhile, run again on a cluster of your own.
+
 - id: containers-running
   label: Containers running
   sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, except during a fault.
@@ -529,7 +560,7 @@
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
   statistic: count
   # Prefer the count of containers found on the hosts. If the hosts cannot be queried, use Warren's count, and say so in the result.
-  path: containers.running || await.running
+  path: containers.running || invariants.containers_running || await.running
   unit: containers
   direction: equal
   limits: {target: await.expected || recovery.expected}
@@ -542,6 +573,23 @@
     - Check the scheduler in the leader's log.
     - In v1.6.0 image names must be fully qualified (docker.io/library/nginx:alpine), or every pull fails and is retried forever.
     - In v1.6.0 workers do not follow the leader; after a change of leader their nodes go down within 40 s.
+
+- id: containers-stable
+  label: Replaced or extra
+  sentence: Each service has exactly its replicas, and they stay the same containers, except where the run itself changes them.
+  junit_name: Each service keeps exactly its containers.
+  source: "an invariant of every run: a healthy container needs no replacement"
+  statistic: count
+  path: invariants.containers_changed
+  unit: containers
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  promised: invariants.unreadable
+  if_missing: no container was seen
+  advice:
+    - The events containers and records in samples/journal.jsonl say when each container appeared and ended.
 
 - id: containers-died
   label: Containers that died
@@ -587,12 +635,12 @@
   junit_name: No manager and no worker process crashes or is started again during the run.
   source: "load testing guide, Best Practices: Check stability - Ensure processes don't crash or restart"
   statistic: count
-  path: resources.ended
+  # In a run with a fault, crashed is ended without the processes that the fault killed.
+  path: resources.crashed || resources.ended
   unit: processes
   direction: equal
   limits: {target: 0}
   timed: false
-  scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   marks: [hollow]
   promised: resources.interrupted
   if_missing: no process could be watched

@@ -16,19 +16,16 @@ from ansible_collections.warren.load.plugins.module_utils.capacity import trial,
 from ansible_collections.warren.load.plugins.module_utils.phases import capacity
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import Growth
 from ansible_collections.warren.load.tests.support import decisions
-from ansible_collections.warren.load.tests.support.decisions import known_fault
 from ansible_collections.warren.load.tests.support.memory_warren import IMAGE, Warren, run_phase
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 
-@known_fault("a search that the workers' memory capped passes")
 def test_a_search_that_stops_below_its_target_is_not_green():
     largest = capacity.Options(new_run_id(), IMAGE, objectives(), max_containers=300).largest
     measured = decisions.search(*map(decisions.trial, (50, 71, largest)), largest=largest)
     assert not decisions.judge(measured, "capacity")["green"]
 
 
-@known_fault("a busy host excuses wrong replies")
 def test_wrong_replies_on_a_busy_host_are_warrens(tmp_path, monkeypatch):
     class Emptying(Warren):
         rate, calls = 0, itertools.count(1)
@@ -51,7 +48,6 @@ def test_wrong_replies_on_a_busy_host_are_warrens(tmp_path, monkeypatch):
     assert run_phase(warren, tmp_path, "capacity", capacity, options, 120)["measurements"]["gave_out"] == "warren"
 
 
-@known_fault("the interval assumes a pure power law")
 def test_a_prediction_covers_a_linear_plus_a_quadratic_cost():
     chance, sizes = random.Random(1), [50, 71, 100, 140, 200, 280, 400]
 

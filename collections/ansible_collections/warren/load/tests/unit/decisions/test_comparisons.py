@@ -68,7 +68,6 @@ def test_crashes_in_3_of_8_runs(compare, tmp_path, monkeypatch):
     assert not compare(base, new).green
 
 
-@known_fault("scenario quick does not judge the services that are left")
 def test_a_delete_that_deletes_nothing(compare, tmp_path):
     class Keeping(Warren):
         async def delete(self, service_id):

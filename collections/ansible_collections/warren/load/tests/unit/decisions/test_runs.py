@@ -5,10 +5,8 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.tests.support.decisions import judge, known_fault
+from ansible_collections.warren.load.tests.support.decisions import judge
 from ansible_collections.warren.load.tests.support.memory_warren import Warren, load_test
-
-ONLY_BEFORE_THE_CALLS = "with hollow workers, containers are judged only before the timed calls"
 
 
 def failed(judgements):
@@ -28,7 +26,6 @@ def test_a_healthy_warren_fails_no_count(tmp_path):
     assert "fail" not in counts.values()
 
 
-@known_fault(ONLY_BEFORE_THE_CALLS)
 def test_containers_that_fail_during_the_calls_fail_the_run(tmp_path):
     class Failing(Warren):
         def begin(self, phase):
@@ -39,7 +36,6 @@ def test_containers_that_fail_during_the_calls_fail_the_run(tmp_path):
     assert failed_counts(Failing(), tmp_path)
 
 
-@known_fault(ONLY_BEFORE_THE_CALLS)
 def test_excess_containers_fail_the_run(tmp_path):
     class Excessive(Warren):
         def begin(self, phase):
@@ -50,7 +46,6 @@ def test_excess_containers_fail_the_run(tmp_path):
     assert failed_counts(Excessive(), tmp_path)
 
 
-@known_fault("fault scenarios judge neither crashes nor wrong replies")
 def test_a_fault_scenario_judges_crashes_and_wrong_replies():
     counts = {"resources": {"ended": 1}, "replies": {"answered": 100, "wrong": 40}, "audit_writes": {"broken": 0}}
     assert failed(judge(counts, "worker-loss")["judgements"]) == failed(judge(counts, "load")["judgements"])

@@ -11,7 +11,7 @@ from __future__ import annotations
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 # Stats that accumulate over the lifetime of the process.
-COUNTERS = ("heartbeats", "polls", "missed_deadlines", "errors", "cpu_seconds")
+COUNTERS = ("heartbeats", "polls", "missed_deadlines", "errors", "cpu_seconds", "rpcs")
 
 
 def read(path: str) -> dict[str, object]:

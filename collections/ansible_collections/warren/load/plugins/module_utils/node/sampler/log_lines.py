@@ -30,6 +30,8 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table
 
+from .crashes import Crash
+
 LONGEST = 240  # maximum characters of a log line to display
 CHUNK = 1 << 20
 BEGINNING = 1024  # number of leading bytes that identify a log file after rotation
@@ -100,11 +102,14 @@ class Counts:
     first: dict[str, str] = field(default_factory=dict)
     lost: bool = False
     unreadable: int = 0
+    crash: Crash = field(default_factory=Crash)
 
     def add(self, line: bytes) -> None:
         """Classify a log line by level, and count it."""
         line = COLOURS.sub(b"", line)
         level = "error" if ERROR.search(line) else "warning" if WARNING.search(line) else None
+        if self.crash.reading or (level == "error" and not self.crash.lines):
+            self.crash.add(line.decode("utf-8", "replace").rstrip())
         if level == "error" and REFUSED.search(line):
             level = "refused"
         if level is not None:
@@ -117,7 +122,9 @@ class Counts:
 
     def row(self) -> dict[str, object]:
         """Return the counts and first lines in the format of a run's results."""
-        return {"place": self.place, **self.counts, **{f"first_{level}": self.first.get(level) for level in LEVELS}}
+        first = {f"first_{level}": self.first.get(level) for level in LEVELS}
+        crash = {"crash": [shown(line) for line in self.crash.lines]} if self.crash.lines else {}
+        return {"place": self.place, **self.counts, **first, **crash}
 
 
 def place(log_file: str | None, pid: int | None, kind: str) -> str | None:

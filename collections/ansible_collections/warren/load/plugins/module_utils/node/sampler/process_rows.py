@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     process_table,
 )
 
-from . import counters, sampling
+from . import counters, rises, sampling
 from .figures import measurement, megabytes
 from .growth_rates import SHORTEST, SHORTEST_COUNT, count_growth, growth, values_at
 from .series_files import Series, read_metric
@@ -78,6 +78,7 @@ def row_of(
             series, values_at(series.times, alive or {}), window, min(shortest, SHORTEST_COUNT)
         )
     if target.kind == "manager":
+        row["rises"] = rises.of_manager(series, values_at(series.times, alive or {}), window)
         row["metrics"] = {
             name: values
             for name, values in pages.items()

@@ -76,6 +76,7 @@ class ProcessRow(_ProcessFields, total=False):
     metrics: dict[str, dict[str, float]]
     containers: Containers | None
     counters: dict[str, str]
+    rises: dict[str, dict[str, float]]
     disturbed: Figure | None
     stolen: Figure | None
     cpu_wait: str

@@ -10,10 +10,12 @@ import bisect
 import itertools
 import math
 import re
+import statistics
 import typing as t
 from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import supports
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 
@@ -64,19 +66,25 @@ def _failures(run: Run) -> list[Row]:
 def _limits(run: Run) -> list[tuple[str, float]]:
     """Return the run's API latency limits as (statistic, milliseconds)."""
     return [
-        (one["statistic"], float(one["limit"]))
+        (one["id"].removeprefix("api-latency-"), float(one["limit"]))
         for one in run.get("judgement.objectives") or []
         if one["id"] in ("api-latency-p50", "api-latency-p99") and one.get("limit") and one.get("unit") == "ms"
     ]
 
 
 def percentiles(run: Run) -> Iterator[Chart]:
-    """Chart the p50, p95 and p99 of the reads in each time bin, and the slowest write."""
+    """Chart the percentiles of the reads in each time bin, and the slowest write.
+
+    The maximum takes the place of the percentiles for which a typical bin has too few reads.
+    """
     reads = _answered(run, "reads", "probes")
     bins = [sorted(own) for own in run.binned(reads)]
+    typical = statistics.median_low([len(own) for own in bins if own] or [0])
+    tail, top = ("p99", 0.99) if supports(typical, 0.99) else ("max", 1.0)
+    middle = [("p95", 0.95, base.TEAL)] if supports(typical, 0.95) else []
     data = []
     if reads:
-        for name, share, color in (("p50", 0.5, base.BLUE), ("p95", 0.95, base.TEAL), ("p99", 0.99, base.ORANGE)):
+        for name, share, color in (("p50", 0.5, base.BLUE), *middle, (tail, top, base.ORANGE)):
             values = [max(quantile(own, share), FASTEST) if own else None for own in bins]
             data.append(base.line(name, run.centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
     data += _markers(run, "slowest create", _answered(run, "creates"), base.GREEN, "diamond")
@@ -88,21 +96,21 @@ def percentiles(run: Run) -> Iterator[Chart]:
     limits = [(name, value) for name, value in _limits(run) if name == "p99" and value < 3 * max(plotted)]
     yaxis = _log_axis(min(plotted), max(plotted + [value for _name, value in limits]))
     shapes = [base.limit(f"{name} limit", value) for name, value in limits]
-    worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], 0.99))[:5]
-    rows = [(at * run.width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], 0.99)) for at in worst]
+    worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], top))[:5]
+    rows = [(at * run.width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], top)) for at in worst]
     summary = f"Response time of reads and probes per {run.width} s, counted from the planned send time"
-    for name, value in _limits(run):
-        share = {"p50": 0.5, "p99": 0.99}[name]
+    for limited, value in _limits(run):
+        name, share = ("p50", 0.5) if limited == "p50" else (tail, top)
         if over := [at for at, own in enumerate(bins) if own and quantile(own, share) > value]:
             summary += f"; {name} first exceeded {quantity(value, 'ms')} at {over[0] * run.width} s"
     if rows:
-        summary += f"; p99 was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
+        summary += f"; {tail} was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
     yield Chart(
         "latency",
         base.marked(run, "Latency percentiles", "simulator"),
         f"{summary}.",
         base.over_time(run, data, yaxis, 310, shapes=shapes),
-        base.table(["Slowest intervals, from (s)", "Calls", "p50 (ms)", "p99 (ms)"], rows),
+        base.table(["Slowest intervals, from (s)", "Calls", "p50 (ms)", f"{tail} (ms)"], rows),
     )
 
 
@@ -254,6 +262,14 @@ def distribution(run: Run) -> Iterator[Chart]:
         {"data": data, "layout": {"height": 340, "showlegend": True, "xaxis": xaxis, "yaxis": yaxis}},
         base.table(
             ["Calls", "Count", "p50 (ms)", "p95 (ms)", "p99 (ms)", "Max (ms)"],
-            [(name, len(own), *(quantile(own, q) for q in (0.5, 0.95, 0.99, 1))) for name, own in ordered.items()],
+            [
+                (
+                    name,
+                    len(own),
+                    *(quantile(own, q) if supports(len(own), q) else "–" for q in (0.5, 0.95, 0.99)),
+                    own[-1],
+                )
+                for name, own in ordered.items()
+            ],
         ),
     )

@@ -6,7 +6,18 @@
       ansible.builtin.import_tasks: run/start_step.yml
   rescue:
     - name: Record the error
-      ansible.builtin.import_tasks: run/record_error.yml
+      warren.load._run: {stage: record_error}
+      register: load_step_error
+
+    - name: Kill the processes of a task that timed out
+      warren.load._kill_step:
+        step: "{{ load_run_id }}/{{ load_step.key }}"
+        seconds: "{{ load_step_error.seconds }}"
+      loop: "{{ load_step_error.timed_out_on | default([]) }}"
+      delegate_to: "{{ item }}"
+      become: "{{ load_step_error.become }}"
+      ignore_unreachable: true
+      failed_when: false
 
 - name: Wait for the steps beside this one
   warren.load._run: {stage: join_step}

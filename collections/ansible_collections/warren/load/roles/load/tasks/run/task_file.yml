@@ -7,6 +7,8 @@
     file: "{{ load_step.tasks }}"
     apply:
       timeout: "{{ load_step.timeout | int if load_step.phase == 'tasks' else 0 }}"
+      # If a task times out, step.yml finds its processes by this variable.
+      environment: {WARREN_LOAD_STEP: "{{ load_run_id }}/{{ load_step.key }}"}
       module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}
       # Skip the remaining tasks if Ansible dropped this host and playbooks/_steps.yml restored it.
       # A restored host would otherwise continue after the task that failed.

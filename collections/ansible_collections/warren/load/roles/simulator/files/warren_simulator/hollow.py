@@ -38,6 +38,7 @@ from pathlib import Path
 
 import grpc
 
+from ansible_collections.warren.load.plugins.module_utils.api.call_times import CallTimes
 from ansible_collections.warren.load.plugins.module_utils.api.channel import Security, resolve
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client, detect_dialect
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
@@ -287,6 +288,7 @@ class Fleet:
         self.heartbeats = Counts()
         self.polls = Counts()
         self.errors: dict[str, int] = {}
+        self.times = CallTimes()
         self.missed_by: dict[str, Counter[str]] = {"heartbeats": Counter(), "polls": Counter()}  # timeouts by node id
         self.workers = list(workers) or [
             HollowWorker(node_id, options.behaviour, options.seed) for node_id in options.node_ids
@@ -461,16 +463,20 @@ class Fleet:
     async def _call(self, method: str, request: bytes, kind: str, node_id: str) -> bytes | None:
         counts: Counts = getattr(self, kind)
         counts.sent += 1
+        started = time.monotonic()
         try:
-            return await self._raw_calls[method](request, timeout=self._deadline)
+            reply: bytes | None = await self._raw_calls[method](request, timeout=self._deadline)
         except grpc.RpcError as rpc_error:
             error = from_rpc(rpc_error, method)
+            self.times.add_failure(method, error)
             counts.failed += 1
             if error.code == "DEADLINE_EXCEEDED":
                 counts.missed += 1
                 self.missed_by[kind][node_id] += 1
             self._count_error(error)
             return None
+        self.times.add(method, time.monotonic() - started)
+        return reply
 
     async def _heartbeat(self, worker: HollowWorker) -> None:
         worker.advance(self.now())
@@ -517,6 +523,7 @@ class Fleet:
             "quiet": self.quiet,
             "clock_factor": self.options.clock_factor,
             "errors": self.errors,
+            "rpcs": self.times.counts(),
             "rss_bytes": rss_bytes(),
             "cpu_seconds": time.process_time(),
         }

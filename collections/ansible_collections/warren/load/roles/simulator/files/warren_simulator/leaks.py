@@ -15,7 +15,7 @@ if t.TYPE_CHECKING:
 
 
 class Leaks:
-    """Leaks resources as ``defects`` specifies: every second, or for each deleted service."""
+    """Leaks resources as ``defects`` specifies: every second, or for each call."""
 
     def __init__(self, defects: Defects) -> None:
         self._amounts = defects.switches
@@ -34,6 +34,15 @@ class Leaks:
     def deleted_service(self) -> None:
         """Leak the memory, threads and files for one deleted service."""
         self._leak(self._amount("kept-memory") * 2**10, self._amount("kept-threads"), self._amount("kept-files"))
+
+    def listed_services(self) -> None:
+        self._leak(0, self._amount("list-threads"), 0)
+
+    def created_service(self) -> None:
+        self._leak(self._amount("create-memory") * 2**20, 0, 0)
+
+    def heartbeat(self) -> None:
+        bytearray(b"\x01" * int(self._amount("heartbeat-garbage") * 2**20))
 
     def _amount(self, name: str) -> float:
         return self._amounts.get(name, 0)

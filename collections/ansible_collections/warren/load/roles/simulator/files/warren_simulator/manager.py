@@ -63,6 +63,7 @@ class Manager:
         if not options.leader:
             self.store.apply(("server", options.node_id, options.bind_addr))
         self.failed = asyncio.Event()
+        self.service_created = asyncio.Event()
 
     async def commit(self, command: Command) -> None:
         """Commit one command, with the cost model's delay. Raises CommitError on failure."""
@@ -91,9 +92,10 @@ class Manager:
         await self.replica.commit(("server", node_id, address))
         say(f"Successfully added voter {node_id} to cluster")
 
-    def crash(self, text: str) -> t.NoReturn:
-        """Exit the process with the output and exit code of a Go panic."""
-        print(f"{text}\n\ngoroutine 1 [running]:\n(warren-simulator)", file=sys.stderr, flush=True)
+    def crash(self, text: str, function: str = "") -> t.NoReturn:
+        """Exit the process with the output and exit code of a Go panic in ``function``."""
+        stack = f"{function}(...)\n\twarren-simulator/simulated.go:1" if function else "(warren-simulator)"
+        print(f"{text}\n\ngoroutine 1 [running]:\n{stack}", file=sys.stderr, flush=True)
         os._exit(2)
 
     # -- background tasks

@@ -22,6 +22,7 @@ if t.TYPE_CHECKING:
     from .store import Command
 
 ACTIVE = frozenset(("pending", "running"))
+NAP_EVERY = 10  # cycles between two naps of the scheduler-nap defect
 SLICE = 0.05  # seconds of planning after which a tick commits and yields to the API handlers
 
 
@@ -95,7 +96,14 @@ class Scheduler:
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
         self._initial_replicas: dict[str, int] = {}  # first replica count by service id, for the stuck-scale defect
+        self._passes = 0
         self._turn = 0  # round-robin counter that breaks ties between nodes if the `placement` repair is enabled
+
+    async def run_eagerly(self) -> None:
+        """Run a cycle after each create, for the eager-scheduler defect."""
+        while await self._manager.service_created.wait():
+            self._manager.service_created.clear()
+            await self.tick()
 
     async def tick(self) -> None:
         """Run one cycle: create missing containers and shut down surplus ones, for every service."""
@@ -107,6 +115,7 @@ class Scheduler:
         node_ids = [node.id for node in store.nodes if node.role in roles and node.status == "ready"]
         if not node_ids:
             return  # like Warren, create no pending records when no node is ready
+        await self._misbehave()
         planned: list[Command] = []
         slice_start = time.monotonic()
         for service in list(store.services):
@@ -123,6 +132,7 @@ class Scheduler:
             else:
                 spread = "placement" in manager.defects.repairs
                 fewer = int(self._is_older(service, "short-handed"))
+                fewer -= int(manager.defects.switches.get("extra-replica", 0))
                 if "stuck-scale" in manager.defects:
                     fewer += service.replicas - self._initial_replicas.setdefault(service.id, service.replicas)
                 commands = plan_replicated(service, node_ids, containers, spread=spread, fewer=fewer, turn=self._turn)
@@ -132,6 +142,22 @@ class Scheduler:
             else:
                 await self._commit(commands)
         await self._commit(planned)
+
+    async def _misbehave(self) -> None:
+        """Apply the defects that affect a whole cycle."""
+        manager, defects = self._manager, self._manager.defects
+        self._passes += 1
+        if "scheduler-nap" in defects and self._passes % NAP_EVERY == 0:
+            await asyncio.sleep(manager.clock.real(defects.number("scheduler-nap")))
+        if defects.hits("replace", self._passes):
+            services = manager.store.services.records
+            running = [
+                one
+                for one in manager.store.containers
+                if one.desired_state == one.actual_state == "running" and one.service_id in services
+            ]
+            if running:
+                await self._commit([("steer", running[self._passes % len(running)].id, "shutdown", "", "")])
 
     def _is_younger(self, service: t.Any, defect: str) -> bool:
         """Return whether ``defect`` is enabled and the service is younger than the defect's value in seconds."""

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, SERVICE, message
 
 from .raft import CommitError
-from .store import SECOND, field_one, set_time
+from .store import SECOND, field_one, set_time, time_of
 
 if t.TYPE_CHECKING:
     from .manager import Manager
@@ -59,7 +59,7 @@ class Service:
         self.manager = manager
         self.store = manager.store
         self.noun = "task" if manager.dialect is Dialect.TASKS else "container"
-        self.creates = self.updates = self.deletes = self.lists = 0
+        self.creates = self.updates = self.deletes = self.delete_calls = self.lists = 0
         self._lock = asyncio.Lock()  # used by the list-lock and delete-lock defects
         self._undead: set[str] = set()
         self._background: set[asyncio.Task[None]] = set()
@@ -130,6 +130,7 @@ class Service:
         """
         manager = self.manager
         self._get_or_refuse(self.store.nodes, request.node_id, "node")
+        manager.leaks.heartbeat()
         await manager.limits.before_heartbeat(len(request.container_statuses))
         resources = request.available_resources.SerializeToString() if request.HasField("available_resources") else None
         beat: Command = ("beat", request.node_id, time.time_ns(), resources)
@@ -229,6 +230,8 @@ class Service:
                 clone = message("Service").FromString(encoded)
                 clone.id = _new_id()
                 await self._commit(("put", "services", clone.SerializeToString()), "create service")
+            self.manager.leaks.created_service()
+            self.manager.service_created.set()
             if "crash" in defects and self.creates >= defects.number("crash"):
                 asyncio.get_running_loop().call_later(0.05, self.manager.crash, "panic: defect crash (simulated)")
         finally:
@@ -262,6 +265,9 @@ class Service:
         try:
             self._require_leader()
             await self._hold_lock("delete-lock")
+            self.delete_calls += 1
+            if self.manager.defects.hits("lost-delete", self.delete_calls):
+                return _status_response("ok")
             service = self.store.services.get(request.id)
             await self._commit(("delete", "services", request.id), "delete service")
             if service is not None:
@@ -297,6 +303,8 @@ class Service:
 
     async def get_service(self, request: t.Any) -> bytes:
         services = self.store.services
+        if "broken-get" in self.manager.defects:
+            raise Refused("failed to read service: invalid argument")
         if request.id:
             return services.encoded(self._get_or_refuse(services, request.id, "service"))
         if not request.name:
@@ -317,6 +325,11 @@ class Service:
                 pass
         await self.manager.costs.scan(len(services) * (2 if "double-read" in defects else 1))
         self.lists += 1
+        self.manager.leaks.listed_services()
+        if defects.hits("list-crash", self.lists):
+            self.manager.crash("panic: assignment to entry in nil map (simulated)", "api.(*Server).ListServices")
+        if "newest-missing" in defects:
+            return services.join(sorted(services, key=lambda service: time_of(service.created_at))[:-1])
         if defects.hits("empty-list", self.lists):
             return b""
         if defects.hits("short-list", self.lists):
@@ -413,6 +426,8 @@ class Service:
 
     async def list_containers(self, request: t.Any) -> bytes:
         containers = self.store.containers
+        if "slow-containers" in self.manager.defects:
+            await asyncio.sleep(self.manager.defects.number("slow-containers") / 1000)
         await self.manager.costs.scan(len(containers))
         if request.service_id:
             return containers.join(containers.of_service(request.service_id))

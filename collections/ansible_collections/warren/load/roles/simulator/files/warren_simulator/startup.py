@@ -187,9 +187,10 @@ async def _run_manager(manager: Manager, identity: certificates.Identity | None)
         await manager.costs.scan(len(manager.store.services) * len(manager.store.containers), loop=True)
         metrics.collect(manager.metrics, manager)
 
-    every = manager.clock.every
+    every, scheduler = manager.clock.every, Scheduler(manager)
+    period = manager.defects.timer("scheduler-tick", timers.SCHEDULER_TICK)
     loops = [
-        every(manager.defects.timer("scheduler-tick", timers.SCHEDULER_TICK), Scheduler(manager).tick),
+        scheduler.run_eagerly() if "eager-scheduler" in manager.defects else every(period, scheduler.tick),
         every(manager.defects.timer("reconciler-tick", timers.RECONCILER_TICK), Reconciler(manager).tick),
         every(timers.METRICS_TICK, collect),
     ]

@@ -52,6 +52,7 @@ class FakeManager:
         self.limits = Limits(self.defects, self.store, self.clock)
         self.replica = FakeReplica()
         self.commits = []
+        self.service_created = asyncio.Event()
 
     async def commit(self, command):
         if not self.replica.is_leader:

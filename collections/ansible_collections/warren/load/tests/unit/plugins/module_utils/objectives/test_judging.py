@@ -427,7 +427,7 @@ def test_each_number_says_what_it_is_worth_and_what_decided():
 
 def test_objectives_that_are_switched_off_are_named():
     result = judged({"create": {"failed": 0}}, [FAILED, {**LATENCY, "disabled": True}])
-    assert result["summary"] == "pass: 1 of 2 objectives passed, 1 was not judged"
+    assert result["summary"] == "pass: 1 of 1 objectives passed"
     assert result["judgements"][1]["note"] == "switched off in the objectives file"
 
 

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLe
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+from ansible_collections.warren.load.tests.support.lookups import look_up
 
 RUN_ID = "20261123-120102-4f1a"
 OTHER_RUN_ID = "20261122-101010-00aa"
@@ -58,6 +59,7 @@ class DoubleClient:
     def __init__(self, cluster: DoubleCluster, name: str) -> None:
         self.cluster = cluster
         self.name = name
+        self.dialect = cluster.dialect
 
     def raw(self, method: str) -> t.Any:
         async def call(request: bytes, timeout: float) -> bytes:
@@ -69,7 +71,7 @@ class DoubleClient:
         return DoubleLeanClient(self.cluster)
 
     async def call(self, method: str, request: t.Any = None, timeout: float = 10.0) -> t.Any:
-        return self.cluster.answer(method)
+        return look_up(self.cluster, method, request) or self.cluster.answer(method)
 
 
 class DoubleCluster:

@@ -163,14 +163,14 @@ def test_one_too_many_does_not_stand_in_for_one_that_is_missing(run_phase, clust
     assert (measured["running"], measured["not_running"], measured["settled"]) == (4, 1, False)
 
 
-def test_an_acknowledged_service_that_is_lost_is_still_expected(run_phase, cluster):
+def test_an_acknowledged_service_that_is_lost_is_counted_and_not_waited_for(run_phase, cluster):
     create_services(run_phase, services=2, replicas=1)
     lost, kept = cluster.services.values()
     del cluster.services[lost.id]
     cluster.add_container(kept)
     measured = run_phase(await_containers, OPTIONS, deadline=0.1).measurements
-    assert (measured["expected"], measured["running"], measured["settled"]) == (2, 1, False)
-    assert "1 acknowledged service cannot be found on the cluster any more." in measured["missing"]
+    assert (measured["expected"], measured["running"], measured["settled"]) == (1, 1, True)
+    assert measured["lost"] == 1
 
 
 def test_what_runs_at_the_first_look_is_known_to_within_its_whole_time(run_phase, cluster):

@@ -168,4 +168,4 @@ def test_what_a_look_saw_may_have_been_so_since_the_one_before():
 
 def test_without_a_measured_period_none_is_assumed():
     (p99,) = await_report.by_ticks({"p99": number(17.0, "s", 150, 16.9, 17.1)}, 1).values()
-    assert (p99["low"], p99["high"], p99["coverage"]) == (None, None, "1 tick")
+    assert (p99["low"], p99["high"], p99["coverage"]) == (None, None, "1 pass")

@@ -325,15 +325,15 @@ def test_no_fleet_no_signal(run_phase, cluster, monkeypatch):
 
 
 def test_whatever_extends_the_deadline_shows_in_the_progress(run_phase, cluster, monkeypatch):
-    """The controller gives up on a text that stays the same."""
-    texts, update = [], status.Status.update
+    """The controller gives up on a status that stays the same."""
+    counts, update = [], status.Status.update
 
     def noting(self, done, total, unit, text, *, now):
-        texts.append(text)
+        counts.append((done, total, text))
         update(self, done, total, unit, text, now=now)
 
     monkeypatch.setattr(status.Status, "update", noting)
     fill(cluster, services=1, replicas=1)
     ticking(cluster)
     run_phase(cleanup, OPTIONS)
-    assert {f"1 of 1 services deleted, 0 of 1 records gone, step {step} of 8" for step in (5, 6, 7)} <= set(texts)
+    assert {(step, 8, "1 of 1 services deleted, 0 of 1 records gone") for step in (5, 6, 7)} <= set(counts)

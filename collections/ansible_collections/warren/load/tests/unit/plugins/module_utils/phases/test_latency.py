@@ -83,8 +83,8 @@ def test_errors_are_counted_by_text(run_phase, cluster):
     measured = run_phase(latency, latency.Options(RUN_ID, calls=20, rate=1000.0)).measurements
     assert measured["errors"] == {"ListServices: connection refused (UNAVAILABLE)": 2}
     assert (measured["ok"], measured["error_count"]) == (18, 2)
-    assert measured["response_time"]["max"]["n"] == measured["send_lag"]["max"]["n"] == 20
-    assert measured["service_time"]["max"]["n"] == 18
+    assert measured["send_lag"]["max"]["n"] == 20
+    assert measured["response_time"]["max"]["n"] == measured["service_time"]["max"]["n"] == 18
 
 
 @pytest.mark.parametrize("refused", [1, 3])
@@ -127,17 +127,17 @@ def failing(cluster):
     return let
 
 
-def test_calls_that_time_out_are_the_slowest_and_not_left_out(run_phase, failing):
-    """Of 1000 calls 50 had no answer: p99 was 6 ms, and passed."""
+def test_calls_that_time_out_are_missing_and_prevent_a_pass(run_phase, failing):
     failing(lambda number: number % 20 == 1)
     ran = run_phase(latency, latency.Options(RUN_ID, calls=400, rate=2000.0))
     p99 = ran.measurements["response_time"]["p99"]
-    assert (p99["value"], p99["at_least"], p99["high"]) == (10_000, True, None)
-    assert ran.measurements["response_time"]["max"]["at_least"]
-    assert "at_least" not in ran.measurements["response_time"]["p50"]
+    assert (p99["n"], p99["missing"], p99["worst"]) == (360, 40, None)
+    assert p99["value"] < 10_000
+    assert ran.measurements["response_time"]["p50"]["worst"] is not None
     rows = judged(ran)
-    assert {rows[name]["verdict"] for name in ("api-latency-p99", "calls-answered", "list-average")} == {"fail"}
-    assert rows["api-latency-p99"]["shown"].startswith("≥ 10000 ms")
+    assert rows["calls-answered"]["verdict"] == "fail"
+    assert "pass" not in {rows[name]["verdict"] for name in ("api-latency-p99", "list-average")}
+    assert "40 more not answered" in rows["api-latency-p99"]["shown"]
 
 
 def test_a_hopeless_measurement_stops_and_keeps_its_proof(run_phase, failing):
@@ -148,7 +148,7 @@ def test_a_hopeless_measurement_stops_and_keeps_its_proof(run_phase, failing):
     assert ran.reporter.ended_early is None
     assert "to send all calls anyway, set warren_load_give_up=false" in ran.reporter.problems[0]
     rows = judged(ran)
-    assert (rows["api-latency-p99"]["verdict"], rows["calls-answered"]["verdict"]) == ("fail", "fail")
+    assert (rows["api-latency-p99"]["verdict"], rows["calls-answered"]["verdict"]) == ("not judged", "fail")
 
 
 def test_a_pass_needs_the_load_that_was_planned(run_phase, failing):

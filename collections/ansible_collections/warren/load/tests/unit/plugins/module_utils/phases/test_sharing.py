@@ -174,7 +174,7 @@ def test_the_replies_of_the_other_generators_are_checked(share):
         own.end("")
 
     measured, _reporter = share(latency, options(), third=garbled)
-    assert (measured["replies"]["wrong"], measured["error_count"], measured["generators"][2]["ok"]) == (2, 2, 64)
+    assert (measured["replies"]["wrong"], measured["error_count"], measured["generators"][2]["ok"]) == (2, 0, 66)
 
 
 def test_nobody_waits_for_a_step_that_has_ended(tmp_path):

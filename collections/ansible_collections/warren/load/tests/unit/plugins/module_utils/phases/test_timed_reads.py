@@ -12,6 +12,7 @@ import time
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
@@ -103,15 +104,17 @@ def test_a_scenario_with_faults_that_is_judged_as_load_does_not_judge_them(run_p
     assert verdict({"create": run_phase(create, options()).measurements}, "reads-during-create-p99") == "not judged"
 
 
-def test_failed_reads_fail_the_objective_and_not_the_phase(run_phase, monkeypatch):
+def test_refused_reads_are_counted_and_do_not_fail_the_phase(run_phase, monkeypatch):
     async def refuse(_request):
         raise Rejected("busy")
 
     monkeypatch.setattr(DoubleLeanClient, "raw", lambda *_arguments: refuse)
-    ran = run_phase(create, options())
+    with call_times.recording() as calls:
+        ran = run_phase(create, options())
+    assert calls.counts()["ListServices"]["refused"] == {"busy (UNKNOWN)": ran.measurements["reads"]["calls"]}
     assert (ran.measurements["created"], ran.reporter.ended_early) == (3, None)
     assert ran.measurements["reads"]["ok"] == 0
-    assert verdict({"create": ran.measurements}, "reads-during-create-p99") == "fail"
+    assert verdict({"create": ran.measurements}, "reads-during-create-p99") == "not judged"
 
 
 @pytest.mark.parametrize(("leader", "lag"), [("manager-1", 0.0), ("manager-2", None)])

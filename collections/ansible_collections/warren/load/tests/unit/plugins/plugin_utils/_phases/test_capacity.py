@@ -81,7 +81,7 @@ def test_a_busy_host_does_not_excuse_memory():
         ((size(500), size(520, SLOW)), {}, ("pass", "pass", "not judged"), True),
         ((size(400), size(570, SLOW)), {}, ("pass", "inconclusive", "not judged"), False),
         ((size(4000), size(4400, GENERATOR)), {}, ("pass", "pass", "pass"), True),
-        ((size(100),), {"max_size": 100}, ("pass", "not judged", "not judged"), True),
+        ((size(100),), {"max_size": 100}, ("pass", "inconclusive", "not judged"), False),
         ((size(1, SLOW),), {}, ("fail", "fail", "not judged"), False),
         ((size(1, GENERATOR),), {}, ("not judged",) * 3, False),
         ((), {}, ("not judged",) * 3, False),

@@ -216,11 +216,22 @@ def test_what_goes_wrong_is_one_sentence(screen, last, reason):
 
 def test_the_time_left_does_not_count_the_warm_up(screen):
     counts = [0] * 20 + list(range(1, 30))
-    polls = [seen(json.dumps({"text": f"{done} calls", "done": done, "total": 100}), STUB) for done in counts]
+    status = {"total": 100, "unit": "calls"}
+    polls = [seen(json.dumps({"text": f"{done} calls", "done": done, **status}), STUB) for done in counts]
     Action([*polls, seen("", '{"changed": true}')]).run()
     done, minutes, seconds = map(int, re.findall(r"\d+", screen[2]))
     assert screen[2].endswith(" left")
     assert 60 * minutes + seconds == pytest.approx(100 - done, abs=1)  # one call a second
+
+
+@pytest.mark.parametrize("unit", ["containers", "steps", "records", "rollouts"])
+def test_a_wait_for_warren_shows_no_time_left(screen, unit):
+    polls = [
+        seen(json.dumps({"text": f"{done} done", "done": done, "total": 100, "unit": unit}), STUB) for done in range(50)
+    ]
+    Action([*polls, seen("", '{"changed": true}')]).run()
+    assert len(screen) > 2
+    assert not any(line.endswith(" left") for line in screen)
 
 
 def test_a_host_that_is_away_for_a_while_does_no_harm(screen):

@@ -174,7 +174,7 @@ def test_notes():
     assert "No worker is ready" in notes(workers=0)
     assert "heartbeats may miss their deadline" in notes(services=1000)
     assert "miss their deadline" not in notes(services=1000, costs="ideal")
-    assert "it can fail but not pass" in notes(latency_calls=100)
+    assert "the slowest is judged instead" in notes(latency_calls=100)
     assert "API latency p99 can fail but not pass: measuring for 4 s is" in notes(latency_rate=250.0)
     assert "API latency p99 can fail" not in notes()
     assert "Memory growth is not judged" in notes()

@@ -70,7 +70,7 @@ def test_latency_equals_the_samples(run):
     run.csv("cleanup-deletes-samples", "origin_unix_s,service_id,sent_s,done_s,error", f"{ZERO + 20},a,0,0.04,")
     found = run.charts()
     assert plotted(found["latency"], "p50") == {3.5: 250, 10.5: 50}
-    assert plotted(found["latency"], "p99") == {3.5: 250, 10.5: 99}
+    assert plotted(found["latency"], "max") == {3.5: 250, 10.5: 100}
     assert plotted(found["latency"], "failed") == {12.5: 5000}
     assert plotted(found["latency"], "slowest delete") == {20.5: 40}
     assert plotted(found["calls"], "reads") == {3.5: 1, 10.5: 100}
@@ -85,10 +85,10 @@ def test_latency_equals_the_samples(run):
 
 def test_the_distribution_shows_the_limits_that_were_judged(run):
     run.csv("latency-samples", CALLS, *reads())
-    objective = {"id": "api-latency-p99", "statistic": "p99", "limit": 80, "unit": "ms"}
+    objective = {"id": "api-latency-p99", "statistic": "max", "limit": 80, "unit": "ms"}
     run.document["judgement"] = {"objectives": [objective]}
     assert plotted(run.charts()["distribution"], "limits on reads") == {100: 80}
-    assert "p99 first exceeded 80 ms at 10 s" in run.charts()["latency"].summary
+    assert "max first exceeded 80 ms at 10 s" in run.charts()["latency"].summary
 
 
 def test_a_follower_that_refuses_a_probe_is_no_error(run):

@@ -1,0 +1,133 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Count and time the calls of each RPC. PRIVATE to the collection.
+
+The counts are nested dictionaries of integers, so that those of several steps and processes can be added up.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import contextvars
+import math
+import time
+import typing as t
+from collections import Counter, defaultdict
+
+from .errors import NotFound, NotLeader, WarrenError, is_transient
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Iterator, Mapping
+
+BUCKETS = 25  # histogram buckets per factor of e, so each bucket is 4 % wide
+SHORTEST = 1e-3  # ms
+# The status codes of calls that timed out or lost their connection, as they end an error message.
+TRANSIENT = ("(DEADLINE_EXCEEDED)", "(UNAVAILABLE)", "(CANCELLED)", "(INTERNAL)")
+MOST_TEXTS = 10  # maximum number of distinct error messages per RPC
+
+
+class Counts(t.TypedDict):
+    """The calls of one RPC.
+
+    ``answered`` is a histogram: see milliseconds(). ``failed`` counts the other calls by error message. ``refused``
+    counts the subset that Warren answered with a permanent error, except those that their phase reports itself.
+    ``wrong`` counts the polls whose reply was wrong, by defect.
+    """
+
+    answered: dict[str, int]
+    failed: dict[str, int]
+    refused: dict[str, int]
+    wrong: dict[str, int]
+
+
+class CallTimes:
+    """Collects the Counts of each RPC."""
+
+    def __init__(self) -> None:
+        self._answered: dict[str, Counter[int]] = defaultdict(Counter)
+        self._failed: dict[str, Counter[str]] = defaultdict(Counter)
+        self._refused: dict[str, Counter[str]] = defaultdict(Counter)
+        self._wrong: dict[str, Counter[str]] = defaultdict(Counter)
+
+    def add(self, method: str, seconds: float, error: WarrenError | None = None) -> None:
+        """Record one call. "Not found" and a redirect to the leader count as answers."""
+        if error is None or isinstance(error, (NotFound, NotLeader)):
+            self._answered[method][_bucket(1e3 * seconds)] += 1
+        else:
+            self.add_failure(method, error)
+
+    def add_failure(self, method: str, error: WarrenError) -> None:
+        _count(self._failed[method], str(error), 1)
+        if not is_transient(error):
+            _count(self._refused[method], str(error), 1)
+
+    def add_many(self, method: str, times: Iterable[float], errors: Mapping[str, int], *, judged: bool = True) -> None:
+        """Record calls that were timed elsewhere: the ms of each answered call, and the count of each error.
+
+        ``judged`` means that an objective of their phase counts the errors.
+        """
+        self._answered[method].update(map(_bucket, times))
+        for text, count in errors.items():
+            _count(self._failed[method], text, count)
+            if not judged and not text.endswith(TRANSIENT) and text.endswith(")"):
+                _count(self._refused[method], text, count)
+
+    def add_wrong(self, method: str, defect: str) -> None:
+        """Record that the reply to an earlier call has turned out to be wrong."""
+        _count(self._wrong[method], defect, 1)
+
+    def counts(self) -> dict[str, Counts]:
+        return {
+            method: {
+                "answered": {str(bucket): count for bucket, count in self._answered[method].items()},
+                "failed": dict(self._failed[method]),
+                "refused": dict(self._refused[method]),
+                "wrong": dict(self._wrong[method]),
+            }
+            for method in sorted({*self._answered, *self._failed})
+        }
+
+
+_current: contextvars.ContextVar[CallTimes | None] = contextvars.ContextVar("call_times", default=None)
+
+
+@contextlib.contextmanager
+def recording() -> Iterator[CallTimes]:
+    """Collect the calls of the block, including those of the tasks that it starts."""
+    times = CallTimes()
+    token = _current.set(times)
+    try:
+        yield times
+    finally:
+        _current.reset(token)
+
+
+def current() -> CallTimes:
+    """Return the collector of the innermost recording() block. Outside such a block, calls are discarded."""
+    return _current.get() or CallTimes()
+
+
+@contextlib.contextmanager
+def timing(method: str) -> Iterator[None]:
+    """Record the single call that the block makes."""
+    started = time.monotonic()
+    try:
+        yield
+    except WarrenError as error:
+        current().add(method, time.monotonic() - started, error)
+        raise
+    current().add(method, time.monotonic() - started)
+
+
+def milliseconds(bucket: str) -> float:
+    """Return the time that a histogram bucket stands for, rounded to the two digits that it can resolve."""
+    return float(f"{math.exp(int(bucket) / BUCKETS):.2g}")
+
+
+def _bucket(ms: float) -> int:
+    return round(math.log(max(SHORTEST, ms)) * BUCKETS)
+
+
+def _count(counts: Counter[str], text: str, times: int) -> None:
+    counts[text if text in counts or len(counts) < MOST_TEXTS else "other errors"] += times

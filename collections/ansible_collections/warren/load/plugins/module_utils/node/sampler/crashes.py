@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Extract the message and the top of the stack from a Go program's crash output.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import re
+
+MOST_FRAMES = 3
+_MESSAGE = re.compile(r"(panic|fatal error): ")
+_GOROUTINE = re.compile(r"goroutine \d+ .*\[.*\]:$")
+_PLACE = re.compile(r"\s+\S*?([^/\s]+\.go:\d+)")
+_RUNTIME = ("runtime.", "runtime/", "internal/", "panic(", "sync.", "created by ")
+
+
+class Crash:
+    """Reads a log line by line. ``lines`` has the first crash's message, then frames as ``function (file:line)``."""
+
+    def __init__(self) -> None:
+        self.lines: list[str] = []
+        self._goroutines = 0
+        self._function = ""
+
+    @property
+    def reading(self) -> bool:
+        """Whether a crash has begun, and more of its stack is wanted."""
+        return 0 < len(self.lines) <= MOST_FRAMES and self._goroutines < 2
+
+    def add(self, line: str) -> None:
+        if not self.lines:
+            self.lines += [line] if _MESSAGE.match(line) else []
+        elif _GOROUTINE.match(line):
+            self._goroutines += 1
+        elif self._goroutines and (place := _PLACE.match(line)):
+            if not self._function.startswith(_RUNTIME):
+                name = self._function.rpartition("(")[0].rpartition("/")[2]
+                self.lines.append(f"{name} ({place[1]})")
+        else:
+            self._function = line

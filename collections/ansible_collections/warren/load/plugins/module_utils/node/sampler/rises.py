@@ -1,0 +1,54 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Detect goroutines, open files and memory that keep rising, even in a run that is too short for a trend.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from .figures import MEGABYTE
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from .series_files import Series
+
+LEAST_COUNT = 20  # a healthy manager's goroutines and open files vary by less than this
+LEAST_MEMORY = 16.0  # MB
+LAST_SECONDS = 8.0  # a count must have stayed high for this long at the end, so that calls in flight do not count
+PARTS = 4
+
+
+def of_manager(
+    series: Series, goroutines: Sequence[float | None], window: tuple[float | None, float | None]
+) -> dict[str, dict[str, float]]:
+    """Return ``{first, last}`` for each resource that rose. ``goroutines`` has a value for each sample of ``series``.
+
+    Counts are compared over the whole run. Memory grows with the load, so it is compared only in the steady ``window``.
+    """
+    own = [index for index, process in enumerate(series.identities) if process == series.identities[-1]]
+    found = {}
+    for name, values in (("goroutines", goroutines), ("open_files", series.open_files)):
+        known = [(series.times[index], value) for index in own if (value := values[index]) is not None]
+        if (
+            known
+            and min(value for now, value in known if now >= known[-1][0] - LAST_SECONDS) >= known[0][1] + LEAST_COUNT
+        ):
+            found[name] = {"first": float(known[0][1]), "last": float(known[-1][1])}
+    begin, end = window
+    steady = [
+        series.private[index] / MEGABYTE
+        for index in own
+        if begin is not None and begin <= series.times[index] <= (end or series.times[-1])
+    ]
+    if len(steady) >= 2 * PARTS:
+        # The minimum of each part ignores the sawtooth of the garbage collector.
+        floors = [min(steady[part * len(steady) // PARTS : (part + 1) * len(steady) // PARTS]) for part in range(PARTS)]
+        steps = [later - before for before, later in zip(floors, floors[1:])]
+        if min(steps) >= LEAST_MEMORY / (2 * PARTS) and sum(steps) >= LEAST_MEMORY:
+            found["memory"] = {"first": round(steady[0], 1), "last": round(steady[-1], 1)}
+    return found

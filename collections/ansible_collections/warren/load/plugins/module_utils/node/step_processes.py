@@ -1,0 +1,48 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Kill the processes of a user's task that timed out. PRIVATE to the collection.
+
+Ansible stops waiting for such a task, but leaves its processes running. They are found by an environment variable.
+Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import signal
+
+from . import commands, process_table
+
+VARIABLE = "WARREN_LOAD_STEP"
+PASSES = 5  # a process may fork between being listed and being killed
+
+
+def kill(step: str, seconds: float) -> int:
+    """Kill the processes of ``step`` that started in the last ``seconds``, and return how many there were.
+
+    Older ones belong to earlier tasks of the step, which may have started a daemon on purpose.
+    """
+    killed: set[int] = set()
+    for _pass in range(PASSES):
+        found = {pid for pid in _marked(f"{VARIABLE}={step}") if (process_table.age(pid) or 0.0) <= seconds} - killed
+        for pid in found:
+            with contextlib.suppress(OSError):
+                os.kill(pid, signal.SIGKILL)
+        if not found:
+            break
+        killed |= found
+    return len(killed)
+
+
+def _marked(entry: str) -> list[int]:
+    """Return the visible processes whose environment has this entry."""
+    if not process_table.has_proc():
+        rows = (row.split() for row in commands.output(["ps", "-axwwE", "-o", "pid=,command="]).splitlines())
+        return [int(row[0]) for row in rows if entry in row]
+    found = []
+    for pid in process_table.pids():
+        with contextlib.suppress(OSError), open(os.path.join(process_table.PROC, str(pid), "environ"), "rb") as stream:
+            found += [pid] if entry.encode() in stream.read().split(b"\0") else []
+    return found

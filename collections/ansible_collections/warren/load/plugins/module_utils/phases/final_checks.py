@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The checks that end every run, just before and after its services are deleted. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import time
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
+
+from . import invariants, lost_writes, read_checks
+from .observing import ELECTION, nanoseconds
+from .record_watch import Changes
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+    from .messages import ContainerRecord, ServiceRecord
+    from .reply_checks import ReplySummary
+
+EDITED_AFTER = 100_000_000  # ns; Warren reads the clock twice when it creates a service
+
+
+class FinalChecks:
+    """Call before_deletes() with the last poll of the load, and measurements() once the services are deleted."""
+
+    def __init__(self, cluster: Cluster, reporter: Reporter) -> None:
+        self._cluster = cluster
+        self._reporter = reporter
+        self._wanted: Counter[str] = Counter()
+        self._edited: set[str] = set()
+        self._replies: ReplySummary | None = None
+        self.polled_at = 0.0
+
+    async def before_deletes(self, services: Iterable[ServiceRecord], containers: Iterable[ContainerRecord]) -> None:
+        """Journal the state of the containers, find lost writes, and call each read RPC."""
+        self.polled_at, services = time.time(), list(services)
+        records = [one for one in containers if run_id_of(one.service_name)]
+        Changes(self._reporter).take(records, self.polled_at)
+        self._wanted = Counter(one.service_id for one in records if one.desired_state == "running")
+        self._edited = {
+            one.id for one in services if nanoseconds(one.updated_at) > nanoseconds(one.created_at) + EDITED_AFTER
+        }
+        listed = {one.id for one in services}
+        await lost_writes.find(self._cluster, self._reporter, listed, self.polled_at)
+        try:
+            _name, leader = await self._cluster.leader(max(1.0, min(ELECTION, self._reporter.time_left() / 2)))
+        except WarrenError as error:
+            self._reporter.problems.append(f"the read RPCs were not checked ({error})")
+        else:
+            kept = [one for one in records if one.service_id in listed]
+            self._replies = await read_checks.check(leader, self._reporter, services, kept)
+
+    def measurements(self) -> dict[str, object]:
+        path, damaged = self._reporter.journal.path, Tally()
+        found = invariants.check(journal.read(path, damaged.of(path.name)), self._wanted, self.polled_at, self._edited)
+        return {"invariants": {**found, "unreadable": damaged.rows()}, "replies": self._replies}

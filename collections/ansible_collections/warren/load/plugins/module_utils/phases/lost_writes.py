@@ -1,0 +1,83 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the acknowledged creates and deletes that had no effect. PRIVATE to the collection.
+
+A list that contradicts the journal may be a wrong reply or the result of a lost write. The leader's GetService decides.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import math
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+
+from .expected_services import LOST, UNDELETED, Expected
+
+if t.TYPE_CHECKING:
+    from collections.abc import Collection, Iterable, Mapping
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+LEADER_TIMEOUT = 1.0
+TIMEOUT = 5.0  # seconds for each GetService
+
+
+def journaled(events: Iterable[Mapping[str, t.Any]]) -> dict[str, str]:
+    """Return the names of the services whose create is known to be lost, by id."""
+    return {key: name for event in events if event.get("event") == LOST for key, name in event["services"].items()}
+
+
+async def look(cluster: Cluster, reporter: Reporter) -> None:
+    """List the leader's services, and journal the lost writes. Do nothing if the leader does not answer."""
+    asked = time.time()
+    with contextlib.suppress(WarrenError):
+        _name, leader = await cluster.leader(LEADER_TIMEOUT)
+        await find(cluster, reporter, {one.id for one in (await leader.call("ListServices")).services}, asked)
+
+
+async def find(cluster: Cluster, reporter: Reporter, listed: Collection[str], listed_at: float) -> None:
+    """Journal the lost writes that a list of service ids reveals.
+
+    ``listed_at`` is the Unix time at which the list was requested. Writes that were in flight since then are ignored.
+    """
+    services = Expected(journal.read(reporter.journal.path)).services.values()
+    absent = [one for one in services if one.id not in listed and one.acknowledged < listed_at]
+    suspects = {
+        LOST: [one for one in absent if one.delete_sent == math.inf],
+        UNDELETED: [one for one in services if one.id in listed and one.deleted < listed_at],
+    }
+    confirmed: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}
+    try:
+        for kind, ones in suspects.items():
+            for one in ones:
+                if await _exists(cluster, one.id) == (kind == UNDELETED):
+                    confirmed[kind][one.id] = one.name
+                if reporter.stopped():
+                    break
+    except WarrenError as error:  # without an answer, the list counts as a wrong reply
+        reporter.retries[str(error)] += 1
+    if confirmed[LOST]:
+        # A step beside this one may have deleted a service in the meantime.
+        now = Expected(journal.read(reporter.journal.path)).services
+        confirmed[LOST] = {
+            one: name for one, name in confirmed[LOST].items() if one in now and now[one].delete_sent > time.time()
+        }
+    for kind, names in confirmed.items():
+        if names:
+            reporter.event(kind, services=names)
+
+
+async def _exists(cluster: Cluster, service_id: str) -> bool:
+    _name, leader = await cluster.leader(LEADER_TIMEOUT)
+    try:
+        await leader.call("GetService", message("GetServiceRequest")(id=service_id), TIMEOUT)
+    except NotFound:
+        return False
+    return True

@@ -1,0 +1,61 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Kill the processes of a user's task that timed out."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _kill_step
+short_description: Kill the processes of a task that timed out
+version_added: 0.3.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+extends_documentation_fragment:
+  - warren.load.attributes
+attributes:
+  check_mode:
+    description: The module is skipped in check mode.
+    support: none
+options:
+  step:
+    description: The value that the task's processes have in the environment variable C(WARREN_LOAD_STEP).
+    type: str
+    required: true
+  seconds:
+    description: Processes that are older than this many seconds are spared.
+    type: float
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Kill the processes of the task
+  warren.load._kill_step:
+    step: 20261123-120102-4f1a/backup
+    seconds: 310
+"""
+
+RETURN = r"""
+killed:
+  description: The number of processes that were killed.
+  returned: always
+  type: int
+  sample: 2
+"""
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.warren.load.plugins.module_utils.node import step_processes
+
+
+def main() -> None:
+    module = AnsibleModule({"step": {"type": "str", "required": True}, "seconds": {"type": "float", "required": True}})
+    killed = step_processes.kill(module.params["step"], module.params["seconds"])
+    module.exit_json(changed=bool(killed), killed=killed)
+
+
+if __name__ == "__main__":
+    main()

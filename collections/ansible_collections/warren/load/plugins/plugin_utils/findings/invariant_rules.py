@@ -1,0 +1,90 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about what must hold in every run: stable containers, applied writes, working RPCs, and no leaks."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    counts_at,
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import GENERATOR
+
+from .evidence import Evidence, Finding, listed
+
+# An RPC is slow beyond these ms, for (its median, its slowest calls): the limits of the latency objectives.
+SLOW_READ, SLOW_WRITE = (100.0, 1000.0), (500.0, 2000.0)
+_RISES = {"goroutines": "goroutines", "open_files": "open files", "memory": "MB of memory"}
+
+
+def containers(evidence: Evidence) -> Iterator[Finding]:
+    if not evidence.count("invariants.containers_changed"):
+        return
+    ended, extra = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra"))
+    parts = [f"{many(ended, 'container')} stopped or failed before the service was deleted"] if ended else []
+    if extra:
+        parts.append(f"Warren created {many(extra, 'container')} beyond the services' replicas")
+    examples = texts_at(evidence.measurements, "invariants.examples.containers")
+    if parts:
+        yield Finding("containers-changed", "problem", ", and ".join(parts), f"For example, {examples[0]}.")
+
+
+def writes(evidence: Evidence) -> Iterator[Finding]:
+    for kind, key, effect in (("create", "lost", "does not exist"), ("delete", "undeleted", "still existed")):
+        if count := evidence.count(f"invariants.{kind}s_lost"):
+            names = texts_at(evidence.measurements, f"invariants.examples.{key}")
+            sentence = f"Warren acknowledged {many(count, kind)} without effect"
+            yield Finding(f"writes-{key}", "problem", sentence, f"For example, {names[0]} {effect}." if names else "")
+
+
+def rpcs(evidence: Evidence) -> Iterator[Finding]:
+    """Report the RPCs that refused calls or were slow, except those that an objective already covers."""
+    judged = {*tree_at(evidence.measurements, "latency.mix"), *tree_at(evidence.measurements, "throughput.mix")}
+    overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # slow calls are then expected
+    for row in evidence.table("rpcs.rows"):
+        method, own = text_at(row, "method"), row["caller"] == GENERATOR
+        calls = many(count_at(row, "calls") or 0, "call") + ("" if own else " from hollow workers")
+        unreported = own and row["failed"] and not overloaded and method not in (*judged, "CreateService")
+        if row["refused"] or unreported:
+            errors = listed({text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()})
+            sentence = f"{method} failed in {row['failed']} of {calls}{errors}"
+            yield Finding(f"rpc-refused-{method}", "problem" if row["refused"] else "note", sentence)
+        if not (own and method in judged) and (slow := _slowness(row, tail=not overloaded)):
+            yield Finding(f"rpc-slow-{method}", "warning", f"{method} took {slow} of {calls}")
+
+
+def _slowness(row: Measurements, *, tail: bool) -> str:
+    """Describe the time that makes an RPC slow, or return ""."""
+    usual, worst = SLOW_WRITE if row["write"] else SLOW_READ
+    median, p99, largest = (value_at(row, name) or 0.0 for name in ("p50", "p99", "max"))
+    if median > usual:
+        return f"{quantity(median, 'ms')}, as the median"
+    if tail and (p99 or largest) > worst:
+        return f"{quantity(p99 or largest, 'ms')}, as the {'p99' if p99 else 'slowest'}"
+    return ""
+
+
+def leaks(evidence: Evidence) -> Iterator[Finding]:
+    """Report the resources of a manager that kept rising while it answered calls."""
+    calls = Counter[str]()
+    for row in evidence.table("rpcs.rows"):
+        calls[text_at(row, "method")] += count_at(row, "calls") or 0
+    most = " and ".join(f"{many(count, 'call')} of {name}" for name, count in calls.most_common(2))
+    because = f"The run made {most}." if most else ""
+    for row in evidence.processes("managers"):
+        for name, words in _RISES.items():
+            first, last = (value_at(row, f"rises.{name}.{end}") for end in ("first", "last"))
+            if first is not None and last is not None:
+                when = " while the load was steady" if name == "memory" else " and kept them"
+                sentence = f"{row['name']} went from {number(first)} to {number(last)} {words}{when}"
+                yield Finding(f"rising-{name.replace('_', '-')}", "warning", sentence, because)

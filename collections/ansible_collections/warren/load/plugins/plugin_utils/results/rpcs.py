@@ -1,0 +1,83 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Add up the calls of all steps and hollow workers into ``measurements.rpcs``. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+from collections import Counter
+from collections.abc import Iterable
+
+from ansible_collections.warren.load.plugins.module_utils.api.call_times import milliseconds
+from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS
+from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import nearest_rank
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import PERCENTILES, supports
+
+from .measurement import counts_at, tree_at
+from .model import Measurements
+
+GENERATOR, WORKERS = "generator", "hollow workers"
+FEWEST_SILENT = 2  # a read RPC counts as broken if it answered none of this many calls
+
+
+class RpcRow(t.TypedDict):
+    """The calls of one RPC by one kind of caller. Times are in ms, and describe the answered calls."""
+
+    method: str
+    caller: str
+    write: bool
+    calls: int
+    failed: int
+    refused: int
+    errors: dict[str, int]
+    p50: float | None
+    p99: float | None  # None with too few calls
+    max: float | None
+
+
+def measured(records: Iterable[object], hollow: Measurements, *, faults: bool = False) -> Measurements:
+    """Return a row for each RPC and caller, and the number of refused calls. Return {} if no call was counted."""
+    rows = [*_rows(GENERATOR, [tree_at(one, "rpcs") for one in records]), *_rows(WORKERS, [tree_at(hollow, "rpcs")])]
+    for row in rows:
+        # Failed creates have their own objective, except in a run with faults.
+        if row["method"] == "CreateService" and not faults:
+            row["refused"] = 0
+    refusing = [row for row in rows if row["refused"]]
+    refused: Measurements = {"value": sum(row["refused"] for row in refusing), "unit": "calls"}
+    if refusing:
+        refused["example"] = next(iter(refusing[0]["errors"]))
+    return {"rows": rows, "refused": refused} if rows else {}
+
+
+def _rows(caller: str, tables: list[Measurements]) -> Iterable[RpcRow]:
+    for method in sorted({name for table in tables for name in table if name in METHODS}):
+        answered, failed, refused = (
+            sum((Counter(counts_at(table, f"{method}.{key}")) for table in tables), Counter[str]())
+            for key in ("answered", "failed", "refused")
+        )
+        count, write = answered.total(), METHODS[method].write
+        if not count + failed.total():
+            continue
+        silent = not count and not write and failed.total() >= FEWEST_SILENT
+        yield {
+            "method": method,
+            "caller": caller,
+            "write": write,
+            "calls": count + failed.total(),
+            "failed": failed.total(),
+            "refused": failed.total() if silent else refused.total(),
+            "errors": dict([*refused.most_common(), *failed.most_common()]),
+            "p50": _quantile(answered, PERCENTILES["p50"]),
+            "p99": _quantile(answered, PERCENTILES["p99"]) if supports(count, PERCENTILES["p99"]) else None,
+            "max": _quantile(answered, 1.0),
+        }
+
+
+def _quantile(histogram: Counter[str], q: float) -> float | None:
+    left = nearest_rank(histogram.total(), q) if histogram else 0
+    for bucket in sorted(histogram, key=int):
+        left -= histogram[bucket]
+        if left <= 0:
+            return milliseconds(bucket)
+    return None

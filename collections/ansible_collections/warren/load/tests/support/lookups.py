@@ -1,0 +1,26 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The Get RPCs and the filtered lists of a Warren that a test keeps in memory."""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+
+
+def look_up(warren, method, request):
+    """Return the reply to a read that names what it wants, or None for any other read."""
+    if method == "ListContainers" and request is not None:
+        key = "service_id" if request.service_id else "node_id"
+        found = [one for one in warren.containers.values() if getattr(one, key) == getattr(request, key)]
+        return message("ListContainersResponse")(containers=found)
+    if method == "GetClusterInfo" or not method.startswith("Get"):
+        return None
+    noun = method.removeprefix("Get").lower()
+    known = {"service": warren.services.values(), "container": warren.containers.values(), "node": warren.nodes}
+    key = "id" if getattr(request, "id", "") else "name"
+    for one in known.get(noun, ()):
+        if getattr(one, key) == getattr(request, key):
+            return message(f"{method}Response")(**{noun: one})
+    raise NotFound(f"{noun} not found")
