@@ -38,6 +38,8 @@ SLEEP = 1.0  # seconds between checks that ansible-playbook is still running
 class ActionModule(ProgressAction):
     """Runs one stage of a load test, and gives the stage access to Ansible through the interface _run.host.Host."""
 
+    relays_captures = True
+
     def act(self, task_vars: Result) -> Result:
         options = self.validate_argument_spec(SPEC)[1]
         self._task_vars, self._for_ansible = task_vars, Result()
@@ -63,6 +65,8 @@ class ActionModule(ProgressAction):
             loader=self._loader,
             templar=self._templar,
         )
+        if isinstance(action, ProgressAction):
+            action.relays_captures = "limits" in task.args
         try:
             return self._own_keys(
                 action.run(task_vars=self._with_python() if module in NEED_LIBRARIES else self._task_vars)

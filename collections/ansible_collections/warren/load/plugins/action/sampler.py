@@ -7,12 +7,14 @@
 from __future__ import annotations
 
 import re
+import tempfile
 from pathlib import Path
 
 from ansible.errors import AnsibleError
 from ansible.plugins.action import ActionBase
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured
 
 
 class ActionModule(ActionBase):
@@ -24,7 +26,7 @@ class ActionModule(ActionBase):
         """Run the module and fetch its files. A failure to fetch is only noted in `unavailable`."""
         super().run(tmp, task_vars)
         result = dict(self._execute_module(task_vars=task_vars))
-        target = self._task.args.get("fetch_to")
+        target, archive = self._task.args.get("fetch_to"), result.pop("captures", "")
         if not target or not result.get("files"):
             return result
         label = re.sub(r"[^A-Za-z0-9._-]+", "_", str(self._task.args.get("label") or "host"))
@@ -43,4 +45,14 @@ class ActionModule(ActionBase):
                 *result.get("unavailable", []),
                 f"The process samples from {label} were not fetched: {reason}",
             ]
+        if archive:
+            try:
+                with tempfile.TemporaryDirectory(prefix="warren-load-") as temporary:
+                    fetch(self, archive, Path(temporary, "captures.tar"))
+                    result["sites"], errors = captured.analyze(
+                        Path(temporary, "captures.tar"), folder.parent / "profiles"
+                    )
+            except (AnsibleError, OSError) as error:
+                errors = [f"The profiles from {label} were not fetched: {' '.join(str(error).split())}."]
+            result["capture_errors"] = [*result["capture_errors"], *errors]
         return result

@@ -39,6 +39,12 @@ options:
       - The folder for the journal and the samples. Defaults to O(work_dir).
       - Phases that run at the same time must each have their own O(work_dir), but they share this folder.
     type: path
+  limits:
+    description:
+      - The limits of the run's objectives, by id. Only role C(load) should set this option.
+      - If the phase exceeds one, it asks the role to capture profiles. It may then repeat its calls untimed.
+    type: dict
+    version_added: 0.3.0
 attributes:
   check_mode:
     description: Supports check mode, in which it changes nothing.

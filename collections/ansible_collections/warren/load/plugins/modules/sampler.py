@@ -103,6 +103,18 @@ options:
     type: list
     elements: str
     default: []
+  memory_limits:
+    description:
+      - Limits in MB by kind of process. The sampler captures the heap of a process that exceeds its limit.
+      - If there are any limits, it also captures the goroutines or the heap of a manager in which they kept rising.
+    type: dict
+    default: {}
+    version_added: 0.3.0
+  peers:
+    description: The C(host:port) of each manager on another host, by name. The sampler measures the round trip to each.
+    type: dict
+    default: {}
+    version_added: 0.3.0
   steady_from:
     description: The Unix time at which the load became steady. Memory growth is judged from then on.
     type: float
@@ -183,6 +195,8 @@ rows:
     - C(growth), C(open_files_growth) and C(goroutines_growth) are the growth per minute of memory, files and goroutines
       under steady load, or null if the steady load was too short.
     - Managers also have C(metrics), with the C(start), C(end) and C(max) value of each metric.
+    - A manager's C(disk) has C(sync_p50) and C(sync_max) from before the load, and C(free), C(written), C(database) and
+      C(raft_log) in MB. Its C(round_trips) has the ms to each of O(peers).
     - For managers, C(disturbed) is the time spent waiting for a CPU that other programs used, in ms per second, or null
       if unknown. C(stolen) is the hypervisor's steal time in the same unit. C(cpu_wait) is a time series of
       C(disturbed) and C(stolen).
@@ -259,6 +273,20 @@ files:
   type: list
   elements: str
   sample: [/var/lib/warren-load/mine/runs/sampler/resources.csv.gz]
+sites:
+  description: >-
+    The functions that captured profiles point to, as in C(measurements.sites). The profiles are fetched into the folder
+    C(profiles) beside O(fetch_to).
+  returned: with O(fetch_to), if profiles were captured
+  type: list
+  elements: dict
+  sample: [{process: manager-1, kind: heap, function: "manager.(*Manager).CreateService", share: 98.2}]
+capture_errors:
+  description: One message for each reason why a profile could not be captured.
+  returned: with O(state=stopped) and O(run_id)
+  type: list
+  elements: str
+  sample: []
 fetched:
   description: The paths of the compressed time series on the controller, relative to the run's results folder.
   returned: with O(fetch_to)
@@ -299,6 +327,8 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "scrape": {"type": "float", "default": 5.0},
     "seconds": {"type": "float", "default": 3600},
     "images": {"type": "list", "elements": "str", "default": []},
+    "memory_limits": {"type": "dict", "default": {}},
+    "peers": {"type": "dict", "default": {}},
     "steady_from": {"type": "float"},
     "steady_to": {"type": "float"},
     "shortest": {"type": "float", "default": growth_rates.SHORTEST},
@@ -323,7 +353,19 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
     timing = {name: params[name] for name in ("interval", "scrape", "seconds")}
     images = params["images"]
     at_hand = sampler.images_at_hand(images) if images else None
-    pid, replaced = sampler.start(params["dir"], params["run_id"], targets, images=images, at_hand=at_hand, **timing)
+    if not all(isinstance(limit, (int, float)) for limit in params["memory_limits"].values()):
+        raise supervision.SupervisionError("memory_limits: give a number of MB for each kind of process.")
+    peers = {name: str(address) for name, address in params["peers"].items()}
+    pid, replaced = sampler.start(
+        params["dir"],
+        params["run_id"],
+        targets,
+        images=images,
+        at_hand=at_hand,
+        memory_limits=params["memory_limits"],
+        peers=peers,
+        **timing,
+    )
     return {"changed": True, "pid": pid, "ended": replaced, "image_at_hand": at_hand}
 
 

@@ -22,6 +22,8 @@ from .status import Lease, Status
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
+CAPTURE_SECONDS = 10.0
+
 
 class Reporter:
     """Manages one phase's files in ``work_dir``. Use it as ``with Reporter(…) as reporter``.
@@ -53,6 +55,7 @@ class Reporter:
         self.audit: dict[str, t.Any] = {}
         self.returned: dict[str, t.Any] = {}
         self.ended_early: str | None = None
+        self.limits: dict[str, float] = {}  # by objective; a phase that exceeds one asks for profiles
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
@@ -115,6 +118,11 @@ class Reporter:
             yield
         finally:
             self._status.asks = {}
+
+    def request_capture(self, *families: str, seconds: float = CAPTURE_SECONDS) -> None:
+        """Ask for profiles of the managers, to explain these families of objectives. They start a little later."""
+        if self.limits:
+            self._status.request_capture("+".join(families), seconds)
 
     def event(self, event: str, **details: t.Any) -> None:
         """Write one event to the journal synchronously."""

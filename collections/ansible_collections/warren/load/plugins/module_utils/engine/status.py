@@ -42,11 +42,20 @@ class Status:
         self._started = clock()
         self._written = 0.0
         self.asks: dict[str, t.Any] = {}  # the engine's pending request to the controller
+        self._capture: dict[str, object] = {}  # the engine's latest request for profiles
+        self._captures = 0
+        self._progress = (0, 0, "", "")
         self._pid_start = process_table.start_time(os.getpid())
+
+    def request_capture(self, reason: str, seconds: float) -> None:
+        """Ask the controller to have the managers profiled."""
+        self._captures += 1
+        self._capture = {"number": self._captures, "reason": reason, "seconds": seconds}
+        self.update(*self._progress, now=True)
 
     def update(self, done: int, total: int, unit: str, text: str, *, now: bool = False) -> None:
         """Write the phase's progress, at most twice a second unless ``now`` is set. Write errors are ignored."""
-        time_now = self._clock()
+        time_now, self._progress = self._clock(), (done, total, unit, text)
         if not now and 0.0 <= time_now - self._written < STATUS_PERIOD:
             return
         self._written = time_now
@@ -61,6 +70,7 @@ class Status:
             "started": self._started,
             "updated": time_now,
             **({"asks": self.asks} if self.asks else {}),
+            **({"capture": self._capture} if self._capture else {}),
         }
         try:
             with replacing(self._path) as file:

@@ -139,6 +139,13 @@ _PROCESS = Fields(
         ),
         "open_files_growth": Leaf("1/min"),
         "goroutines_growth": Leaf("1/min"),
+        "disk": Fields(
+            {
+                **dict.fromkeys(("sync_p50", "sync_max"), Leaf("ms")),
+                **dict.fromkeys(("free", "written", "database", "raft_log"), Leaf("MB")),
+            }
+        ),
+        "round_trips": Each(Leaf("ms")),
         "rises": Each(Fields({"first": Leaf("1"), "last": Leaf("1")})),
         "metrics": Each(Fields({"start": Leaf("1"), "end": Leaf("1"), "max": Leaf("1")})),
         "containers": Fields(
@@ -433,11 +440,22 @@ _RPC = Fields(
         "errors": _COUNTS,
     }
 )
+_SITE = Fields(
+    {
+        **dict.fromkeys(("process", "kind", "function", "state", "rpc", "profile"), Leaf()),
+        **dict.fromkeys(("families", "frames"), Items(Leaf())),
+        "share": Leaf("%"),
+        "total": Leaf("1"),
+        "holder": Fields({"frames": Items(Leaf()), "state": Leaf(), "share": Leaf("%")}),
+    }
+)
 MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
         "invariants": _INVARIANTS,
         "rpcs": Fields({"rows": Items(_RPC), "refused": Leaf("calls")}),
+        "sites": Items(_SITE),
+        "capture_errors": Items(Leaf()),
         "leaks": _LEAKS,
         "scale": Fields(_ROLLOUT),
         "rolling_update": Fields({**_ROLLOUT, "images": Items(Leaf()), "same_image": Leaf()}),

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
+from .await_pace import Pace
 from .await_report import TickRow, by_looks, by_ticks, missing, scheduler_ticks, ticks
 from .container_ids import of_run
 from .create import CAP, CAPPED
@@ -38,7 +39,6 @@ LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's durat
 DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
 HOPELESS = 60.0  # seconds without a ready worker before giving up; Warren takes 40 s to mark a worker down
-STANDSTILL = 90.0  # seconds without a placement before giving up: three times the critical scheduler latency
 CLOCKS = 5.0  # seconds by which a duration may exceed the total wait, to allow for clock skew
 ATTEMPTS = 3  # give up after this many failed attempts per container
 COLUMNS = (
@@ -178,22 +178,6 @@ class _ContainerTracker:
         return sum(one.desired_state == "running" for one in self.records.values())
 
 
-class _Standstill:
-    """Detects a scheduler that has stopped with containers left to place, while all placed ones are running."""
-
-    def __init__(self) -> None:
-        self._most_placed = 0
-        self._since = time.monotonic()
-
-    def reason(self, running: int, placed: int) -> str | None:
-        """Record a poll, and return a reason to give up, or None."""
-        now = time.monotonic()
-        if placed > self._most_placed or running < placed:
-            self._since, self._most_placed = now, max(placed, self._most_placed)
-        idle = now - self._since
-        return f"the scheduler has placed no container for {idle:.0f} s" if idle >= STANDSTILL else None
-
-
 class _WorkerMonitor:
     """Polls the nodes periodically, because no container can start without a ready worker."""
 
@@ -253,7 +237,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     polls = Observer(cluster)
     workers = _WorkerMonitor(observer, reporter)
-    changes, standstill = Changes(reporter), _Standstill()
+    changes, pace = Changes(reporter), Pace(expected, reporter)
     started = time.monotonic()
     settled = False
     slowest = options.interval
@@ -274,7 +258,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             settled = running >= expected and (options.expected is not None or sightings.complete(wanted))
             give_up_reason = await workers.look() or retries.gone() or (None if settled else sightings.lost(wanted))
             if not (settled or give_up_reason):
-                give_up_reason = standstill.reason(running, sightings.placed)
+                give_up_reason = pace.reason_to_give_up(running, sightings.placed)
             text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
             reporter.progress(running, expected, "containers", text, now=settled or give_up_reason is not None)
             if settled:

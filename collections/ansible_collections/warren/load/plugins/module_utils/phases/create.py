@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from .early_sightings import Poller
 from .observing import check_positive, check_run_id, most_frequent
 from .retries import Retries
+from .slow_calls import SlowCalls
 from .timed_reads import TimedReads
 from .workload import Workload, workload
 
@@ -104,6 +105,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     # Find the leader and connect to it before any timing starts.
     await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
     work = options.workload()
+    least_rate = reporter.limits.get("service-creation")
+    slow = SlowCalls(reporter, "creates", 1e3 * options.concurrency / least_rate if least_rate else None)
 
     async def create(index: int) -> None:
         number = options.first + index
@@ -119,6 +122,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             reporter.event("ambiguous", service=name, id="", attempts=1, error=text)
             raise
         done = time.monotonic() - start
+        slow.add(1e3 * (done - sent))
         service_id = created.service.id if created.service is not None else ""
         error = str(created.error) if created.error is not None else ""
         reporter.event(created.status, service=name, id=service_id, attempts=created.attempts, error=error)

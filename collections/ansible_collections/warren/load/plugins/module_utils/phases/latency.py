@@ -40,6 +40,7 @@ from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
 from .sharing import Sender
+from .slow_calls import profile_if_slow
 from .warming import WarmUp
 
 if t.TYPE_CHECKING:
@@ -160,6 +161,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "replies": checks.summary(),
         **sender.measurements,
     }
+    if planned:
+        await profile_if_slow(client, calls, recording, rate, probed, options, reporter)
     return with_ticks(found)
 
 

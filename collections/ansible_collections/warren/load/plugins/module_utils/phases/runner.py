@@ -78,6 +78,7 @@ RUN: Arguments = {
     "deadline": {"type": "float", "default": 300.0},
     "step": {"type": "str"},
     "run_dir": {"type": "path"},
+    "limits": {"type": "dict"},
 }
 CALLS: Arguments = {
     "methods": {"type": "list", "elements": "str", "default": [DEFAULT]},
@@ -224,6 +225,7 @@ def run_phase(
             Reporter(work_dir, name, params["deadline"], stop, step=step, run_dir=run_dir) as reporter,
             call_times.recording() as calls,
         ):
+            reporter.limits = {name: float(limit) for name, limit in (params["limits"] or {}).items()}
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
             reporter.event(journal.BEGINS, step=step, options=journaled)
             # Nothing restarts the managers of a cluster that is about to be discarded, so do not wait for them.

@@ -53,6 +53,7 @@ from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
 from .sharing import Sender
+from .slow_calls import profile_if_slow
 from .warming import MOST_CALLS, WarmUp
 
 if t.TYPE_CHECKING:
@@ -161,6 +162,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     test.sender.conclude()
     result["replies"] = checks.summary()
     result["duration"] = time.monotonic() - started
+    if test.profile_if_slow:
+        await test.profile_if_slow()
     return result
 
 
@@ -248,6 +251,7 @@ class _ThroughputTest:
         self.left_out = 0
         self.sender = Sender(options.generators, 0, options, reporter)
         self.warmed: dict[str, t.Any] | None = None
+        self.profile_if_slow: Callable[[], Awaitable[None]] | None = None  # set once the open loop has run
 
     async def kept_outstanding(self, name: str, concurrency: int, seconds: float = math.inf) -> _Loop:
         """Run a closed loop with ``concurrency`` calls in flight on one connection.
@@ -373,6 +377,9 @@ class _ThroughputTest:
         reporter.problems += calls.closings()
         calls.tally(warmed, recording)
         await calls.settle(reporter, warmed, recording)
+        self.profile_if_slow = functools.partial(
+            profile_if_slow, self._client, calls, recording, rate, probed, options, reporter
+        )
         return {
             **mix_facts(calls),
             "manager": self._manager,

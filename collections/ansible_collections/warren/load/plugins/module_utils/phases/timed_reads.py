@@ -29,6 +29,7 @@ from .calling import COLUMNS, describe, slowest_calls, tally
 from .expected_services import Expected
 from .observing import LEADER_PATIENCE, most_frequent
 from .reply_checks import ReplyChecks
+from .slow_calls import SlowCalls
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
@@ -107,6 +108,10 @@ class TimedReads:
         self._rate = MAX_RATE
         self._planned = 0
         self._longest = 0.0
+        objective = f"reads-during-{'create' if adding else 'delete'}"
+        self._slow = SlowCalls(
+            reporter, "reads", *(reporter.limits.get(f"{objective}-{name}") for name in ("p50", "p99"))
+        )
         self._pending: dict[asyncio.Task[None], float] = {}  # in-flight reads and their scheduled times, oldest first
 
     async def __aenter__(self) -> TimedReads:
@@ -206,6 +211,7 @@ class TimedReads:
             failure = describe(error)
         done, began = self._clock(), self._recording.began
         self._longest = max(self._longest, done - due)
+        self._slow.add(1e3 * (done - due))
         self._recording.add(index, due - began, sent - began, done - began, failure)
         if failure is None and hasattr(reply, "request"):
             self._recording.replies.keep(index, reply)

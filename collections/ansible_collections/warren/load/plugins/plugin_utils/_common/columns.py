@@ -67,6 +67,14 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
     return [*lines, line] if filled or not lines else lines
 
 
+def wrap_step(text: str, columns: int, lead: str) -> list[str]:
+    """Wrap text like wrap(). If it ends in ``: ansible-playbook …``, put that command on one line for copying."""
+    prose, found, arguments = text.partition(": ansible-playbook ")
+    if not found:
+        return wrap(text, columns, lead)
+    return [*wrap(f"{prose}:", columns, lead), f"{' ' * width(lead)}ansible-playbook {clean(arguments)}"]
+
+
 def wrapped(text: object, lead: str, below: str | None = None, style: str = "") -> list[Line]:
     """Wrap text to WIDTH, and return it as lines of one style."""
     return [[(part, style)] for part in wrap(str(text), WIDTH, lead, below)]

@@ -150,7 +150,8 @@ class Await(Phase):
 
     def fold(self, run: Folding) -> Measurements:
         own, probes = tree_at(run.measurements, self.name), probe_figures.of_steps(run.of_all_steps())
-        return {self.name: probe_figures.added_to_waits(own, probes)} if own and probes else {}
+        burst = [step["phase"] for step in run.steps] == [Create.name, self.name]
+        return {self.name: probe_figures.added_to_waits(own, probes, with_burst=burst)} if own and probes else {}
 
 
 def _describe_burst(options: Options) -> Lines:

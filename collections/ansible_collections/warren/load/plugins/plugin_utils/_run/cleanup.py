@@ -5,14 +5,17 @@
 
 from __future__ import annotations
 
+from . import captures
 from .host import Host, required
 from .run import Run
 from .state import Result
 
+JOB = "the cleanup"  # a key that no step can have
 RELEASE_DEADLINE = 30.0  # seconds
 
 
-def clean_up(run: Run, host: Host) -> Result:
+def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
+    """Clean up. With ``may_capture``, the result may ask for profiles, and the stage must then be run again."""
     state, settings = run.state, run.settings
     if run.check_mode:
         return {}
@@ -26,12 +29,18 @@ def clean_up(run: Run, host: Host) -> Result:
     try:
         if state.plan and not settings["keep"]:
             with run.phase("cleanup"):
-                own = {"hollow_workers": run.hollow_pid_file, "deadline": run.cleanup_deadline}
-                state.cleanup = host.call("cleanup", {**arguments, **own, "discard": run.discards_cluster})
-                required(state.cleanup)
+                own: Result = {"hollow_workers": run.hollow_pid_file, "deadline": run.cleanup_deadline}
+                job, limits = state.jobs.pop(JOB, None), captures.limits(run) if may_capture else {}
+                own |= {"discard": run.discards_cluster, "limits": limits or None, **(job or {})}
+                result = host.call("cleanup", {**arguments, **own})
+                if "job" in result:
+                    state.jobs[JOB] = captures.job_of(result, job)
+                    return captures.relay(run, result["capture"], then="run/cleanup.yml")
+                state.cleanup = result
+                required(result)
     finally:
         # A cleanup releases the claim itself, and the claim on a temporary cluster disappears with that cluster.
-        stays = settings["keep"] or not settings["ours"]
+        stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
         if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": RELEASE_DEADLINE})
     return state.cleanup

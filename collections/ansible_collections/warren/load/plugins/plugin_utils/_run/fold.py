@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     rows_at,
+    texts_at,
     tree_at,
     value_at,
 )
@@ -70,6 +71,8 @@ def fold(
         "replies": replies.measured(records.values()),
         "published": published_targets.measured(measurements),
         "profiles": seen.profiles.get("profiles"),
+        "sites": [site for result in seen.samplers for site in rows_at(result, "sites")],
+        "capture_errors": [error for result in seen.samplers for error in texts_at(result, "capture_errors")],
         "containers": container_lives.measured(
             seen.samplers,
             seen.containers,

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from . import check, cleanup, conclude, faults, generators, prepare, steps, watch
+from . import captures, check, cleanup, conclude, faults, generators, prepare, steps, watch
 from .host import Host
 from .run import Run
 from .state import Result
@@ -62,7 +62,7 @@ def inspect(run: Run, host: Host) -> None:
 
 def end_steps(run: Run, host: Host) -> Result:
     steps.find_lost_step(run, host)
-    return cleanup.clean_up(run, host)
+    return cleanup.clean_up(run, host, may_capture=True)
 
 
 OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
@@ -100,6 +100,8 @@ OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
 OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,
+    "request_capture": captures.request_capture,
+    "signal_steady_load": captures.signal_steady_load,
     "collect": watch.collect,
 }
 

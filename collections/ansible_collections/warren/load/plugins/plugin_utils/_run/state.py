@@ -90,6 +90,13 @@ class Fault(t.TypedDict):
     announced: bool  # whether the user and phase `recovery` have been told of it
 
 
+class Job(t.TypedDict):
+    """A module that runs in the background, and its last request for profiles that was passed on."""
+
+    job: str
+    capture: Result | None
+
+
 class Folder(MutableMapping[str, T]):
     """A mapping with one file for each key, so that processes can write different keys at the same time."""
 
@@ -169,6 +176,7 @@ class State:
     # The result of releasing the run's claim on the cluster, if no cleanup released it.
     release = Value[Result](Lifetime.LOAD, {})
     restores = Value(Lifetime.LOAD, False)  # whether the nodes that a fault hit are started again
+    steady = Value(Lifetime.LOAD, False)  # whether the profilers have been told that the load is steady
     profiles = Value[Result](Lifetime.LOAD, {})
     judgement = Value[Result](Lifetime.LOAD, {})
     report = Value[Result](Lifetime.LOAD, {})
@@ -193,7 +201,7 @@ class State:
         # The next three folders are keyed by step.
         load = self.folder / Lifetime.LOAD
         self.began = Folder[float](load / "began")  # start times, by the controller's monotonic clock
-        self.jobs = Folder[str](load / "jobs")  # the job ids of modules that keep running during other tasks
+        self.jobs = Folder[Job](load / "jobs")  # the modules that keep running during other tasks
         self.records = Folder[Result](load / "records")
 
         self.faults = Folder[Fault](load / "faults")

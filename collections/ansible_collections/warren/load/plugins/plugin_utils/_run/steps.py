@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import UNITS
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
+from . import captures
 from .host import Host, StageError, required
 from .lanes import MAIN, Lanes
 from .relay import First
@@ -77,6 +78,7 @@ def arguments(run: Run, step: Step) -> dict[str, object]:
         "run_dir": run.work_dir,
         "step": step["key"],
         "deadline": run.deadline(step),
+        "limits": captures.limits(run) or None,
         "generators": run.generators if run.is_shared(step) else None,
         **phase_of(step).arguments(run.schedule.options(step)),
     }
@@ -86,17 +88,21 @@ def arguments(run: Run, step: Step) -> dict[str, object]:
 def start(run: Run, host: Host, step: Step) -> Result:
     """Begin a step, and run its module if it has one. "next" in the result names the task file to continue with."""
     job = run.state.jobs.pop(step["key"], None)
+    if not job and (request := captures.before_steady_load(run, step)):
+        return request
     if not (job or _begin(run, host, step)):
         return {"skipped": True}
     if step["tasks"]:
         _journal(run, host, step, event=BEGINS)
         return {"next": "run/task_file.yml"}
     with run.phase(step["id"]):
-        result = _follow(run, host, step, {**arguments(run, step), "job": job})
+        result = _follow(run, host, step, {**arguments(run, step), **(job or {})})
         if "job" in result:
-            run.state.jobs[step["key"]] = result["job"]
+            run.state.jobs[step["key"]] = captures.job_of(result, job)
+            if "capture" in result:
+                return captures.relay(run, result["capture"])
             # Inspect only the first few workers by name, because Warren fills those first.
-            return {"next": "run/ask_workers.yml", "workers": sorted(run.settings["container_hosts"])[:MOST_ASKED]}
+            return dict(captures.ask("ask_worker", sorted(run.settings["container_hosts"])[:MOST_ASKED]))
         result = run.state.records[step["key"]] = result | {"step": step["id"]}
         required(result)
         reason = phase_of(step).reason_to_give_up(result.get("measurements", {}))
@@ -127,7 +133,7 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
 
 
 def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Result:
-    if not run.is_shared(step):
+    if not run.is_shared(step) or "job" in given:  # a shared step hands back its job only after the shared part
         return host.run_phase(phase_of(step).module, given, step["id"], lambda _status: None)
 
     def relay_status(status: Result) -> None:

@@ -11,6 +11,7 @@ from __future__ import annotations
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process, Profiler, Sampler
 
+from . import captures
 from .host import Host
 from .run import Run
 from .state import Collection, Result, Watch
@@ -48,7 +49,11 @@ def _sampler_arguments(run: Run, sampler: Sampler, images: list[str]) -> dict[st
     processes = list(sampler["processes"])
     if sampler["host"] == run.settings["generator"]:
         processes.append(Process(name="engine", kind="other", pid_file=f"{run.work_dir}/status.json", transient=True))
+    own = {process["name"] for process in processes if process["kind"] == "manager"}
+    peers = (one for one in run.settings["managers"] if own and one["name"] not in own)
     return {
+        "memory_limits": captures.memory_limits(run),
+        "peers": {one["name"]: one["raft_address"] for one in peers if one["raft_address"]},
         "dir": sampler["dir"],
         "run_id": run.id,
         "seconds": run.lock_expiry,

@@ -90,6 +90,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     """Whether the module runs in check mode. If not, the task is skipped."""
     takes_lease_back = False
     """Whether the module runs even after M(warren.load.run_lock) has permanently revoked the lease."""
+    relays_captures = False
+    """Whether the task returns its job when the module asks for profiles, so that another task can pass that on."""
     deadline_moves = False
     """Whether the deadline restarts whenever the phase makes progress."""
 
@@ -207,6 +209,9 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 return self._result(poll)
             progress.update(text, poll.status)
             self.polled(poll.status)
+            capture = poll.status.get("capture")
+            if self.relays_captures and isinstance(capture, dict) and capture != self._arguments.get("capture"):
+                return {"changed": False, "job": results_file, "capture": capture}
             ask_after = self._arguments.get("ask_after")
             if ask_after and poll.status.get("done") == 0 and now - begun >= float(ask_after):
                 return {"changed": False, "job": results_file}

@@ -17,12 +17,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     lookup,
     read,
     require,
-    tail_of,
 )
 
 from .evidence import MOST_DEATHS, Evidence, Finding, listed, only_scheduler
 
-SLACK = 1.0  # seconds beyond its period that the scheduler may take to place a load without a warning
+SLACK = 1.0  # unused, but released
 
 
 def creations(evidence: Evidence) -> Iterator[Finding]:
@@ -154,19 +153,10 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
             f"The scheduler ran every {number(measured)} s",
             f"In v1.6.0 it runs every {number(usual)} s." if changed and evidence.clock_factor == 1 else "",
         )
-    tail = tail_of(evidence.get("await.scheduling_latency"))
-    p99 = evidence.value(f"await.scheduling_latency.{tail}")
-    if p99 is None:
-        return
-    sentence = f"Scheduling the load took {number(p99)} s at {'most' if tail == 'max' else tail}"
-    if not measured:
-        because = f"The scheduler's period was not measured; in v1.6.0 it is {number(SCHEDULER_TICK)} s."
-        yield Finding("scheduling", "warning" if p99 > SCHEDULER_TICK else "note", sentence, because)
-    elif p99 <= measured:
-        yield Finding("scheduling", "note", f"{sentence}, which is within one period of the scheduler")
-    else:
-        sentence += f", {number(p99 - measured)} s more than one period of the scheduler"
-        yield Finding("scheduling", "warning" if p99 > measured + SLACK else "note", sentence)
+    if (rate := evidence.value("await.scheduler.rate")) and (took := evidence.value("await.scheduler.duration")):
+        sentence = f"The scheduler placed the load in {number(took)} s, at {number(rate / 60)} containers a second"
+        because = "This includes the time of the creates, and the wait for the scheduler's first tick."
+        yield Finding("scheduling", "note", sentence, because)
 
 
 def burst(evidence: Evidence) -> Iterator[Finding]:

@@ -41,7 +41,7 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
 
 
 def logs(evidence: Evidence) -> Iterator[Finding]:
-    reason = "In v1.6.0 the scheduler and reconciler run on every manager, and their writes on a follower are refused."
+    reason = "The manager tried to write while it was not the leader."
     kinds = (("error", "warning", ""), ("warning", "note", ""), ("refused", "note", reason))
     for level, severity, because in kinds:
         counts = [(count_at(row, f"log.{level}") or 0, row) for row in evidence.processes()]

@@ -18,7 +18,16 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
-from . import call_rules, container_rules, fault_rules, invariant_rules, leftover_rules, resource_rules, rollout_rules
+from . import (
+    call_rules,
+    cause_rules,
+    container_rules,
+    fault_rules,
+    invariant_rules,
+    leftover_rules,
+    resource_rules,
+    rollout_rules,
+)
 from .evidence import Evidence, Finding
 
 SEVERITIES = ("problem", "warning", "note")
@@ -68,6 +77,9 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
 
 RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     phases_failed,
+    cause_rules.disk,
+    cause_rules.network,
+    cause_rules.sites,
     call_rules.audit_void,
     unreadable_records,
     invariant_rules.writes,

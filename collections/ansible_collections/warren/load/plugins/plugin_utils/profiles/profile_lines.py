@@ -27,7 +27,7 @@ Row = Capture
 SUMMARIZED = 5  # maximum number of processes that get a summary line
 BESIDE = ("load", "during")  # capture moments at which the cluster may be under load
 # Capture moments in order of preference for a process's summary. Under load, the capture with the most services wins.
-ORDER = ("load", "during", "now", "settled", "after", "baseline")
+ORDER = ("load", "during", "steady", "now", "settled", "after", "baseline")
 
 
 def fullness(row: Row) -> tuple[float, bool]:

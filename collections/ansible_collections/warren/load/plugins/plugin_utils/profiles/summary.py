@@ -264,6 +264,7 @@ class _Process:
         self.first, self.own, self.folder = first, own, folder
         self.name = str(first["process"])
         self.cpu: Profile | None = None
+        self.steady_cpu: Profile | None = None
         self.heap: Profile | None = None
         self.heaps: list[Profile] = []
         self.goroutines: list[Profile] = []
@@ -273,6 +274,7 @@ class _Process:
     def read(self) -> None:
         """Load the CPU and heap profiles that are analysed without a comparison. Raises ProfileError."""
         self.cpu = _read(self.own, self.folder, "cpu", "load", "now")
+        self.steady_cpu = _read(self.own, self.folder, "cpu", "steady")
         self.heap = _read(self.own, self.folder, "heap", "load", "now")
 
     def compare(self, rows: list[Row], services: int, before: dict[str, Path], held: Held | None) -> None:
@@ -446,6 +448,9 @@ def _findings(processes: list[_Process]) -> Iterator[remarks.Remark]:
     managers = [process for process in processes if process.first["kind"] == "manager"]
     cpus = {process.name: process.cpu for process in processes if process.cpu is not None}
     yield from _first_few(remarks.of_cpu(cpus, ours=WARREN, known=KNOWN))
+    cpus = {process.name: process.steady_cpu for process in processes if process.steady_cpu is not None}
+    for remark in _first_few(remarks.of_cpu(cpus, ours=WARREN, known=KNOWN)):
+        yield remark._replace(sentence=f"Under steady load, {remark.sentence}")
     heaps = {process.name: _without_observer(process.heap) for process in processes if process.heap is not None}
     yield from _first_few(remarks.of_heap(heaps, ours=WARREN, known=KNOWN))
     unchanged: dict[str, Sequence[Profile]] = {}
@@ -484,7 +489,7 @@ def _restarted(rows: list[Row], process: _Process) -> bool:
 def _flame_graphs(
     process: Row, own: dict[tuple[str, str], Row], folder: Path, first_create: float | None, *, compared: bool
 ) -> Iterator[tuple[str, str]]:
-    for moment, profile in [("load", "cpu"), ("now", "cpu"), ("load", "heap"), ("now", "heap")]:
+    for moment, profile in [("load", "cpu"), ("steady", "cpu"), ("now", "cpu"), ("load", "heap"), ("now", "heap")]:
         if (moment, profile) not in own:
             continue
         row = own[moment, profile]
@@ -515,6 +520,7 @@ def _describe_moment(row: Row) -> str:
     words = {
         "load": "during the load",
         "during": "during the load",
+        "steady": "under steady load",
         "after": "after the load",
         "now": "at capture time",
     }

@@ -14,7 +14,15 @@ import shlex
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section
-from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, Line, clean, pad, width, wrapped
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
+    WIDTH,
+    Line,
+    clean,
+    pad,
+    width,
+    wrap_step,
+    wrapped,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._phases import await_containers
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
@@ -216,7 +224,7 @@ def _advice(report: Report) -> Iterator[Line]:
     for advice, rows in shared.items():
         yield from wrapped(f"{', '.join(row.label for row in rows)} {sides[rows[0].direction]}:", "  ")
         for line in advice:
-            yield from wrapped(line, "    - ")
+            yield from ([(part, "")] for part in wrap_step(line, WIDTH, "    - "))
 
 
 def _findings(report: Report) -> Iterator[Line]:
@@ -225,11 +233,11 @@ def _findings(report: Report) -> Iterator[Line]:
     because = ""
     for finding in report.findings:
         if because not in ("", finding.because):
-            yield from wrapped(because, "    ", style="dim")
+            yield from ([(line, "dim")] for line in wrap_step(because, WIDTH, "    "))
         because = finding.because
         yield from wrapped(finding.sentence, f"  {FINDING_SIGNS.get(finding.severity, '-')} ", style=finding.severity)
     if because:
-        yield from wrapped(because, "    ", style="dim")
+        yield from ([(line, "dim")] for line in wrap_step(because, WIDTH, "    "))
 
 
 def _environment(report: Report) -> Iterator[Line]:

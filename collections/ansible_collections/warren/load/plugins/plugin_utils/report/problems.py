@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import typing as t
+from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
@@ -28,13 +29,31 @@ _EVIDENCE = {
     "reads": ("reads-",),
     "creates": ("create-", "churn-slow", "churn-late"),
     "workers": ("workers-", "placed-on-lost", "containers-missing"),
-    "containers": ("containerd-", "containers-", "not-running", "load-short", "schedul", "workers-down", "burst-"),
+    "containers": (
+        "containerd-",
+        "containers-",
+        "not-running",
+        "load-short",
+        "heartbeats-missed",
+        "schedul",
+        "workers-down",
+        "burst-",
+    ),
     "rollout": ("unconverged-", "downtime-", "not-stopped-"),
     "memory": ("memory-grows", "rising-memory", "fills-up"),
     "leaks": ("leak",),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
 _DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
+MOST_STEPS = 3  # in the whole report
+SLOW_HARDWARE = ("slow-disk", "slow-network")
+_WAIT_FOR_COMMITS = {
+    "creates",
+    "containers",
+    "failover",
+    "rollout",
+    "cleanup",
+}  # the families that slow hardware explains
 _NEXT_STEPS = {
     "invalid": "Run again on an idle host, or give the generator a host of its own.",
     "inconclusive": (
@@ -46,6 +65,14 @@ _NEXT_STEPS = {
 
 def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
     """Return the problems of a run, most important first. A run that passed has none."""
+    found = _problems(document, findings)
+    # Each problem keeps its first step before any problem keeps its second.
+    steps = sorted((place, index) for index, one in enumerate(found) for place in range(len(one.next_steps)))
+    kept = Counter(index for _place, index in steps[:MOST_STEPS])
+    return tuple(dataclasses.replace(one, next_steps=one.next_steps[: kept[index]]) for index, one in enumerate(found))
+
+
+def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
     judgement = document["judgement"]
     if judgement["verdict"] == "pass":
         return ()
@@ -53,7 +80,8 @@ def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem,
     left = [finding for finding in findings if finding.severity != "note"]
     found: dict[str, list[Problem]] = {}
     for verdict in ("fail", "invalid", "inconclusive"):
-        for group in causes.grouped([entry for entry in rows if entry["verdict"] == verdict]):
+        groups = causes.grouped([entry for entry in rows if entry["verdict"] == verdict])
+        for group in _merged(groups, left) if verdict == "fail" else groups:
             problem = _group_problem(group, left)
             left = [finding for finding in left if finding not in problem.findings]
             found.setdefault(verdict, []).append(problem)
@@ -64,6 +92,8 @@ def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem,
         undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]
         covered = (*first.objectives, *(name for one in undecided for name in one.objectives))
         return (dataclasses.replace(first, objectives=covered, findings=(*first.findings, *failed)), *others)
+    if found.get("fail"):  # more samples would not change the verdict
+        found["inconclusive"] = [dataclasses.replace(one, next_steps=()) for one in found.get("inconclusive", ())]
     broken = [
         Problem(finding.sentence, "error", (), (), (finding.because,) if finding.because else (), findings=(finding,))
         for finding in findings
@@ -88,6 +118,25 @@ def deciding_limit(entry: Judgement) -> str:
     return "" if limit is None else limit_text(entry | {"limits": {"deciding": limit}}, "deciding")
 
 
+def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> list[Finding]:
+    """Return the findings that name a cause of the group's misses, the best supported first."""
+    if causes.is_root(group[0]):
+        return []
+    families = {causes.family(entry) for entry in group}
+    commits = families & _WAIT_FOR_COMMITS or any(entry["id"].startswith("write-latency") for entry in group)
+    hardware = [one for one in findings if one.id in SLOW_HARDWARE and commits]
+    sites = [one for one in findings if one.id.startswith("cause-") and families & set(one.id.split("-")[1].split("+"))]
+    return hardware + sites
+
+
+def _merged(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
+    """Merge the groups whose best supported cause is the same."""
+    merged: dict[object, list[Judgement]] = {}
+    for place, group in enumerate(groups):
+        merged.setdefault(next(iter(_causes_of(group, findings)), place), []).extend(group)
+    return list(merged.values())
+
+
 def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> Problem:
     cause, verdict = group[0], group[0]["verdict"]
     families = dict.fromkeys(causes.family(entry) for entry in group)
@@ -102,14 +151,18 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
     note = str(cause["note"])
     if note and not any(note.removeprefix("for example, ") in text for text in evidence):
         evidence.insert(0, note)
+    named = _causes_of(group, findings)
+    sentences = [one.sentence for one in named]
+    # A busy host leads only if it is the reason for the verdict.
+    evidence = [*evidence, *sentences] if verdict == "invalid" else [*sentences, *evidence]
     if not evidence and cause.get("shown"):
         evidence.append(f"Measured {cause['shown']}.")
     if verdict != "fail":
         advice = (PHASES[name].undecided_advice for name in families if name in PHASES)
         steps = [next(filter(None, advice), _NEXT_STEPS[verdict])]
     else:
-        advising = [cause] if causes.is_root(cause) else group
-        steps = list(dict.fromkeys(line for entry in advising for line in entry["advice"]))
+        steps = [one.because for one in named[:1] if one.id in SLOW_HARDWARE] or [one.because for one in named[:2]]
+        steps = list(dict.fromkeys(steps or cause["advice"]))
     return Problem(
         title=_miss_text(cause),
         verdict=verdict,
@@ -117,7 +170,7 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
         evidence=tuple(evidence),
         next_steps=tuple(steps),
         objectives=tuple(entry["id"] for entry in group),
-        findings=related,
+        findings=(*named, *related),
     )
 
 

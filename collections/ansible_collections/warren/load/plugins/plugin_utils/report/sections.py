@@ -13,8 +13,9 @@ from ansible_collections.warren.load.plugins.module_utils.units import number, q
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import rate_text
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, standalone_phase
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import only_scheduler
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines import cost, pages_text, summary
-from ansible_collections.warren.load.plugins.plugin_utils.results import rollouts
+from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times, rollouts
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
@@ -47,11 +48,11 @@ def sections(document: Results) -> tuple[Section, ...]:
     """Return the sections that the run has figures for."""
     sources: dict[str, Callable[[Results], Iterator[Entry]]]
     if standalone := standalone_phase(document):  # such a phase varies the load, so the usual sections do not apply
-        sources = {**standalone.sections, "steps": _steps, "rpcs": _rpcs, "profiles": _profiles}
+        sources = {**standalone.sections, "steps": _steps, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
     else:
         sources = {"configuration": _configuration, "results": _results, "steps": _steps}
         sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
-        sources |= {"memory": _memory, "rpcs": _rpcs, "profiles": _profiles}
+        sources |= {"memory": _memory, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
     return tuple(
         Section(
             name,
@@ -106,7 +107,14 @@ def _results(document: Results) -> Iterator[Entry]:
         else:
             text = f" after {number(last - first)}s" if first and last else ""
         yield fact("Containers Running", f"{running} of {expected}{text}")
-    yield from percentiles("Scheduling Latency", lookup(measured, "await.scheduling_latency"))
+    if probes and not only_scheduler(run.get("phases") or []):
+        yield from percentiles("Scheduling Latency", lookup(measured, "await.overall_scheduling_latency"))
+        if (placed := value_at(measured, "await.scheduler.rate")) and (
+            took := read(measured, "await.scheduler.duration")
+        ):
+            yield fact("Burst Placed", f"{number(placed / 60)} containers/s, in {took}s from the first create")
+    else:
+        yield from percentiles("Scheduling Latency", lookup(measured, "await.scheduling_latency"))
     within = value_at(measured, "await.create_to_running_resolution")
     title = "Create to Running" + (f", to within {number(within)}s" if within is not None else "")
     worst = value_at(measured, "await.create_to_running_resolution_max")
@@ -252,6 +260,26 @@ def _memory(document: Results) -> Iterator[Entry]:
             sign = "✓" if good else "✗" if entry["verdict"] == "fail" else "!"
             touched = f" ({'+'.join(touching(entry))})" if touching(entry) else ""
             yield Note(f"{sign} {text}{touched}", entry["level"])
+
+
+def _disks(document: Results) -> Iterator[Entry]:
+    """Yield the figures of each manager's disk, its Raft commits, and its round trips to the other managers."""
+    managers = rows_at(document["measurements"], "resources.managers")
+    rows = [row for row in managers if row.get("disk") or row.get("round_trips")]
+    if rows:
+        yield "Disk and Network"
+    for row in rows:
+        figures = (
+            ("sync", value_at(row, "disk.sync_p50"), "ms"),
+            ("Raft commit", raft_times.mean(row, raft_times.COMMIT), "ms"),
+            *((f"round trip to {peer}", value_at(ms), "ms") for peer, ms in tree_at(row, "round_trips").items()),
+            ("written", value_at(row, "disk.written"), "MB"),
+            ("database", value_at(row, "disk.database"), "MB"),
+            ("Raft log", value_at(row, "disk.raft_log"), "MB"),
+            ("free", value_at(row, "disk.free"), "MB"),
+        )
+        texts = (f"{name} {number(value)}{unit}" for name, value, unit in figures if value is not None)
+        yield fact(text_at(row, "name"), ", ".join(texts))
 
 
 def _rpcs(document: Results) -> Iterator[Entry]:

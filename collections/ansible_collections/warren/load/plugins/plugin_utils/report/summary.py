@@ -8,9 +8,17 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.columns import WIDTH, clean, pad, width, wrap
+from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
+    WIDTH,
+    clean,
+    pad,
+    width,
+    wrap,
+    wrap_step,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
+from .problems import SLOW_HARDWARE
 from .wording import FINDING_SIGNS
 
 if t.TYPE_CHECKING:
@@ -22,7 +30,7 @@ if t.TYPE_CHECKING:
 
 SCREEN = 40  # the number of lines on one screen
 MOST_EVIDENCE = 4
-MOST_STEPS = 4
+MOST_STEPS = 3
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
 # The facts that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
@@ -46,6 +54,10 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
 def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[str, ...]]) -> list[Line]:
     title: list[Line] = [[(f"━━ {report.terminal_title} ".ljust(columns, "━"), "title")]]
     problems = [list(_problem(problem, columns)) for problem in report.problems]
+    problems.append(
+        [line for one in _unexplained(report) if one.id in SLOW_HARDWARE for line in _finding(one, columns)]
+    )
+    problems = list(filter(None, problems))
     if report.trust and report.trust.incomplete:
         problems.insert(0, _text(f"INCOMPLETE: {report.trust.incomplete}.", "", columns, "error"))
     facts = list(_facts(report, columns, wanted))
@@ -55,7 +67,7 @@ def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[st
         verdict.append([("Report: ", ""), (clean(path), "")])  # never wrapped, so that it can be copied
     room = SCREEN - sum(map(len, (title, *before, verdict))) if report.verdict == "pass" else SCREEN
     blocks = [block for block in (*before, _findings(report, columns, room), verdict) if block]
-    gaps = len(blocks) if problems else SCREEN - len(title) - sum(map(len, blocks))
+    gaps = len(blocks) if report.problems else SCREEN - len(title) - sum(map(len, blocks))
     lines = title
     for place, block in enumerate(blocks):
         lines += [[], *block] if place and len(blocks) - place <= gaps else block
@@ -69,16 +81,19 @@ def _text(text: str, lead: str, columns: int, style: str = "", below: str | None
 def _problem(problem: Problem, columns: int) -> Iterator[Line]:
     sign = {"fail": "✗ ", "error": "✗ "}.get(problem.verdict, f"? {problem.verdict.capitalize()}: ")
     yield from _text(problem.title, sign, columns, problem.verdict, "  ")
-    for name, texts, most in (
-        ("With it:", problem.symptoms, len(problem.symptoms)),
-        ("Evidence:", problem.evidence, MOST_EVIDENCE),
-        ("Try next:", problem.next_steps, MOST_STEPS),
-    ):
-        more = [f"{len(texts) - most} more in the report"] if len(texts) > most else []
-        if texts:
-            yield [(f"  {name}", "dim")]
-        for text in (*texts[:most], *more):
-            yield from _text(text, "  - ", columns)
+    if problem.evidence:
+        yield [("  Evidence:", "dim")]
+    for text in problem.evidence[:MOST_EVIDENCE]:
+        yield from _text(text, "  - ", columns)
+    if more := problem.evidence[MOST_EVIDENCE:]:
+        yield from _text(f"{len(more)} more in the report", "  - ", columns)
+    if problem.symptoms:
+        labels = ", ".join(symptom.rpartition(": ")[0] for symptom in problem.symptoms)
+        yield from _text(labels, "  With it: ", columns, below="    ")
+    if problem.next_steps:
+        yield [("  Try next:", "dim")]
+    for text in problem.next_steps:
+        yield from ([(line, "")] for line in wrap_step(text, columns, "  - "))
 
 
 def _trust(report: Report, columns: int) -> Iterator[Line]:
@@ -152,8 +167,7 @@ def _row(row: Objective, limits: int, columns: int) -> list[Line]:
 
 def _findings(report: Report, columns: int, room: int) -> list[Line]:
     """Return the findings that need action and were not shown with a problem, in at most ``room`` lines."""
-    shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MOST_EVIDENCE])]
-    wanted = [one for one in report.findings if one.needs_action and not any(one.sentence in text for text in shown)]
+    wanted = [one for one in _unexplained(report) if one.id not in SLOW_HARDWARE]
     for count in range(len(wanted), 0, -1):
         lines = [line for finding in wanted[:count] for line in _finding(finding, columns)]
         if count < len(wanted):
@@ -161,6 +175,12 @@ def _findings(report: Report, columns: int, room: int) -> list[Line]:
         if len(lines) <= room or count == 1:
             return lines
     return []
+
+
+def _unexplained(report: Report) -> list[Finding]:
+    """Return the findings that need action and are not shown with a problem."""
+    shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MOST_EVIDENCE])]
+    return [one for one in report.findings if one.needs_action and not any(one.sentence in text for text in shown)]
 
 
 def _finding(finding: Finding, columns: int) -> list[Line]:

@@ -55,8 +55,12 @@ def _times(rate: Measurements, factor: int) -> Measurements:
     return dict(number(value, text_at(rate, "unit"), int(require(rate, "n")), low, high))
 
 
-def added_to_waits(waited: Measurements, probed: list[Measurements]) -> Measurements:
-    """Return the measurements of the wait for containers, with ``overall_scheduling_latency``."""
+def added_to_waits(waited: Measurements, probed: list[Measurements], *, with_burst: bool = False) -> Measurements:
+    """Return the measurements of the wait for containers, with ``overall_scheduling_latency``.
+
+    That is the latency of the probe services. The load's own latency includes the backlog of its burst, which grows
+    with the scale, so it counts only ``with_burst``, or if some of its containers were never placed.
+    """
     own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
     period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
     # The confidence interval of a scheduling latency is one scheduler period wide.
@@ -67,9 +71,10 @@ def added_to_waits(waited: Measurements, probed: list[Measurements]) -> Measurem
         by_ticks({"": figure}, figure.get("effective", 1), period or longest)
         if coverage is not None and (not period or figure.get("complete") is False):
             figure["coverage"] = coverage
-    overall = {
-        name: _worst([dict(own[name]), *(tree_at(one, f"scheduling_latency.{name}") for one in probed)]) for name in own
-    }
+    latencies = [tree_at(one, "scheduling_latency") for one in probed]
+    if with_burst or count_at(waited, "unscheduled") or all(value_at(one, "max") is None for one in latencies):
+        latencies.insert(0, {name: dict(figure) for name, figure in own.items()})
+    overall = {name: _worst([tree_at(one, name) for one in latencies]) for name in own}
     if period:  # record that up to one scheduler period was a wait for the timer, not for a CPU
         overall = {name: figure | {"timers": period} for name, figure in overall.items()}
     return waited | {"scheduling_latency": own, "overall_scheduling_latency": overall}

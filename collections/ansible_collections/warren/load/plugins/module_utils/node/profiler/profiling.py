@@ -4,9 +4,9 @@
 """Captures pprof profiles from Go programs. Runs on the node, because they serve profiles only on loopback.
 
 As a standalone program, it captures profiles during a load: a CPU profile and, in parallel, memory profiles when the
-load starts, then more memory profiles periodically. It exits when it is signalled, when its time limit is reached, or
-when its folder is removed. Each profile is saved unchanged, so that `go tool pprof` can open it, and is listed in the
-file ROWS.
+load starts, another CPU profile when it is steady, and more memory profiles periodically. It exits when it is
+signalled, when its time limit is reached, or when its folder is removed. Each profile is saved unchanged, so that `go
+tool pprof` can open it, and is listed in the file ROWS.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -37,6 +37,7 @@ if TYPE_CHECKING:
 READY = "Profiling"
 ROWS = "profiles.jsonl"
 LOAD = "load"  # name of the file that is created to signal the start of the load
+STEADY = "steady"  # name of the file that is created to signal that all containers run
 PAGE_PATIENCE = 1.0  # timeout in seconds for the metrics page that gives the service and container counts
 IDLE = 0.25  # seconds for which a process's background CPU use is measured before a capture
 LOOK = 0.2  # seconds between checks for a capture that is due
@@ -58,6 +59,7 @@ MEMORY = ("goroutine", "heap", "allocs")
 MOMENTS: dict[str, tuple[str, ...]] = {
     "baseline": MEMORY,
     "load": ("cpu", *MEMORY),
+    STEADY: ("cpu",),
     "during": ("goroutine", "heap"),
     "settled": ("goroutine", "heap"),
     "after": MEMORY,
@@ -93,11 +95,7 @@ class ProfileRow(TypedDict, total=False):
 
 def base_url(target: sampling.Target) -> str:
     """Return the base URL of a process's profiles, such as ``http://127.0.0.1:9090/debug/pprof``."""
-    if target.pprof_url:
-        return target.pprof_url.partition("/debug/pprof")[0] + "/debug/pprof"
-    if target.metrics_url:
-        return target.metrics_url.rpartition("/")[0] + "/debug/pprof"
-    return f"http://127.0.0.1:{PORTS.get(target.kind, 9090)}/debug/pprof"
+    return target.profiles_url or f"http://127.0.0.1:{PORTS.get(target.kind, 9090)}/debug/pprof"
 
 
 def cpu_of(pid: int) -> float | None:
@@ -352,6 +350,7 @@ def run(taker: Taker, interval: float, seconds: float, ends: _StopFlag) -> None:
     begin = time.monotonic()
     due, soon, taken = begin + wait(0, interval), float("inf"), 0
     cpu: threading.Thread | None = None
+    steady = False
     while not ends.asked and time.monotonic() - begin < seconds and os.path.isdir(taker.folder):
         now = time.monotonic()
         if cpu is None and os.path.exists(os.path.join(taker.folder, LOAD)):
@@ -360,6 +359,10 @@ def run(taker: Taker, interval: float, seconds: float, ends: _StopFlag) -> None:
             cpu.start()
             soon, taken = now + SOON, 0
             due = soon + wait(0, interval)
+        elif cpu and not (steady or cpu.is_alive()) and os.path.exists(os.path.join(taker.folder, STEADY)):
+            steady = True
+            cpu = threading.Thread(target=_try_capture, args=(taker, STEADY, "manager"), daemon=True)
+            cpu.start()
         elif now >= soon:
             soon = float("inf")
             _try_capture(taker, "load", "", MEMORY)

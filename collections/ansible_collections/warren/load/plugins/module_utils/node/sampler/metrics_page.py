@@ -39,6 +39,11 @@ NOISE = re.compile(
 
 
 def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LARGEST) -> str:
+    """Return the result of get_bytes() as text."""
+    return get_bytes(url, timeout, first_line=first_line, largest=largest).decode("utf-8", "replace")
+
+
+def get_bytes(url: str, timeout: float, *, first_line: bool = False, largest: int = LARGEST) -> bytes:
     """Return the body of an http:// URL, with a total ``timeout`` in seconds and a size limit of ``largest`` bytes.
 
     Raises OSError or ValueError.
@@ -70,7 +75,7 @@ def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LA
         raise ValueError(
             "its page uses chunked encoding, which HTTP/1.0 does not allow"
         )  # chunked encoding is rejected, because a chunk boundary could split a number
-    return body.decode("utf-8", "replace")
+    return body
 
 
 def values(text: str, unreadable: Callable[[str], None] | None = None) -> dict[str, float]:

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     process_table,
 )
 
-from . import counters, rises, sampling
+from . import counters, disk_and_network, rises, sampling
 from .figures import measurement, megabytes
 from .growth_rates import SHORTEST, SHORTEST_COUNT, count_growth, growth, values_at
 from .series_files import Series, read_metric
@@ -82,7 +82,7 @@ def row_of(
         row["metrics"] = {
             name: values
             for name, values in pages.items()
-            if name not in (sampling.WAITED, sampling.ASLEEP, sampling.USED)
+            if name not in (sampling.WAITED, sampling.ASLEEP, sampling.USED, *disk_and_network.METRICS)
         }
     if target.kind == "worker":
         row["containers"] = containers_of(pages)

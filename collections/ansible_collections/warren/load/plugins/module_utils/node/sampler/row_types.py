@@ -77,6 +77,8 @@ class ProcessRow(_ProcessFields, total=False):
     containers: Containers | None
     counters: dict[str, str]
     rises: dict[str, dict[str, float]]
+    disk: dict[str, Figure]
+    round_trips: dict[str, float]
     disturbed: Figure | None
     stolen: Figure | None
     cpu_wait: str
@@ -109,4 +111,6 @@ class Collected(TypedDict, total=False):
     unavailable: list[str]
     unreadable: Sequence[Mapping[str, object]]
     files: list[str]
+    captures: str
+    capture_errors: list[str]
     hollow: list[dict[str, object]]

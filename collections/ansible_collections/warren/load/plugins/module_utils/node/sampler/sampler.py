@@ -15,7 +15,7 @@ import platform
 import shutil
 import sys
 import time
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING
 
@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import fleet_stats, log_lines, sampling
+from . import captures, disk_and_network, fleet_stats, log_lines, sampling
 from .cpu_contention import add_disturbance
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message
 from .growth_rates import SHORTEST
@@ -39,7 +39,7 @@ from .process_rows import add_counters, row_of, row_of_page, sampler_row
 from .series_files import Series, data_lines, read_metric, read_metrics, read_series, read_unreadable
 
 if TYPE_CHECKING:
-    from .row_types import Collected
+    from .row_types import Collected, ProcessRow
 
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
@@ -62,18 +62,26 @@ def start(
     seconds: float,
     images: Sequence[str] = (),
     at_hand: bool | None = None,
+    memory_limits: Mapping[str, float] | None = None,
+    peers: Mapping[str, str] | None = None,
 ) -> tuple[int, str]:
     """Start a sampler that runs for at most ``seconds``, replacing the sampler of any earlier run.
 
     Returns its pid, and the id of the run whose sampler it replaced ("" if none). If ``images`` lists the run's
     container images, the sampler also records container events. ``at_hand`` says whether those images were already
-    pulled, and is stored for collect(). Raises SupervisionError.
+    pulled, and is stored for collect(). ``memory_limits`` and ``peers`` are the options of module sampler. Raises
+    SupervisionError.
     """
     replaced = stop(folder)
     supervision.remove([folder])
     state_folder.make(folder)
+    managers = {target.name: sampling.find(target)[0] for target in targets if target.kind == "manager"}
+    round_trips = {name: disk_and_network.round_trip(address) for name, address in (peers or {}).items()}
     settings = {
         "run_id": run_id,
+        "memory_limits": dict(memory_limits or {}),
+        "syncs": {name: disk_and_network.sync_times(pid) for name, pid in managers.items() if pid},
+        "round_trips": {name: ms for name, ms in round_trips.items() if ms is not None},
         "targets": [asdict(target) for target in targets],
         "interval": interval,
         "scrape": scrape,
@@ -141,6 +149,7 @@ def collect(
     own = series.pop(sampling.OWN, Series())
     result: Collected = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
     missing: dict[str, list[str]] = {}
+    captured = captures.Captures(folder, {})
     for target in targets:
         known = series.get(target.name, Series())
         if known.times and not target.transient and not known.absent:
@@ -157,6 +166,11 @@ def collect(
                 result["unavailable"].append(IN_MANAGER.format(target.name) if hybrid else no_data_message(target))
             continue
         row["host"] = platform.node()
+        if target.kind == "manager":
+            row["disk"] = disk_and_network.disk_row(settings.get("syncs", {}).get(target.name, []), pages)
+            row["round_trips"] = settings.get("round_trips", {})
+        if settings.get("memory_limits"):
+            _capture_growth(captured, target, row)
         begin = marks.get(target.name)
         counts = log_lines.since(begin) if begin is not None else None
         row["log"] = counts.row() if counts is not None else None
@@ -184,6 +198,7 @@ def collect(
         result["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
     result["files"] = [_compress(folder, name) for name in FILES.values()]
     result["unreadable"] = unreadable.rows()
+    result["captures"], result["capture_errors"] = captured.pack(), captured.errors()
     stats = {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file}
     result["hollow"] = [fleet_stats.since(settings["stats"][name], found) for name, found in stats.items() if found]
     if settings["images"]:
@@ -195,6 +210,17 @@ def collect(
             seen["until"] = own.times[-1] if own.times else seen["since"]
         result["containerd"] = {**seen, "unreadable": events.rows(), "image_at_hand": settings["image_at_hand"]}
     return result
+
+
+def _capture_growth(captured: captures.Captures, target: sampling.Target, row: ProcessRow) -> None:
+    """Capture the goroutines or the heap of a process in which they kept rising."""
+    rose, pid = row.get("rises", {}), row["pid"]
+    if not (rose and pid and target.profiles_url) or row["ended"] or not sampling.owns_page(target, pid):
+        return
+    if "goroutines" in rose:
+        captured.take(target.name, target.profiles_url, captures.LEAKS, "goroutine")
+    if "memory" in rose:
+        captured.take(target.name, target.profiles_url, captures.MEMORY, "heap")
 
 
 def images_at_hand(images: Sequence[str]) -> bool | None:

@@ -37,7 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     state_folder,
 )
 
-from . import metrics_page
+from . import captures, disk_and_network, metrics_page
 
 if TYPE_CHECKING:
     from types import FrameType
@@ -102,6 +102,9 @@ class Settings(TypedDict, total=False):
     images: list[str]  # sampler only: the run's container images
     image_at_hand: bool | None  # sampler only: whether those images were already pulled
     stats: dict[str, dict[str, object]]  # sampler only: the stats of hollow workers at the start
+    memory_limits: dict[str, float]  # sampler only: by kind of process, the MB above which its heap is captured
+    syncs: dict[str, list[float]]  # sampler only: by manager, the ms of each disk sync before the load
+    round_trips: dict[str, float]  # sampler only: by peer, the ms of a round trip before the load
     cpu_seconds: float  # profiler only: the duration of a CPU profile
 
 
@@ -127,6 +130,13 @@ class Target:
     pid: int | None = None
     stats_file: str | None = None
 
+    @property
+    def profiles_url(self) -> str:
+        """The base URL of the process's profiles, such as ``http://127.0.0.1:9090/debug/pprof``, or "" if unknown."""
+        if self.pprof_url:
+            return self.pprof_url.partition("/debug/pprof")[0] + "/debug/pprof"
+        return self.metrics_url.rpartition("/")[0] + "/debug/pprof" if self.metrics_url else ""
+
 
 @dataclass
 class Watch:
@@ -144,6 +154,8 @@ class Watch:
     answered: bool = False  # whether any scrape has succeeded
     owner: tuple[int, bool] | None = None  # cached (pid, whether that process serves the metrics page)
     told: dict[str, float] = field(default_factory=dict)
+    rss: int = 0
+    data_files: dict[str, str] = field(default_factory=dict)  # the paths of a manager's databases
     expected: set[str] = field(default_factory=set)  # metrics that objectives need and the page has shown so far
 
 
@@ -184,6 +196,7 @@ class Sampler:
         self.folder = folder
         self.interval = interval
         self.scrape = scrape
+        self.captures = captures.Captures(folder, {})
         self.rounds = 0
         self.scrapes = 0
         self.scrape_seconds = 0.0
@@ -209,9 +222,11 @@ class Sampler:
         rows.append(self._usage_line(now, OWN, process_table.usage(os.getpid())))
         self._write(self._resources, "".join(rows))
         self._write(self._metrics, self._contention_lines(now))
+        self._start_captures()
         if pages:
             self.rounds += 1
             lines = [self._scrape_target(watch, now, clock) for watch in self.watches]
+            lines += [self._disk_lines(watch, now) for watch in self.watches]
             workers = [watch for watch in self.watches if watch.target.kind == "worker"]
             if workers and clock >= self._next_container_scan:
                 begun = time.process_time()
@@ -267,6 +282,32 @@ class Sampler:
             except OSError:
                 pass
 
+    def _start_captures(self) -> None:
+        """Capture profiles of the managers if the controller asks, and the heap of a process that is too large."""
+        request = self.captures.new_request()
+        for watch in self.watches:
+            name, kind, url = watch.target.name, watch.target.kind, watch.target.profiles_url
+            rss = watch.rss or watch.told.get("process_resident_memory_bytes", 0)
+            asked, too_large = kind == "manager" and request, self.captures.needs_heap(name, kind, rss)
+            if not (url and (asked or too_large)):
+                continue
+            if not self._owns_page(watch):
+                self.captures.note(name, "it is not running, or another process has its profiling port")
+                continue
+            if asked:
+                self.captures.start(name, url, *asked)
+            if too_large:
+                self.captures.start_heap(name, url)
+
+    @staticmethod
+    def _disk_lines(watch: Watch, now: float) -> str:
+        """Return metrics.csv lines with a manager's use of its disk."""
+        if watch.target.kind != "manager" or watch.pid is None:
+            return ""
+        watch.data_files = watch.data_files or disk_and_network.data_files(watch.pid)
+        values = disk_and_network.usage(watch.pid, watch.data_files).items()
+        return "".join(f"{now:.2f},{csv_cells.cell(watch.target.name)},{name},{value}\n" for name, value in values)
+
     def _record_unreadable(self, source: str, watch: Watch, records: list[str]) -> None:
         """Record the number of unparsable records, with the first one as an example."""
         if records:
@@ -286,14 +327,14 @@ class Sampler:
                 watch.search_at = clock + SEARCH
             watch.pid, _why = find(watch.target, everywhere=everywhere)
             usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
-            watch.start = usage.start if usage is not None else ""
+            watch.start, watch.data_files = usage.start if usage is not None else "", {}
         if usage is None:
             watch.pid = None
             if watch.absent:
                 return ""
             watch.absent = True
             return f"{now:.2f},{csv_cells.cell(watch.target.name)},,,,,,,\n"
-        watch.absent, watch.seen = False, True
+        watch.absent, watch.seen, watch.rss = False, True, usage.rss
         return self._usage_line(now, watch.target.name, usage)
 
     def _scrape_target(self, watch: Watch, now: float, clock: float) -> str:
@@ -451,6 +492,7 @@ def main(arguments: list[str]) -> int:
         signal.signal(number, _exit_on_signal)
     interval = settings["interval"] if process_table.has_proc() else max(SLOW, settings["interval"])
     sampler = Sampler(targets, os.path.dirname(arguments[0]), interval, settings["scrape"])
+    sampler.captures = captures.Captures(sampler.folder, settings.get("memory_limits", {}))
     if settings.get("images"):
         sampler.watch_containers()
     try:

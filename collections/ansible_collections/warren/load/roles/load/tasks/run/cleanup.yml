@@ -3,6 +3,11 @@
   block:
     - name: Remove what this run created
       warren.load._run: {stage: end_steps}
+      register: load_step_started
+
+    - name: Continue the cleanup
+      ansible.builtin.include_tasks: run/ask_hosts.yml
+      when: load_step_started.next is defined
   rescue:
     - name: Record the error
       ansible.builtin.import_tasks: run/record_error.yml

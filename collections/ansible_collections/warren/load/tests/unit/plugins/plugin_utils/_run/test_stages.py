@@ -217,7 +217,8 @@ def test_the_workers_are_asked_while_no_container_runs(run):
         "await_containers": lambda given: {"measurements": {}} if "job" in given else {"job": "7"},
         "containers": {"doing": "pulling"},
     }
-    assert tasks("start_step", load_step=step) == {"next": "run/ask_workers.yml", "workers": ["a", "b", "c"]}
+    request = tasks("start_step", load_step=step)
+    assert (request["next"], request["stage"], request["hosts"]) == ("run/ask_hosts.yml", "ask_worker", ["a", "b", "c"])
     tasks("ask_worker", "a", load_step=step)
     assert tasks.host.said == ["await      on a: pulling"]
     assert "next" not in tasks("start_step", load_step=step)

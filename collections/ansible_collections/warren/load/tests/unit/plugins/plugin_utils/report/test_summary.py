@@ -69,8 +69,7 @@ def test_a_failing_run_starts_with_the_cause_and_not_its_symptom(small):
     document = assemble(small)
     assert document["judgement"]["summary"].startswith("fail: Wrong replies")
     lines = lines_of(content(document))
-    assert lines[1:3] == ["✗ Wrong replies: 1000 (limit = 0)", "  With it:"]
-    assert lines[3].startswith("  - API latency p50: ≥ 10000 ms")
+    assert lines[1:3] == ["✗ Wrong replies: 1000 (limit = 0)", "  With it: API latency p50"]
     assert "  - Look at wrong-replies." in lines
     assert "  - Look at api-latency-p50." not in lines
 

@@ -1,0 +1,155 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Capture Go profiles of a process that misses an objective, while the problem lasts.
+
+The controller asks for a capture by appending a line to the file REQUESTS. The sampler itself captures the heap of a
+process that exceeds its memory limit. Profiles are saved as ``captures/<process>/<reason>-<number>/<profile>.pb.gz``,
+where the reason is a list of families of objectives, joined by ``+``.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import os
+import re
+import tarfile
+import threading
+import time
+from collections.abc import Callable
+
+from . import metrics_page
+
+REQUESTS = "capture-requests"  # each line is "<reason> <seconds>"
+FOLDER = "captures"
+ERRORS = "errors"
+MEMORY, LEAKS = "memory", "leaks"  # the reasons for the captures that the sampler takes by itself
+TIMEOUT = 10.0  # seconds for one profile, in addition to its duration
+LARGEST = 16 << 20  # bytes
+LONGEST = 30.0  # seconds
+DUMP_INTERVAL = 0.3  # seconds between goroutine dumps
+DUMP_PAUSE = 5  # after a slow dump, pause for this multiple of its duration
+GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
+MOST_CAPTURES = 12  # per process
+_REQUEST = re.compile(r"([a-z+]{1,80}) (\d+(?:\.\d+)?)\n")
+
+
+class Captures:
+    """Captures profiles into the sampler's ``folder``. ``memory_limits`` has the limit in MB by kind of process."""
+
+    def __init__(self, folder: str, memory_limits: dict[str, float]) -> None:
+        self._folder = folder
+        self._memory_limits = memory_limits
+        self._served = 0  # the number of requests that have been read
+        self._captured_rss: dict[str, float] = {}
+        self._threads: dict[tuple[str, str], threading.Thread] = {}
+
+    def new_request(self) -> tuple[str, float] | None:
+        """Return the reason and the duration of the latest request, if it is new."""
+        try:
+            with open(os.path.join(self._folder, REQUESTS), encoding="ascii", errors="replace") as stream:
+                requests = _REQUEST.findall(stream.read())
+        except OSError:
+            return None
+        if len(requests) <= self._served:
+            return None
+        self._served = len(requests)
+        return requests[-1][0], min(LONGEST, float(requests[-1][1]))
+
+    def needs_heap(self, process: str, kind: str, rss: float) -> bool:
+        """Return whether a process with ``rss`` bytes has exceeded its limit, or grown much since the last capture."""
+        limit = self._memory_limits.get(kind, float("inf")) * (1 << 20)
+        if rss < max(limit, GROWTH * self._captured_rss.get(process, 0)):
+            return False
+        self._captured_rss[process] = rss
+        return True
+
+    def start(self, process: str, url: str, reason: str, seconds: float) -> None:
+        """Start a CPU profile and a series of goroutine dumps in the background."""
+        folder = self._new_folder(process, reason)
+        self._in_background(process, "cpu", lambda: self._save(process, url, folder, "cpu", seconds))
+        self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, seconds))
+
+    def start_heap(self, process: str, url: str) -> None:
+        self._in_background(process, "heap", lambda: self.take(process, url, MEMORY, "heap"))
+
+    def take(self, process: str, url: str, reason: str, profile: str) -> None:
+        """Capture one heap or goroutine profile now."""
+        self._save(process, url, self._new_folder(process, reason), profile)
+
+    def note(self, process: str, error: object) -> None:
+        """Record why a profile is missing."""
+        with contextlib.suppress(OSError), open(os.path.join(self._folder, ERRORS), "a", encoding="utf-8") as stream:
+            stream.write(f"A profile of {process} could not be captured: {' '.join(str(error).split())}.\n")
+
+    def errors(self) -> list[str]:
+        try:
+            with open(os.path.join(self._folder, ERRORS), encoding="utf-8", errors="replace") as stream:
+                return list(dict.fromkeys(stream.read().splitlines()))
+        except OSError:
+            return []
+
+    def pack(self) -> str:
+        """Pack the profiles into one archive, and return its path, or "" if there are none."""
+        folder = os.path.join(self._folder, FOLDER)
+        if not os.path.isdir(folder):
+            return ""
+        try:
+            with tarfile.open(f"{folder}.tar", "w") as archive:
+                archive.add(folder, arcname=FOLDER)
+        except OSError as error:
+            self.note("this host", error)
+            return ""
+        return f"{folder}.tar"
+
+    def _in_background(self, process: str, profile: str, capture: Callable[[], object]) -> None:
+        previous = self._threads.get((process, profile))
+
+        def after_previous() -> None:  # Go serves only one CPU profile at a time
+            if previous:
+                previous.join()
+            capture()
+
+        thread = self._threads[process, profile] = threading.Thread(target=after_previous, daemon=True)
+        thread.start()
+
+    def _new_folder(self, process: str, reason: str) -> str:
+        """Create the folder for a capture. Return "" if that fails, or if the process has had too many captures."""
+        parent = os.path.join(self._folder, FOLDER, re.sub(r"[^A-Za-z0-9_-]+", "_", process))
+        try:
+            os.makedirs(parent, 0o700, exist_ok=True)
+            number = len(os.listdir(parent)) + 1
+            if number > MOST_CAPTURES:
+                return ""
+            folder = os.path.join(parent, f"{reason}-{number}")
+            os.makedirs(folder, 0o700, exist_ok=True)
+        except OSError as error:
+            self.note(process, error)
+            return ""
+        return folder
+
+    def _dump_goroutines(self, process: str, url: str, folder: str, seconds: float) -> None:
+        end = time.monotonic() + seconds
+        for number in itertools.count(1):
+            began = time.monotonic()
+            if began >= end or not self._save(process, url, folder, f"goroutine-{number}"):
+                return
+            time.sleep(max(DUMP_INTERVAL, DUMP_PAUSE * (time.monotonic() - began)))
+
+    def _save(self, process: str, url: str, folder: str, name: str, seconds: float = 0.0) -> bool:
+        if not folder:
+            return False
+        query = f"profile?seconds={max(1, round(seconds))}" if name == "cpu" else name.partition("-")[0]
+        path = os.path.join(folder, f"{name}.pb.gz")
+        try:
+            content = metrics_page.get_bytes(f"{url}/{query}", TIMEOUT + seconds, largest=LARGEST)
+            with open(f"{path}.part", "wb") as stream:
+                stream.write(content)
+            os.replace(f"{path}.part", path)
+        except (OSError, ValueError) as error:
+            self.note(process, error)
+            return False
+        return True

@@ -1,0 +1,111 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Measure the disk that holds a manager's data, and the round trip to the other managers.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import os
+import re
+import socket
+import statistics
+import tempfile
+import time
+from collections.abc import Mapping
+from typing import TYPE_CHECKING
+
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+
+from .figures import measurement, megabytes
+
+if TYPE_CHECKING:
+    from .row_types import Figure
+
+# The metrics that the sampler records for a manager's disk, all in bytes.
+FREE, WRITTEN = "disk_free_bytes", "disk_written_bytes"
+SIZES = {"warren.db": "database_bytes", "raft-log.db": "raft_log_bytes"}
+METRICS = (FREE, WRITTEN, *SIZES.values())
+SYNCS = 30
+PAGE = b"\x01" * 4096
+CONNECTS = 5
+TIME_LIMIT = 2.0  # seconds for all syncs, and for all connections to one manager
+
+
+def data_files(pid: int) -> dict[str, str]:
+    """Return the paths of the manager's databases by file name. The paths also work from another mount namespace."""
+    process = os.path.join(process_table.PROC, str(pid))
+    found = {}
+    with contextlib.suppress(OSError):
+        for number in os.listdir(f"{process}/fd"):
+            with contextlib.suppress(OSError):
+                path = os.readlink(f"{process}/fd/{number}")
+                if os.path.basename(path) in SIZES:
+                    found[os.path.basename(path)] = f"{process}/root{path}"
+    return found
+
+
+def usage(pid: int, files: Mapping[str, str]) -> dict[str, int]:
+    """Return those of METRICS that can be read. ``files`` is the result of data_files()."""
+    found = {}
+    for name, path in files.items():
+        with contextlib.suppress(OSError):
+            found[SIZES[name]] = os.stat(path).st_size
+            disk = os.statvfs(path)
+            found[FREE] = disk.f_bavail * disk.f_frsize
+    counters = process_table.read_text(os.path.join(process_table.PROC, str(pid), "io"))
+    if files and (written := re.search(r"^write_bytes: (\d+)$", counters, re.MULTILINE)):
+        found[WRITTEN] = int(written[1])
+    return found
+
+
+def sync_times(pid: int) -> list[float]:
+    """Return the ms that it takes to write and sync a page beside the manager's database, as each commit does."""
+    times: list[float] = []
+    files = data_files(pid)
+    if not files:
+        return times
+    folder, end = os.path.dirname(min(files.values())), time.monotonic() + TIME_LIMIT
+    with contextlib.suppress(OSError), tempfile.TemporaryFile(buffering=0, dir=folder) as file:
+        while len(times) < SYNCS and (began := time.monotonic()) < end:
+            os.pwrite(file.fileno(), PAGE, 0)
+            os.fdatasync(file.fileno())
+            times.append(1e3 * (time.monotonic() - began))
+    return times
+
+
+def round_trip(address: str) -> float | None:
+    """Return the median ms of a TCP handshake with ``host:port``, or None if no connection succeeds."""
+    host, _colon, port = address.rpartition(":")
+    times: list[float] = []
+    end = time.monotonic() + TIME_LIMIT
+    with contextlib.suppress(OSError, ValueError):
+        family, kind, _protocol, _name, peer = socket.getaddrinfo(host.strip("[]"), int(port), type=socket.SOCK_STREAM)[
+            0
+        ]
+        while len(times) < CONNECTS and time.monotonic() < end:
+            with socket.socket(family, kind) as connection:
+                connection.settimeout(TIME_LIMIT)
+                began = time.monotonic()
+                connection.connect(peer)
+                times.append(1e3 * (time.monotonic() - began))
+    return round(statistics.median(times), 3) if times else None
+
+
+def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]]) -> dict[str, Figure]:
+    """Summarize the result of sync_times(), and the ``start``, ``end`` and ``max`` values of METRICS."""
+    found = {}
+    if syncs:
+        times = {"sync_p50": statistics.median(syncs), "sync_max": max(syncs)}
+        found = {name: figure for name, ms in times.items() if (figure := measurement(ms, "ms", len(syncs), 3))}
+    if FREE in metrics:
+        found["free"] = megabytes(metrics[FREE]["end"], 1)
+    if WRITTEN in metrics and metrics[WRITTEN]["end"] >= metrics[WRITTEN]["max"]:  # a restart resets the counter
+        found["written"] = megabytes(metrics[WRITTEN]["end"] - metrics[WRITTEN]["start"], 1)
+    for name in SIZES.values():
+        if name in metrics:
+            found[name.removesuffix("_bytes")] = megabytes(metrics[name]["max"], 1)
+    return found

@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Pass a module's request for profiles on to the managers' hosts.
+
+The module runs on the generator, but Warren serves profiles only on each manager's loopback. So the step's task returns
+while its module keeps running, another task appends the request to a file of each sampler, and the step continues.
+"""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node.profiler.profiling import STEADY
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import REQUESTS
+from ansible_collections.warren.load.plugins.module_utils.objectives.limits import DECIDING_LIMIT, failing_level
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
+
+from .host import Host
+from .run import Run, merged
+from .state import Job, Result
+
+# The objectives whose limits the modules check, with the unit in which they expect each.
+UNITS = {
+    **{f"{name}-{statistic}": "ms" for name in ("api-latency", "write-latency") for statistic in ("p50", "p99")},
+    **{f"reads-during-{write}-{statistic}": "ms" for write in ("create", "delete") for statistic in ("p50", "p99")},
+    "list-average": "ms",
+    "scheduler-latency": "s",
+    "service-creation": "1/s",
+    "manager-memory": "MB",
+    "worker-memory": "MB",
+}
+
+
+class Request(t.TypedDict):
+    """What the task file run/ask_hosts.yml does: run ``stage`` for each of ``hosts``, then include ``then``."""
+
+    next: str
+    stage: str
+    hosts: list[str]
+    then: str
+    line: t.NotRequired[str]
+
+
+def limits(run: Run) -> dict[str, float]:
+    """Return the limits beyond which profiles are captured.
+
+    There are none if the run overloads or breaks the cluster on purpose, or tests the simulator.
+    """
+    settings = run.settings
+    if settings["simulated"] or run.fault or any(phase_of(step).standalone for step in run.scenario["steps"]):
+        return {}
+    found = {}
+    for row in merged(run.objectives, run.objective_changes):
+        applies = run.scenario["judge_as"] in (row.get("scenarios") or [run.scenario["judge_as"]])
+        if applies and UNITS.get(row["id"], "") == row.get("unit") and not (row.get("disabled") or row.get("advisory")):
+            levels = row["limits"] | (row.get("scales") or {}).get(settings["scale"], {})
+            limit = levels.get(DECIDING_LIMIT[failing_level(levels, settings["fail_at"])], levels.get("target"))
+            if isinstance(limit, int | float):
+                found[row["id"]] = float(limit)
+    return found
+
+
+def memory_limits(run: Run) -> dict[str, float]:
+    return {name.removesuffix("-memory"): limit for name, limit in limits(run).items() if UNITS[name] == "MB"}
+
+
+def ask(stage: str, hosts: list[str], then: str = "run/start_step.yml") -> Request:
+    return {"next": "run/ask_hosts.yml", "stage": stage, "hosts": hosts, "then": then}
+
+
+def job_of(result: Result, before: Job | None) -> Job:
+    """Return the arguments with which to follow the module that a task has left running."""
+    return {"job": result["job"], "capture": result.get("capture") or (before["capture"] if before else None)}
+
+
+def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result:
+    """Return the result of a task whose module asks for ``capture``."""
+    line = f"{capture.get('reason')} {capture.get('seconds')}\n"
+    hosts = _manager_hosts(run) if re.fullmatch(r"[a-z+]+ [\d.]+\n", line) else []
+    return {**ask("request_capture", hosts, then), "line": line}
+
+
+def request_capture(run: Run, host: Host, name: str) -> None:
+    for sampler in (one for one in run.settings["samplers"] if one["host"] == name):
+        host.append(f"{sampler['dir']}/{REQUESTS}", run.variables.get("load_step_started")["line"])
+
+
+def before_steady_load(run: Run, step: Step) -> Result | None:
+    """If ``step`` is the first one of a profiled run under steady load, return the request to tell the profilers."""
+    if not run.settings["profile"] or run.errors or run.state.steady:
+        return None
+    steps = [one for one in run.schedule.steps if not one["beside"]]
+    changing = [place for place, one in enumerate(steps) if phase_of(one).changes_load]
+    if not changing or [one["key"] for one in steps[changing[-1] + 1 :][:1]] != [step["key"]]:
+        return None
+    run.state.steady = True
+    return dict(ask("signal_steady_load", _manager_hosts(run)))
+
+
+def signal_steady_load(run: Run, host: Host, name: str) -> None:
+    for profiler in (one for one in run.state.watched[name]["profilers"] if "pid" in one):
+        host.append(f"{profiler['item']['dir']}/{STEADY}", "")
+
+
+def _manager_hosts(run: Run) -> list[str]:
+    """Return the hosts on which a sampler watches a manager."""
+    return [one["host"] for one in run.settings["profilers"] if one["managers"] and one["host"] in run.state.watched]

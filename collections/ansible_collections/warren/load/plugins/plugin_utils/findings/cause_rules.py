@@ -1,0 +1,162 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings that name a cause: a place in Warren's code, a slow disk, or a slow network."""
+
+from __future__ import annotations
+
+import json
+import shlex
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.objectives import causes
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
+from .evidence import Evidence, Finding
+
+SLOW_SYNC = 10.0  # ms; etcd, which also commits through Raft and bbolt, sets this limit for its disks
+SLOW_APPLY = 20.0  # ms; applying an entry takes two syncs
+SLOW_ROUND_TRIP = 10.0  # ms; a commit waits for one round trip, and Warren commits one record at a time
+FULL = 64.0  # MB
+BUSY = 0.5  # cores; the CPU use of a process that needs less does not explain a miss
+MOST_CAUSES = 3  # for each family of objectives
+_STATES = {
+    "running": "running",
+    "sleeping": "sleeping",
+    "lock": "waiting for a lock",
+    "raft": "waiting for a Raft commit",
+    "disk": "waiting for the disk",
+    "blocked": "waiting for a channel, timer or socket",
+}
+_RPCS = {"reads": "ListServices", "creates": "CreateService"}
+
+
+def disk(evidence: Evidence) -> Iterator[Finding]:
+    syncing = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
+    slow: list[tuple[float, str]] = []
+    for row in evidence.processes("managers"):
+        name, sync, apply = row.get("name"), value_at(row, "disk.sync_p50"), raft_times.mean(row, raft_times.APPLY)
+        share = value_at(syncing.get(str(name)), "share") or 0.0
+        if sync and sync > SLOW_SYNC:
+            measured = f"a sync took {quantity(sync, 'ms')} before the load (limit {SLOW_SYNC:g} ms)"
+            slow.append((sync, f"The disk of {name} is slow: {measured}{_commit_time(row)}"))
+        elif apply and apply > SLOW_APPLY and share >= 50:
+            measured = f"Warren was syncing in {share:.0f} % of the samples"
+            slow.append((apply / 2, f"The disk of {name} was slow under load: {measured}{_commit_time(row)}"))
+        if (free := value_at(row, "disk.free")) is not None and free < FULL:
+            sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
+            yield Finding("disk-full", "warning", sentence, "Free space in the manager's data directory.")
+    if slow:
+        yield Finding("slow-disk", "warning", max(slow)[1], "Put the managers' data on a faster disk.")
+
+
+def network(evidence: Evidence) -> Iterator[Finding]:
+    managers = evidence.processes("managers")
+    trips = [(value_at(ms) or 0.0, row, peer) for row in managers for peer, ms in tree_at(row, "round_trips").items()]
+    if trips and (slowest := max(trips, key=lambda trip: trip[0]))[0] > SLOW_ROUND_TRIP:
+        ms, row, peer = slowest
+        leader = max(managers, key=lambda one: raft_times.mean(one, raft_times.COMMIT) or 0.0)
+        measured = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
+        sentence = f"The network between the managers is slow: {measured}{_commit_time(leader)}"
+        yield Finding("slow-network", "warning", sentence, "Put the managers closer together, such as in one region.")
+
+
+def _commit_time(manager: Measurements) -> str:
+    commit = raft_times.mean(manager, raft_times.COMMIT)
+    return f", and a Raft commit took {quantity(commit, 'ms')} on average" if commit else ""
+
+
+def sites(evidence: Evidence) -> Iterator[Finding]:
+    """Report the places in Warren's code that explain a miss, the best supported first.
+
+    The id is ``cause-<families>-<kind>``, with the families of objectives that the site explains joined by ``+``.
+    """
+    missed = {causes.family({"id": name}) for name in evidence.missed}
+    best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
+    for site in evidence.table("sites"):
+        weights = {family: _weight(site, family, evidence) for family in texts_at(site, "families")}
+        if families := {family for family, weight in weights.items() if weight}:
+            key = (site["kind"], site["function"], site.get("rpc"))
+            known = best.get(key, (0.0, site, set()))
+            weight = max(weights.values())
+            better = (weight, _amount(site)) >= (known[0], _amount(known[1]))
+            best[key] = (max(weight, known[0]), site if better else known[1], families | known[2])
+    ranked = sorted(best.values(), key=lambda one: -one[0])
+    for place, (_weight_of_site, site, families) in enumerate(ranked):
+        if all(sum(family in other[2] for other in ranked[:place]) >= MOST_CAUSES for family in families):
+            continue
+        severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
+        name = f"cause-{'+'.join(sorted(families))}-{site['kind']}"
+        yield Finding(name, severity, _sentence(site), _command(site))
+    for error in texts_at(evidence.measurements, "capture_errors")[:MOST_CAUSES] if missed else ():
+        yield Finding("capture-failed", "note", error)
+
+
+def _amount(site: Measurements) -> float:
+    return (value_at(site, "share") or 0.0) / 100 * (value_at(site, "total") or 0.0)
+
+
+def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
+    """Return how well a site explains a miss in a family of objectives, from 0 (not at all) to about 1."""
+    share, total = (value_at(site, "share") or 0.0) / 100, value_at(site, "total") or 0.0
+    kind, state = site["kind"], site.get("state")
+    if kind in ("heap", "goroutines"):
+        return share
+    if kind == "cpu":
+        return share * min(1.0, total) if total >= BUSY else 0.0
+    if kind == "scheduler" and family == "containers":
+        # A scheduler that is mostly idle explains only its own latency: its timer is too slow.
+        idle = 0.3 * share if "scheduler-latency" in evidence.missed and share > 0.8 else 0.0
+        return idle if state == "blocked" else share * (0.2 if state == "running" else 1.0)
+    if kind != "calls":
+        return 0.0
+    timed = {*tree_at(evidence.measurements, "latency.mix"), *tree_at(evidence.measurements, "throughput.mix")}
+    if family == "containers":  # the workers' calls count if one is in progress nearly all the time
+        return 0.9 * share if total >= 0.8 and site.get("rpc") not in timed and state != "running" else 0.0
+    if site.get("rpc") not in (timed if family == "calls" else {_RPCS.get(family)}):
+        return 0.0
+    # For calls that are running, a CPU profile is the better evidence.
+    return share * (0.1 if state == "running" else 1.1)
+
+
+def _sentence(site: Measurements) -> str:
+    process, total, where = site["process"], value_at(site, "total") or 0.0, _where(site)
+    share, state = f"{value_at(site, 'share') or 0:.0f} %", _STATES.get(text_at(site, "state"), "")
+    if site["kind"] == "cpu":
+        return f"{share} of the CPU time of {process}, which used {number(total)} cores, is spent in {where}"
+    if site["kind"] == "heap":
+        return f"{share} of the {quantity(total, 'MB')} heap of {process} was allocated in {where}"
+    if site["kind"] == "goroutines":
+        return f"{share} of the {many(round(total), 'goroutine')} of {process} are in {where}"
+    sentence = f"{share} of the {site.get('rpc')} calls in progress on {process} were {state} in {where}"
+    if site["kind"] == "scheduler":
+        sentence = f"In {share} of the samples, the scheduler of {process} was {state} in {where}"
+    if holder := tree_at(site, "holder"):
+        doing = _STATES.get(text_at(holder, "state"), "")
+        sentence += f". The likely holder is {texts_at(holder, 'frames')[0]}, which was {doing}"
+        sentence += "".join(f", called by {frame}" for frame in texts_at(holder, "frames")[1:2])
+    return sentence
+
+
+def _where(site: Measurements) -> str:
+    function, *callers = texts_at(site, "frames")
+    return function + "".join(f", {word} {frame}" for word, frame in zip(("called by", "from"), callers, strict=False))
+
+
+def _command(site: Measurements) -> str:
+    """Return the next step: our command that shows the site's lines or stacks."""
+    options = {"file": text_at(site, "profile"), "view": "stacks"}
+    if site["kind"] in ("cpu", "heap"):
+        options |= {"view": "list", "function": text_at(site, "function").rpartition(".")[2].partition("[")[0]}
+    words = ["ansible-playbook", "warren.load.profile_view"]
+    for name, value in options.items():
+        words += ["-e", f"{name}={value}" if shlex.quote(value) == value else json.dumps({name: value})]
+    return f"See the {'stacks' if options['view'] == 'stacks' else 'lines'}: {shlex.join(words)}"

@@ -1,0 +1,77 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the profiles that a sampler captured when an objective was missed. PRIVATE to the collection.
+
+node/sampler/captures.py describes the archive.
+"""
+
+from __future__ import annotations
+
+import re
+import tarfile
+from collections import defaultdict
+from collections.abc import Iterator
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import LARGEST, LEAKS
+from ansible_collections.warren.load.plugins.module_utils.pprof import reading
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
+from . import sites
+
+MEMBER = re.compile(r"captures/([\w-]{1,200})/([a-z+]{1,80})-(\d{1,3})/(cpu|heap|goroutine)(?:-\d+)?\.pb\.gz", re.ASCII)
+MOST_FILES = 2000
+
+
+def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]:
+    """Return the sites that the archive's profiles point to, and error messages. Raises OSError.
+
+    Each profile that shows a site is saved in ``folder``.
+    """
+    rows: list[Measurements] = []
+    errors: list[str] = []
+    for (process, reason, number, kind), contents in _read(archive).items():
+        try:
+            for site, content in _sites(reason, kind, contents):
+                suffix = f"-{site.pop('dump') + 1}" if "dump" in site else ""
+                path = folder / f"{process}-{reason.replace('+', '-')}-{number}-{kind}{suffix}.pb.gz"
+                if site["function"]:
+                    folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+                    write_whole(path, content)
+                    path.chmod(0o600)
+                profile = shown(path.absolute()) if site["function"] else ""
+                rows.append(
+                    untrusted.clean({**site, "process": process, "families": reason.split("+"), "profile": profile})
+                )
+        except ProfileError as error:
+            errors.append(f"A {kind} profile of {process} cannot be read. {error}")
+    return rows, errors
+
+
+def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[sites.Site, bytes]]:
+    """Yield each site with the profile that shows it. Raises ProfileError."""
+    profiles = [reading.parse(content, "It") for content in contents]
+    if kind == "goroutine" and reason != LEAKS:
+        yield from ((site, contents[site.get("dump", 0)]) for site in sites.of_dumps(profiles))
+    else:
+        find = {"cpu": sites.of_cpu, "heap": sites.of_heap, "goroutine": sites.of_leak}[kind]
+        yield from ((site, contents[0]) for site in find(profiles[0]))
+
+
+def _read(archive: Path) -> dict[tuple[str, ...], list[bytes]]:
+    """Return the content of the profiles by process, reason, number of the capture, and kind of profile."""
+    found = defaultdict(list)
+    try:
+        with tarfile.open(archive, mode="r:") as packed:
+            for _place, member in zip(range(MOST_FILES), packed, strict=False):
+                name = MEMBER.fullmatch(member.name)
+                if name and member.isreg() and member.size <= LARGEST and (stream := packed.extractfile(member)):
+                    found[name.groups()].append(stream.read())
+    except tarfile.TarError as error:
+        raise OSError(f"the archive is damaged ({error})") from error
+    return found

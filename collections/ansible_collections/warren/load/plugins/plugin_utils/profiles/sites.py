@@ -1,0 +1,225 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find the place in Warren's code that a profile points to. Pure functions. PRIVATE to the collection.
+
+A sample belongs to the innermost Warren function on its stack, which is called its site.
+"""
+
+from __future__ import annotations
+
+import functools
+import re
+import typing as t
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+
+from ansible_collections.warren.load.plugins.module_utils.pprof import views
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame, Profile
+
+OWN = re.compile(r"[\w./-]+/warren/(cmd|pkg|internal)/|main\.")
+HANDLER = re.compile(r"\._\w+API_(\w+)_Handler")  # gRPC's generated entry point of an RPC
+FORWARDING = ("storage", "manager")  # packages that mostly pass calls on, so that their caller says more
+CLOSURE = re.compile(r"(\.(func|gowrap|deferwrap)?\d+|-range\d+)+$")
+RUNNING, SLEEPING, LOCK, RAFT, DISK, IDLE = "running", "sleeping", "lock", "raft", "disk", "blocked"
+# A goroutine's state is the first of these that matches a frame inside its site.
+STATES = (
+    (SLEEPING, re.compile(r"time\.Sleep$")),
+    (LOCK, re.compile(r"(internal/)?sync\.\(\*(RW)?Mutex\)\.R?Lock$")),
+    (DISK, re.compile(r"(syscall|.*/unix)\.F(data)?sync$")),
+    (RAFT, re.compile(r".*hashicorp/raft\.\(\*deferError\)\.Error$")),
+    (IDLE, re.compile(r"runtime\.gopark")),
+)
+LEAST_SHARE = 0.15
+LEAST_CPU_SAMPLES = 30
+LEAST_GOROUTINES = 3  # in all dumps together
+LEAKED_GOROUTINES = 15
+MOST_SITES = 2  # of a CPU or heap profile
+MOST_RPCS = 6
+
+
+class Holder(t.TypedDict):
+    """The goroutine that was active whenever calls waited for a lock."""
+
+    frames: list[str]
+    state: str
+    share: float
+
+
+class Site(t.TypedDict):
+    """A function that accounts for ``share`` percent of a profile, or of an RPC's calls in progress."""
+
+    kind: str  # cpu, heap, goroutines, calls, scheduler or disk
+    function: str
+    frames: list[str]  # the function and up to two callers, as "name (file:line)"
+    share: float
+    total: float  # of which `share` is a part: cores, MB, or the mean number of goroutines
+    state: t.NotRequired[str]
+    rpc: t.NotRequired[str]
+    holder: t.NotRequired[Holder]
+    dump: t.NotRequired[int]  # the index of the goroutine dump that shows the site best
+
+
+class _Stack(t.NamedTuple):
+    own: tuple[Frame, ...]  # Warren's frames, innermost first, up to the RPC's handler
+    rpc: str
+    state: str
+
+    @property
+    def function(self) -> str:
+        return _name(self.own[0]) if self.own else ""
+
+    @property
+    def key(self) -> tuple[str, str]:
+        return self.function, self.state
+
+
+def of_cpu(profile: Profile) -> list[Site]:
+    if sum(sample.values[profile.column("samples")] for sample in profile.samples) < LEAST_CPU_SAMPLES:
+        return []
+    stacks = _stacks(profile, "cpu")
+    return _largest("cpu", stacks, stacks.total() / profile.duration)[:MOST_SITES] if profile.duration else []
+
+
+def of_heap(profile: Profile) -> list[Site]:
+    stacks = _stacks(profile, "inuse_space")
+    return _largest("heap", stacks, stacks.total() / (1 << 20))[:MOST_SITES]
+
+
+def of_leak(dump: Profile) -> list[Site]:
+    """Return the function in which most goroutines are, if there are many."""
+    stacks = _stacks(dump)
+    found = _largest("goroutines", stacks, stacks.total())[:1]
+    return [site for site in found if site["share"] * site["total"] / 100 >= LEAKED_GOROUTINES]
+
+
+def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
+    """Yield where each RPC's calls were, where the scheduler was, and how often a goroutine was syncing the disk."""
+    dumps = [_stacks(profile) for profile in profiles]
+    calls = Counter[str]()
+    for dump in dumps:
+        for stack, count in dump.items():
+            calls[stack.rpc] += count
+    del calls[""]
+    for rpc, _count in calls.most_common(MOST_RPCS):
+        for site in _usual_place("calls", dumps, functools.partial(_serves, rpc)):
+            site["rpc"] = rpc
+            yield site
+    yield from _usual_place("scheduler", dumps, lambda stack: not stack.rpc and _in_package(stack, "scheduler"))
+    syncing = sum(any(stack.state == DISK for stack in dump) for dump in dumps)
+    if syncing >= LEAST_GOROUTINES:
+        yield {"kind": DISK, "function": "", "frames": [], "share": _percent(syncing, len(dumps)), "total": len(dumps)}
+
+
+def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable[[_Stack], bool]) -> Iterator[Site]:
+    """Yield the function and state in which the ``wanted`` goroutines were seen most often."""
+    stacks = Counter[_Stack]()
+    for dump in dumps:
+        stacks.update({stack: count for stack, count in dump.items() if stack.own and wanted(stack)})
+    groups = _grouped(stacks, lambda stack: stack.key)
+    if stacks.total() < LEAST_GOROUTINES:
+        return
+    top = groups[0]
+    counts = [sum(dump[stack] for stack in top) for dump in dumps]
+    site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
+    site["state"], site["dump"] = next(iter(top)).state, counts.index(max(counts))
+    if site["state"] == LOCK and (holder := _holder(dumps, counts)):
+        site["holder"] = holder
+    yield site
+
+
+def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int]) -> Holder | None:
+    """Return the likely holder of a lock: the goroutine that is there when others wait for it, and not otherwise."""
+    locked = [dump for dump, count in zip(dumps, waiting, strict=True) if count]
+    free = [dump for dump, count in zip(dumps, waiting, strict=True) if not count]
+
+    def presence(key: tuple[str, str], among: Sequence[Counter[_Stack]]) -> float:
+        return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
+
+    # Without a dump in which the lock was free, a blocked holder looks like any idle goroutine.
+    passive = (LOCK,) if free else (LOCK, IDLE)
+    candidates = Counter[_Stack]()
+    for dump in locked:
+        candidates.update({stack: count for stack, count in dump.items() if stack.own and stack.state not in passive})
+    groups = {next(iter(group)).key: group for group in _grouped(candidates, lambda stack: stack.key)}
+    contrast = {key: presence(key, locked) - presence(key, free) for key in groups}
+    best = max(contrast, key=contrast.__getitem__, default=None)
+    if best is None or contrast[best] < 0.5:
+        return None
+    return {"frames": _frames(groups[best]), "state": best[1], "share": _percent(presence(best, locked), 1)}
+
+
+def _largest(kind: str, stacks: Counter[_Stack], total: float) -> list[Site]:
+    groups = _grouped(Counter({stack: value for stack, value in stacks.items() if stack.own}), lambda one: one.function)
+    return [
+        _site(kind, group, stacks.total(), total) for group in groups if group.total() >= LEAST_SHARE * stacks.total()
+    ]
+
+
+def _grouped(stacks: Counter[_Stack], key: t.Callable[[_Stack], object]) -> list[Counter[_Stack]]:
+    """Group the stacks by ``key``, the largest group first."""
+    groups: dict[object, Counter[_Stack]] = defaultdict(Counter)
+    for stack, value in stacks.items():
+        groups[key(stack)][stack] = value
+    return sorted(groups.values(), key=Counter.total, reverse=True)
+
+
+def _site(kind: str, group: Counter[_Stack], whole: int, total: float) -> Site:
+    share = _percent(group.total(), whole)
+    function = next(iter(group)).function
+    return {"kind": kind, "function": function, "frames": _frames(group), "share": share, "total": round(total, 2)}
+
+
+def _frames(group: Counter[_Stack]) -> list[str]:
+    """Describe a group's heaviest stack: the site, its caller, and the next caller that does more than forward."""
+    site, *outer = group.most_common(1)[0][0].own
+    callers = [frame for frame in outer if _name(frame) != _name(site)]
+    further = [frame for frame in callers[1:] if _name(frame) != _name(callers[0])]
+    shown = [site, *callers[:1], *[frame for frame in further if _package(frame) not in FORWARDING][:1]]
+    if callers and _package(callers[0]) not in FORWARDING and _package(site) in FORWARDING:
+        del shown[2:]
+    return [f"{_name(frame)} ({frame.file.rpartition('/')[2]}:{frame.line})" for frame in shown]
+
+
+def _stacks(profile: Profile, sample_type: str = "") -> Counter[_Stack]:
+    column, stacks = profile.column(sample_type), Counter[_Stack]()
+    for sample in profile.samples:
+        if sample.values[column] > 0:
+            stacks[_stack(views.frames(sample))] += sample.values[column]
+    return stacks
+
+
+def _stack(frames: Iterable[Frame]) -> _Stack:
+    own: list[Frame] = []
+    inside: list[str] = []
+    rpc = ""
+    for frame in frames:
+        if handler := HANDLER.search(frame.function):
+            rpc = handler[1]
+            break
+        if OWN.match(frame.function):
+            own.append(frame)
+        elif not own:
+            inside.append(frame.function)
+    state = next((state for state, pattern in STATES if any(map(pattern.match, inside))), RUNNING)
+    return _Stack(tuple(own), rpc, state)
+
+
+def _name(frame: Frame) -> str:
+    return CLOSURE.sub("", views.shortened(frame.function))
+
+
+def _package(frame: Frame) -> str:
+    return _name(frame).partition(".")[0]
+
+
+def _serves(rpc: str, stack: _Stack) -> bool:
+    return stack.rpc == rpc
+
+
+def _in_package(stack: _Stack, package: str) -> bool:
+    return any(_package(frame) == package for frame in stack.own)
+
+
+def _percent(part: float, whole: float) -> float:
+    return round(100 * part / whole, 1)

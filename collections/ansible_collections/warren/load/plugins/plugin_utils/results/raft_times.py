@@ -1,0 +1,24 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the mean times of Raft's commits from a manager's own metrics. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+from .measurement import tree_at, value_at
+from .model import Measurements
+
+COMMIT = "warren_raft_commit_duration_seconds"  # from the start of a write until it is applied, including any queue
+APPLY = "warren_raft_apply_duration_seconds"  # the time to write one entry to the database
+
+
+def mean(manager: Measurements, histogram: str) -> float | None:
+    """Return the mean in ms during the run, or None if the manager has no such histogram or has restarted."""
+    gained = []
+    for part in ("sum", "count"):
+        series = tree_at(tree_at(manager, "metrics").get(f"{histogram}_{part}"))
+        start, end, largest = (value_at(series, name) for name in ("start", "end", "max"))
+        if start is None or end is None or end != largest:
+            return None
+        gained.append(end - start)
+    return 1e3 * gained[0] / gained[1] if gained[1] > 0 else None

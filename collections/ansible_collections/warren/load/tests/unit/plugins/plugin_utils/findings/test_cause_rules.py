@@ -1,0 +1,123 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A whole run in process: what each error stops, and what still happens after it."""
+
+from __future__ import annotations
+
+import shlex
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
+from ansible_collections.warren.load.plugins.plugin_utils.report.problems import MOST_STEPS
+from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
+from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import COMMIT
+
+SLEEP = {"kind": "calls", "rpc": "ListServices", "state": "sleeping"}
+
+
+def site(function="api.slow", families=("calls",), **more):
+    frames = [f"{function} (server.go:12)", "api.caller (server.go:40)"]
+    common = {"process": "manager-1", "share": 90.0, "total": 1.0, "profile": "results/a.pb.gz"}
+    return {"function": function, "frames": frames, "families": list(families), **common, **more}
+
+
+def miss(options, name, verdict="fail"):
+    row = next(row for row in options["judgement"]["judgements"] if row["id"] == name)
+    row.update(verdict=verdict, level="missed", failing=True, value=900.0, limit=100, note="")
+    row["advice"] = [f"First for {name}.", f"Second for {name}."]
+
+
+def report(options, sites=(), **manager):
+    options["measurements"]["sites"] = list(sites)
+    options["measurements"]["latency"]["mix"] = {"ListServices": 1}
+    options["measurements"]["resources"]["managers"][0] |= manager
+    return content(assemble(options))
+
+
+def top(found):
+    return " ".join(" ".join(render(summary(found)).splitlines()[:10]).split())
+
+
+@pytest.mark.parametrize(
+    ("objective", "found", "words"),
+    [
+        ("api-latency-p50", site(**SLEEP), "90 % of the ListServices calls in progress on manager-1 were sleeping in"),
+        ("api-latency-p50", site(kind="cpu"), "90 % of the CPU time of manager-1, which used 1 cores, is spent in"),
+        (
+            "manager-memory",
+            site(kind="heap", families=["memory"], total=600.0),
+            "600 MB heap of manager-1 was allocated in",
+        ),
+    ],
+)
+def test_the_function_and_line_are_in_the_first_ten_lines(small, objective, found, words):
+    miss(small, objective)
+    assert f"{words} api.slow (server.go:12), called by api.caller (server.go:40)." in top(report(small, [found]))
+
+
+def test_the_holder_of_a_lock_is_named(small):
+    miss(small, "api-latency-p99")
+    holder = {"frames": ["scheduler.pass (scheduler.go:7)"], "state": "sleeping", "share": 100.0}
+    found = report(small, [site(**SLEEP | {"state": "lock", "holder": holder})])
+    assert "The likely holder is scheduler.pass (scheduler.go:7), which was sleeping." in top(found)
+
+
+@pytest.mark.parametrize("found", [site(kind="cpu", total=0.1), site(**SLEEP | {"rpc": "Heartbeat"})])
+def test_a_site_that_cannot_explain_the_miss_is_not_named(small, found):
+    miss(small, "api-latency-p50")
+    assert "api.slow" not in render(summary(report(small, [found])))
+
+
+@pytest.mark.parametrize("verdict", ["fail", "invalid", "inconclusive"])
+def test_misses_with_the_same_cause_are_one_entry(small, verdict):
+    miss(small, "api-latency-p50")
+    miss(small, "scheduler-latency", verdict)
+    (problem,) = report(small, [site(kind="cpu", families=["calls", "containers"])]).problems
+    assert problem.objectives == ("api-latency-p50", "scheduler-latency")
+
+
+def test_a_report_has_at_most_three_next_steps(small):
+    for name in ("api-latency-p50", "manager-memory"):
+        miss(small, name)
+    steps = [problem.next_steps for problem in report(small).problems]
+    assert sum(map(len, steps)) == MOST_STEPS
+    assert all(steps)
+
+
+def test_the_command_keeps_a_path_with_spaces_whole(small):
+    miss(small, "api-latency-p50")
+    (problem,) = report(small, [site("api.(*Server).Slow", kind="cpu", profile="my results/a.pb.gz")]).problems
+    assert shlex.split(problem.next_steps[0].partition(": ")[2])[2:] == [
+        *("-e", '{"file": "my results/a.pb.gz"}', "-e", "view=list", "-e", "function=Slow")
+    ]
+
+
+def test_a_slow_disk_comes_before_the_code_that_waits_for_it(small):
+    miss(small, "scheduler-latency")
+    metrics = {f"{COMMIT}_sum": {"start": 0, "end": 9, "max": 9}, f"{COMMIT}_count": {"start": 0, "end": 90, "max": 90}}
+    waiting = site(kind="scheduler", state="raft", families=["containers"])
+    (problem,) = report(small, [waiting], disk={"sync_p50": 40.0}, metrics=metrics).problems
+    assert problem.evidence[0].endswith(
+        "a sync took 40 ms before the load (limit 10 ms), and a Raft commit took 100 ms on average."
+    )
+    assert problem.next_steps == ("Put the managers' data on a faster disk.",)
+
+
+@pytest.mark.parametrize(
+    ("manager", "words"),
+    [
+        ({"disk": {"sync_p50": 40.0}}, "is slow: a sync took 40 ms"),
+        ({"round_trips": {"manager-2": 35.0}}, "to manager-2 took 35 ms"),
+    ],
+)
+def test_slow_hardware_leads_the_summary_of_a_passing_run(small, manager, words):
+    assert words in top(report(small, **manager))
+
+
+def test_fast_hardware_is_no_finding(small):
+    found = report(small, disk={"sync_p50": 1.0, "free": 5000.0}, round_trips={"manager-2": 0.3})
+    assert not [one for one in found.findings if one.id.startswith(("slow-", "disk-"))]

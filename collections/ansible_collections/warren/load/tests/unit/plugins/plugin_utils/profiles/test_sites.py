@@ -1,0 +1,142 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A whole run in process: what each error stops, and what still happens after it."""
+
+from __future__ import annotations
+
+import gzip
+import io
+import tarfile
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
+    Frame,
+    Location,
+    Profile,
+    Sample,
+    ValueType,
+    totals,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured, sites
+from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
+
+MB = 1 << 20
+PKG = "example.org/team/warren/pkg/"
+HANDLER = "example.org/team/warren/api/proto._WarrenAPI_ListServices_Handler"
+LIST = (f"{PKG}api.(*Server).List", HANDLER, "google.golang.org/grpc.(*Server).handleStream")
+PARKED = "runtime.gopark"
+LOCKED = (PARKED, "sync.(*Mutex).Lock", *LIST)
+TICKING = (PARKED, f"{PKG}scheduler.(*Scheduler).run")
+HOLDING = (PARKED, "time.Sleep", f"{PKG}scheduler.(*Scheduler).pass", f"{PKG}scheduler.(*Scheduler).run")
+
+
+def stack(functions):
+    return tuple(
+        Location(0, None, "", (Frame(name, "/src/file.go", 10 + depth, 1),)) for depth, name in enumerate(functions)
+    )
+
+
+def profile(types, samples, duration=0):
+    found = tuple(Sample(stack(functions), values, ()) for functions, values in samples)
+    return Profile(types, "", found, types[-1], 1, 0, duration, "", "", totals(found, len(types)))
+
+
+def dump(*stacks):
+    return profile((ValueType("goroutine", "count"),), [(functions, (1,)) for functions in stacks])
+
+
+def cpu(counts):
+    types = (ValueType("samples", "count"), ValueType("cpu", "nanoseconds"))
+    return profile(types, [(functions, (count, count * 10**7)) for functions, count in counts.items()], 2 * 10**9)
+
+
+def heap(sizes):
+    return made.heap(Sample(stack(functions), (1, size, 1, size), ()) for functions, size in sizes.items())
+
+
+def test_cpu_time_belongs_to_the_innermost_warren_function():
+    scan = (f"{PKG}storage.(*Store).Scan.func1", f"{PKG}storage.(*Store).Scan", *LIST)
+    counts = {("encoding/json.Unmarshal", *scan): 100, ("runtime.mallocgc", *scan): 50, LIST: 10, ("runtime.gc",): 40}
+    assert sites.of_cpu(cpu(counts)) == [
+        {
+            "kind": "cpu",
+            "function": "storage.(*Store).Scan",
+            "frames": ["storage.(*Store).Scan (file.go:11)", "api.(*Server).List (file.go:13)"],
+            "share": 75.0,
+            "total": 1.0,
+        }
+    ]
+
+
+def test_too_few_cpu_samples_name_nothing():
+    assert sites.of_cpu(cpu({LIST: sites.LEAST_CPU_SAMPLES - 1})) == []
+
+
+def test_the_heap_s_largest_owner_is_named():
+    (site,) = sites.of_heap(heap({("bytes.Repeat", *LIST): 90 * MB, TICKING: 10 * MB}))
+    assert (site["function"], site["share"], site["total"]) == ("api.(*Server).List", 90.0, 100.0)
+
+
+def test_only_many_goroutines_are_a_leak():
+    assert sites.of_leak(dump(*[TICKING] * 5)) == []
+    assert [site["share"] for site in sites.of_leak(dump(*[TICKING] * 30, *[LIST] * 10))] == [75.0]
+
+
+@pytest.mark.parametrize(
+    ("inside", "state"),
+    [
+        ((PARKED, "time.Sleep"), "sleeping"),
+        ((PARKED, "internal/sync.(*Mutex).Lock"), "lock"),
+        ((PARKED, "sync.(*RWMutex).RLock"), "lock"),
+        (("syscall.Syscall", "syscall.Fdatasync"), "disk"),
+        ((PARKED, "github.com/hashicorp/raft.(*deferError).Error"), "raft"),
+        ((PARKED, "runtime.selectgo"), "blocked"),
+        (("encoding/json.Unmarshal",), "running"),
+    ],
+)
+def test_what_calls_in_progress_wait_for(inside, state):
+    site = next(sites.of_dumps([dump((*inside, *LIST))] * 3))
+    assert (site["kind"], site["rpc"], site["state"], site["share"]) == ("calls", "ListServices", state, 100.0)
+
+
+def test_the_holder_of_a_lock_is_there_only_while_others_wait():
+    idle = (PARKED, f"{PKG}metrics.collect")
+    site = next(sites.of_dumps([dump(TICKING, idle), dump(LOCKED, HOLDING, idle), dump(LOCKED, LOCKED, HOLDING, idle)]))
+    assert site["holder"]["frames"][0] == "scheduler.(*Scheduler).pass (file.go:12)"
+    assert (site["holder"]["state"], site["dump"]) == ("sleeping", 2)
+
+
+def test_an_idle_goroutine_is_not_taken_for_the_holder():
+    assert "holder" not in next(sites.of_dumps([dump(LOCKED, TICKING)] * 3))
+
+
+def archive(folder, members):
+    with tarfile.open(folder / "captures.tar", "w") as packed:
+        for name, content in members.items():
+            info = tarfile.TarInfo(name)
+            info.size = len(content)
+            packed.addfile(info, io.BytesIO(content))
+    return folder / "captures.tar"
+
+
+def test_only_the_profiles_that_show_a_site_are_kept(tmp_path):
+    content = made.encoded(heap({LIST: MB}))
+    members = {
+        "captures/manager-1/memory+calls-1/heap.pb.gz": content,
+        "captures/manager-1/memory+calls-1/cpu.pb.gz": made.encoded(cpu({LIST: 1})),
+        "captures/manager-2/calls-1/cpu.pb.gz": gzip.compress(b"\xff" * 20),
+        "captures/../calls-1/heap.pb.gz": content,
+    }
+    (row,), (error,) = captured.analyze(archive(tmp_path, members), tmp_path / "profiles")
+    (kept,) = (tmp_path / "profiles").iterdir()
+    assert (kept.name, kept.read_bytes()) == ("manager-1-memory-calls-1-heap.pb.gz", content)
+    assert (row["process"], row["families"]) == ("manager-1", ["memory", "calls"])
+    assert error.startswith("A cpu profile of manager-2 cannot be read.")
+
+
+def test_a_damaged_archive_is_an_os_error(tmp_path):
+    (tmp_path / "captures.tar").write_bytes(b"not an archive")
+    with pytest.raises(OSError, match="damaged"):
+        captured.analyze(tmp_path / "captures.tar", tmp_path)
