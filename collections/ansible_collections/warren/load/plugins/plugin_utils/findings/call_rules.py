@@ -185,7 +185,7 @@ def _matching_timers(evidence: Evidence, period: float) -> str:
     ]
     names = ["the scheduler, as measured"] if measured and matches(measured) else []
     if assumed:
-        names.append(f"{' and '.join(assumed)} in v1.6.0")
+        names.append(f"{' and '.join(assumed)} (assumed)")
     if names:
         return f"The stalls match the period of {', and of '.join(names)}; a period alone does not prove the cause."
     hint = "every minute, such as cron jobs" if matches(MINUTE) else "at that interval"
@@ -224,7 +224,6 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
         "note" if evidence.get("faults.faults") else "warning",
         f"{many(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated: {where}"
         f"{listed(dict(texts.most_common()))}",
-        "Check the managers' logs, and the network to them.",
     )
 
 

@@ -109,7 +109,6 @@ def containers_died(evidence: Evidence) -> Iterator[Finding]:
             "problem",
             f"Warren reported {many(unnoticed, 'container')} as still running more than 10 s after the container had "
             "exited",
-            "In v1.6.0 a worker checks its containers every 5 s, and reports them every 5 s.",
         )
 
 
@@ -121,17 +120,12 @@ def placement(evidence: Evidence) -> Iterator[Finding]:
         return
     name = max(nodes, key=lambda node: nodes[node])
     most = nodes[name]
-    because = (
-        "Check how the scheduler breaks ties: v1.6.0 gives all new replicas of a service to the node that has the "
-        "fewest replicas of that service, and ties go to the smallest node id."
-    )
     if most == total:
-        yield Finding(
-            "placement", "warning", f"{total} of {total} containers were placed on one of {ready} nodes", because
-        )
+        sentence = f"{total} of {total} containers were placed on one of {ready} nodes"
+        yield Finding("placement", "warning", sentence, "Known in v1.6.0: docs/known-defects.md#placement.")
     elif most > math.ceil(total / ready) and (most >= 2 * total / ready or most > 0.6 * total):
         sentence = f"{most} of {total} containers were placed on {name}, one of {ready} nodes"
-        yield Finding("placement", "warning", sentence, because)
+        yield Finding("placement", "warning", sentence)
     elif len(nodes) < min(ready, total):
         yield Finding("placement", "note", f"{total} containers were placed on {len(nodes)} of {ready} nodes")
 
@@ -178,8 +172,6 @@ def burst(evidence: Evidence) -> Iterator[Finding]:
             "burst-long-tick",
             "warning",
             f"A tick of the scheduler took {number(longest)} s, more than its period ({number(period)} s {source})",
-            "In v1.6.0 a tick scans every container once for every service, and commits each new record separately. "
-            "Ticks that fall due in the meantime are dropped.",
         )
 
 
@@ -204,8 +196,7 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
             "heartbeats-missed",
             "problem" if evidence.missed else "warning",
             f"Hollow workers missed {many(missed, 'heartbeat deadline')}",
-            "Check whether the managers are overloaded. A hollow worker's heartbeat times out after 5 s, and v1.6.0 "
-            "commits once for every container in a heartbeat.",
+            "A hollow worker's heartbeat times out after 5 s.",
         )
     if errors := evidence.counts("hollow.errors"):
         yield Finding(

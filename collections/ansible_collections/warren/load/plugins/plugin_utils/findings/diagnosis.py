@@ -233,8 +233,8 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
         },
         "{who} lost and regained the leadership repeatedly.",
         "{count} managers lost and regained the leadership repeatedly: {who}.",
-        "In v1.6.0 a stall of 250 ms is enough to trigger an election: give managers idle CPUs, a fast disk and a "
-        "fast network. Workers do not follow a new leader; cluster-up reconnects hollow workers to it.",
+        "Give the managers idle CPUs, a fast disk and a fast network. cluster-up reconnects hollow workers to the new "
+        "leader.",
     )
 
 
@@ -246,7 +246,7 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
         {name: f"The process is using {used:.0f} % of a core." for name, used in busy.items() if used >= BUSY},
         "{who} is short of CPU.",
         "{count} managers are short of CPU: {who}.",
-        "In v1.6.0 the scheduler's work grows with services times containers: use a smaller load or a faster CPU.",
+        "Use a smaller load or a faster CPU. The playbook `capture-profiles` shows what uses the CPU.",
     )
     yield from _grouped_finding(
         "disk",
@@ -280,7 +280,7 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
             },
             f"{{who}} uses more memory than the load testing guide's {limit >> 20} MB for a {kind}.",
             f"{{count}} {kind}s use more memory than the load testing guide's {limit >> 20} MB: {{who}}.",
-            "Leaked container records are the usual reason: run the playbook `cleanup` to remove them.",
+            "The playbook `capture-profiles` shows what holds the memory.",
         )
 
 
@@ -298,11 +298,9 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "nodes",
             f"{_names(each['name'] for each in late)} sent no heartbeat for too long.",
-            f"The oldest heartbeat is {max(ages, default=0):.0f} s old; v1.6.0 marks a node as down after "
-            f"{HEARTBEAT:.0f} s.",
-            "In v1.6.0 a worker reports to one manager, which must be the leader, and a heartbeat with too many "
-            "containers misses its 5 s deadline. Restart the workers (cluster-down, cluster-up), or run fewer "
-            "containers.",
+            f"The oldest heartbeat is {max(ages, default=0):.0f} s old; the limit is {HEARTBEAT:.0f} s.",
+            "Look for heartbeat errors in the workers' logs. If the leader has changed, restart the workers "
+            "(cluster-down, cluster-up).",
         )
     ahead = [each["name"] for each in cluster["node_list"] if (each["heartbeat_age"] or 0) < -SKEW]
     if ahead:
@@ -324,14 +322,14 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "placement",
             f"All {sum(counts)} containers are on one node.",
-            "In v1.6.0 the scheduler breaks ties by choosing the smallest node id.",
-            "Check how the scheduler breaks ties. Until that changes, expect all containers to run on one node.",
+            f"The cluster has {len(counts)} nodes.",
+            "Check how the scheduler breaks ties. Known in v1.6.0: docs/known-defects.md#placement.",
         )
     if cluster.get("orphans"):
         yield Finding(
             "orphans",
             f"{cluster['orphans']} container records belong to services that are deleted.",
-            "In v1.6.0 DeleteService does not remove container records.",
+            "Known in v1.6.0: docs/known-defects.md#deleted-services.",
             "The playbook `cleanup` removes them.",
         )
     ended = cluster.get("ended", {})
@@ -354,7 +352,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
                 "containers",
                 f"{_names(each[0] for each in seen)} {what}; {_many(ended)} exited or never started.",
                 f"{name}, for a container created {age:.0f} s ago: {line}",
-                f"{remedy}; v1.6.0 replaces each failed container within 10 s, in an endless loop.",
+                f"{remedy}.",
             )
     young = [age for age in ended.values() if age < LOOP]
     if len(young) >= MANY_ENDS and not explained:
@@ -363,8 +361,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
             f"Containers keep ending: {len(young)} containers that were created in the last {LOOP:.0f} s have already "
             "ended.",
             f"The latest was created {min(young):.0f} s ago.",
-            "The image's default command must keep running, because v1.6.0 ignores a service's command: test the "
-            "image with ctr run.",
+            "Test the image with ctr run: its default command must keep running.",
         )
     fine = {each["name"] for each in cluster["node_list"] if each not in late}
     beats = [(name, observed) for name, observed in picture.signs("heartbeat") if name not in fine]
@@ -395,8 +392,7 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         {host: f"{one['silent']}." for host, one in seen.items() if one.get("silent")},
         "containerd on {who} does not answer.",
         "containerd does not answer on {count} hosts: {who}.",
-        "Start containerd on the host. In v1.6.0 the worker keeps running without containerd, and reports stale "
-        "container states.",
+        "Start containerd on the host.",
     )
     yield from _grouped_finding(
         "containerd",
@@ -411,8 +407,8 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         {host: f"containerd has {one['stopped']}." for host, one in observed.items() if one["stopped"] >= PILE},
         "Stopped containers pile up on {who}.",
         "Stopped containers pile up on {count} hosts: {who}.",
-        "v1.6.0 never deletes a container that exited on its own. Many stopped containers suggest an image that exits "
-        "early. The playbook `cleanup` removes the containers of load tests.",
+        "The playbook `cleanup` removes the containers of load tests. "
+        "Known in v1.6.0: docs/known-defects.md#forgotten-containers.",
     )
     unknown, missing = {}, {}
     groups = [([host], [nodes[host]]) for host in sorted(observed.keys() & nodes.keys())]
@@ -435,16 +431,16 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
         unknown,
         "{who} runs containers of which Warren has no record.",
         "{count} hosts run containers of which Warren has no record: {who}.",
-        "A worker forgets its containers when it restarts. The playbook `cleanup` removes the containers of load "
-        "tests; add -e orphans=remove to remove all unknown containers.",
+        "The playbook `cleanup` removes the containers of load tests; add -e orphans=remove to remove all unknown "
+        "containers. Known in v1.6.0: docs/known-defects.md#forgotten-containers.",
     )
     yield from _grouped_finding(
         "containers",
         missing,
         "{who} runs fewer containers than Warren reports.",
         "{count} hosts run fewer containers than Warren reports: {who}.",
-        "v1.6.0 takes up to 10 s to notice that a container exited, so run this playbook again. If the difference "
-        "remains, check the worker's log and restart the worker.",
+        "The containers may have only just exited, so run this playbook again. If the difference remains, check the "
+        "worker's log and restart the worker.",
     )
 
 

@@ -35,7 +35,7 @@ MOST_DEATHS = 5  # the maximum number of hosts that are named in findings of one
 class Finding:
     """An observation (``sentence``), with an optional possible cause or remedy (``because``).
 
-    Anything that the run did not measure is worded as an assumption: "In v1.6.0 ...", "Check whether ...".
+    Both rest on what the run measured. Only a finding that observes a known defect links to docs/known-defects.md.
     """
 
     id: str

@@ -73,9 +73,7 @@ def moved(evidence: Evidence) -> Iterator[Finding]:
                 "leader-moved",
                 "warning",
                 f"The leader changed unexpectedly, from {' to '.join(leaders[:5])}, {words}",
-                "Check the leader's CPU and disk for stalls. In v1.6.0, a stall of 250 ms triggers an election, and "
-                "workers stay connected to the former leader. Workers may therefore have gone down because of the "
-                "election, not the fault.",
+                "Any worker that went down may have done so because of this election, not the fault.",
             )
 
 
@@ -94,8 +92,7 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
             f"After the loss of {names} all {workers} went down, the first after "
             f"{detection} s, and none came back: {evidence.counted('loss.missing', 'container')} did "
             f"not run again{again}",
-            "Check whether workers follow the leader. In v1.6.0 a worker knows only one manager, which refuses its "
-            "heartbeats once it no longer leads.",
+            "Known in v1.6.0: docs/known-defects.md#leader-changes." if evidence.get("failover.was") else "",
         )
     elif down:
         one = len(hit) < 2

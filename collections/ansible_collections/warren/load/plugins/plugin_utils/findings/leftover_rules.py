@@ -27,7 +27,7 @@ _LEAKED = {
     "containers": "running for each service that was deleted",
     "containers_known": "in containerd for each service that was deleted",
 }
-_WHY_RECORDS = "Check whether DeleteService removes the service's container records; in v1.6.0 it does not."
+_WHY_RECORDS = "Known in v1.6.0: docs/known-defects.md#deleted-services."
 _WHY_DATABASE = "Leftover container records may explain the growth."
 
 
@@ -103,8 +103,7 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} were running, "
             f"{stopped} had exited; {removed} {'was' if removed == 1 else 'were'} removed",
-            "In v1.6.0 a restarted worker forgets its containers, and containers that exit on their own are never "
-            "deleted.",
+            "Known in v1.6.0: docs/known-defects.md#forgotten-containers.",
         )
     for row in evidence.table("containers.silent"):
         lasted = "until the end of the run" if row["seconds"] is None else f"for {read(row, 'seconds')} s"
@@ -112,7 +111,6 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             f"containerd-silent-{row['host']}",
             "problem",
             f"containerd on {row['host']} did not answer {lasted}: {row['reason']}",
-            "In v1.6.0 the worker keeps running without containerd, and reports stale container states.",
         )
     if cold := texts_at(evidence.measurements, "containers.cold"):
         yield Finding(
@@ -142,7 +140,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "records-stuck",
             "problem",
             f"{many(stuck, 'container record')} of the run could not be removed, and their node is gone",
-            "In v1.6.0 the reconciler skips such records, and no API call removes them.",
+            "Known in v1.6.0: docs/known-defects.md#deleted-services.",
         )
     if left > stuck:
         yield Finding(
@@ -161,7 +159,8 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if behind := evidence.count("cleanup.containers_left_behind"):
         discarded = evidence.value("cleanup.containers_discarded") is not None
         fate = "they went away with the cluster" if discarded else f"the run removed {purged}{within}"
-        yield Finding("records-purged", "note", f"DeleteService left {many(behind, 'container record')} behind; {fate}")
+        sentence = f"DeleteService left {many(behind, 'container record')} behind; {fate}"
+        yield Finding("records-purged", "note", sentence, _WHY_RECORDS)
     elif purged:  # earlier steps left the records, or the results are from a release that did not count them
         yield Finding("records-purged", "note", f"The cleanup removed {many(purged, 'container record')}{within}")
     if removed := evidence.count("cleanup.containers_removed_by_warren"):

@@ -49,6 +49,7 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
         seen, possible = value_at(one, "services_down"), value_at(one, "services_down.high")
         services, resolution = many(int(require(one, "services")), "service"), read(one, "resolution")
         if seen:
+            known = " Known in v1.6.0: docs/known-defects.md#rolling-updates." if "images" in one else ""
             yield Finding(
                 f"downtime-{key}",
                 "problem",
@@ -56,7 +57,7 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
                 f"outage lasted at least {read(one, 'downtime')} s",
                 f"The figures come from the leader's container records, polled at most {resolution} s apart. A "
                 "replica counts as available from when its worker reports it running until Warren marks it for "
-                "shutdown.",
+                f"shutdown.{known}",
             )
         elif possible:
             yield Finding(

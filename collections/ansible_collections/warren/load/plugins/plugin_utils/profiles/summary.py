@@ -43,20 +43,6 @@ Row = Capture
 # Matches the functions that time and memory are attributed to: all of Warren's, except plain storage accessors.
 WARREN = r"^(github\.com/cuemby/warren/(cmd|pkg/(?!storage\.|manager\.\(\*Manager\)\.(List|Get|Apply)))|main\.)"
 KNOWN: remarks.Known = (
-    (
-        r"scheduler\.\(\*Scheduler\)",
-        "In v1.6.0 the scheduler reads and decodes the record of every container once for each service, every 5 s "
-        "and on every manager.",
-    ),
-    (r"MetricsCollector\)|metrics\.\(\*Collector", "In v1.6.0 the metrics collector reads all records every 15 s."),
-    (
-        r"api\.\(\*Server\)\.Heartbeat",
-        "In v1.6.0 a heartbeat writes one Raft entry for the node and one for each of its containers.",
-    ),
-    (
-        r"api\.\(\*Server\)\.List(Tasks|Containers)",
-        "In v1.6.0 each worker polls its containers every 3 s, which reads and decodes all records.",
-    ),
     (r"\(\*WarrenFSM\)", "This is the cost of applying committed Raft writes."),
     (
         r"hashicorp/raft|bolt\.fdatasync",

@@ -22,11 +22,8 @@
   timed: false
   promised: resources.interrupted
   if_missing: not every manager's process could be sampled
-  advice:
-    - "Capture a heap profile: go tool pprof http://127.0.0.1:9090/debug/pprof/heap on the manager."
-    - Look for memory leaks (continuously growing allocations), and for excessive caching or buffering.
-    - "Profile allocations: go tool pprof -alloc_space heap.prof"
-    - Check for container records of deleted services; v1.6.0 keeps them, so a manager that saw many runs is larger.
+  advice: &memory
+    - The section Memory Usage in report.txt says when the memory peaked.
 
 - id: worker-memory
   label: Worker memory
@@ -44,10 +41,7 @@
     hollow: hollow workers are not Warren's program
   promised: resources.interrupted
   if_missing: no worker's process was sampled
-  advice:
-    - "Capture a heap profile: go tool pprof http://127.0.0.1:6060/debug/pprof/heap on the worker (needs --enable-pprof)."
-    - Check for container status polling overhead.
-    - Verify that the containerd client is not leaking connections.
+  advice: *memory
 
 - id: api-latency-p50
   label: API latency p50
@@ -65,10 +59,7 @@
   promised: "latency.rate_planned || (throughput && !latency)"
   if_missing: no response time was measured in an open loop
   advice: &latency
-    - Profile the manager's CPU (likely scheduler or reconciler overhead).
-    - Check if database reads are slow (BoltDB).
-    - Verify the network latency to the manager.
-    - Check whether reads wait for the scheduler; in v1.6.0 it scans every container once per service, every 5 s on every manager.
+    - measurements.latency.slowest in results.json lists the slowest calls, with times to look up in the managers' logs.
 
 - id: api-latency-p99
   label: API latency p99
@@ -103,9 +94,7 @@
   samples: writes
   promised: "latency.rate_planned || (throughput && !latency)"
   if_missing: no response time was measured in an open loop
-  advice: &write
-    - A write is one Raft commit, which takes one fsync on a majority of managers; check their disks and the network between them.
-    - In v1.6.0 heartbeats commit once for every container, and share the leader with all other writes.
+  advice: *latency
 
 - id: write-latency-p99
   label: Write latency p99
@@ -123,7 +112,7 @@
   samples: writes
   promised: latency.window.enough
   if_missing: no response time was measured in an open loop
-  advice: *write
+  advice: *latency
 
 - id: service-creation
   label: Service creation
@@ -144,10 +133,8 @@
     massive: {target: 0.5}
   promised: create
   if_missing: no service was created
-  advice:
-    - Check the API latency and profile the manager's CPU usage.
-    - Check the Raft commit latency (a create is one commit, and a commit is one fsync on a majority of managers).
-    - Verify the network between the manager nodes.
+  advice: &creates
+    - samples/journal.jsonl says when each create was sent and acknowledged.
 
 - id: scheduler-latency
   label: Scheduler latency
@@ -167,9 +154,7 @@
   promised: await
   if_missing: no container was scheduled
   advice:
-    - A container waits up to one period of the scheduler (5 s in v1.6.0); the findings give the period if it was measured.
-    - In v1.6.0 the scheduler scans every container once per service (services x containers decodes per tick), and drops missed ticks.
-    - Check whether the scheduler's commits wait behind heartbeats, which in v1.6.0 commit once for every container.
+    - The chart Containers in report.html shows when containers were assigned to nodes.
 
 - id: schedule-p95
   label: Scheduling p95
@@ -188,8 +173,7 @@
   promised: await
   if_missing: no container was scheduled
   advice: &burst
-    - Check the ticks in the report's Scheduler Burst section; in v1.6.0 a tick that exceeds the 5 s period causes later ticks to be dropped.
-    - In v1.6.0 the scheduler scans every container once for every service, and commits each new record separately.
+    - The section Scheduler Burst in report.txt shows when the containers were placed.
 
 - id: schedule-rate
   label: Scheduling rate
@@ -224,8 +208,7 @@
   samples: creates
   promised: create
   if_missing: no service was created
-  advice:
-    - Each create is one commit; concurrent commits share an fsync, so this value reveals a slow disk on the leader.
+  advice: *creates
 
 - id: start-p99
   label: Create to running p99
@@ -244,8 +227,7 @@
   promised: await
   if_missing: no container was awaited
   advice:
-    - In v1.6.0 scheduling takes up to 5 s, the worker's poll up to 3 s, its heartbeat up to 5 s; the rest is the image pull and container start.
-    - Check for slow heartbeats of nodes with many containers; v1.6.0 commits once per container.
+    - The line Where the Time Goes in report.txt splits the wait into stages.
 
 - id: cluster-size
   label: Cluster size
@@ -264,8 +246,7 @@
   marks: [hollow]
   if_missing: not every container of the run ran
   advice: &size
-    - In v1.6.0 a node with many containers misses the 5 s deadline of its heartbeat, which commits once for every container.
-    - Check how the containers are spread; v1.6.0 puts all replicas of one scheduler tick on the node with the smallest id.
+    - This is the size that the run reached. The playbook warren.load.capacity searches for the cluster's limit.
 
 - id: services-per-cluster
   label: Services per cluster
@@ -320,8 +301,8 @@
   promised: capacity
   if_missing: no size held, and Warren was not the cause
   advice: &capacity
-    - The section Capacity names the cause. Look at the charts against size in report.html.
-    - To find the code, run load-custom.yml at the size that failed, with -e profile=true.
+    - The section Capacity in report.txt gives the outcome at each size.
+    - To find the code, run the playbook warren.load.load_custom at the size that failed, with -e profile=true.
 
 - id: capacity-nodes
   label: Cluster size
@@ -391,9 +372,6 @@
   samples: reads
   promised: "create && contains(keys(create), 'reads')"
   if_missing: no read was timed while services were created
-  advice: &beside
-    - Check whether the write holds a lock that ListServices needs. The manager's mutex or block profile shows that.
-    - In report.html, see whether the slow reads coincide with slow creates or deletes.
 
 - id: reads-during-create-p99
   label: Reads in create p99
@@ -411,7 +389,6 @@
   samples: reads
   promised: "create && contains(keys(create), 'reads')"
   if_missing: no read was timed while services were created
-  advice: *beside
 
 - id: reads-during-delete-p50
   label: Reads in delete p50
@@ -429,7 +406,6 @@
   samples: reads
   promised: "[settle, cleanup][?delete_time.max.n > `0`]"
   if_missing: no read was timed while services were deleted
-  advice: *beside
 
 - id: reads-during-delete-p99
   label: Reads in delete p99
@@ -447,7 +423,6 @@
   samples: reads
   promised: "[settle, cleanup][?delete_time.max.n > `0`]"
   if_missing: no read was timed while services were deleted
-  advice: *beside
 
 - id: failed-creations
   label: Failed creations
@@ -464,9 +439,7 @@
   promised: create
   if_missing: no service was created
   advice:
-    - Check the managers' logs for errors, and verify that Raft consensus is healthy.
-    - Check the disk space (BoltDB writes).
-    - Verify API authentication and authorization.
+    - measurements.create.causes in results.json counts the errors by their text.
 
 - id: list-average
   label: List average
@@ -501,8 +474,7 @@
   promised: "latency || throughput"
   if_missing: no latency was measured
   advice:
-    - The errors are counted by their text in results.json (measurements.latency.errors).
-    - Unsent calls mean that too many were outstanding; the server is far behind the planned rate.
+    - measurements.latency in results.json counts the failed calls (errors) and those that were never sent (unsent).
 
 - id: wrong-replies
   label: Wrong replies
@@ -518,8 +490,7 @@
   promised: "replies.answered > `0`"
   if_missing: no timed call was answered
   advice:
-    - results.json has an example of each kind (measurements.replies.examples). Look for a cache, a swallowed error or a race in that RPC.
-    - If somebody else changed or deleted the run's services meanwhile, run again on a cluster of your own.
+    - measurements.replies.examples in results.json has an example of each kind of wrong reply.
 
 - id: calls-refused
   label: Refused calls
@@ -534,7 +505,7 @@
   timed: false
   if_missing: no call was counted
   advice:
-    - The table All Calls in the report has the counts of each RPC.
+    - The section All Calls in report.txt counts the failures of each RPC.
 
 - id: writes-applied
   label: Writes without effect
@@ -551,7 +522,6 @@
   if_missing: the services were not checked at the end of the run
   advice:
     - samples/journal.jsonl says when each write was sent and acknowledged.
-    - If somebody else deleted the run's services meanwhile, run again on a cluster of your own.
 
 - id: containers-running
   label: Containers running
@@ -569,10 +539,7 @@
   promised: "(await && !recovery && !containers.hosts) || containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: no container was awaited or watched
   advice:
-    - "Check the nodes (warren node list): workers may be down, not registered, or out of resources."
-    - Check the scheduler in the leader's log.
-    - In v1.6.0 image names must be fully qualified (docker.io/library/nginx:alpine), or every pull fails and is retried forever.
-    - In v1.6.0 workers do not follow the leader; after a change of leader their nodes go down within 40 s.
+    - The chart Containers in report.html shows how many were assigned and running over time.
 
 - id: containers-stable
   label: Replaced or extra
@@ -588,7 +555,7 @@
   marks: [hollow]
   promised: invariants.unreadable
   if_missing: no container was seen
-  advice:
+  advice: &lives
     - The events containers and records in samples/journal.jsonl say when each container appeared and ended.
 
 - id: containers-died
@@ -606,10 +573,7 @@
     hollow: hollow workers run no containers
   promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: "neither the workers' hosts nor Warren's records provided data"
-  advice:
-    - The findings say where the containers died, with which exit code, and how old they were.
-    - "An exit code of 137 is SIGKILL: look for the kernel's out-of-memory killer in the log of the host."
-    - Warren v1.6.0 ignores a service's command, so the image's default command must keep running.
+  advice: *lives
 
 - id: containerd-answers
   label: Silent containerd
@@ -627,7 +591,7 @@
   promised: "containers.unreadable || (containers.hosts && resources.interrupted)"
   if_missing: no worker's host could be queried
   advice:
-    - See the log of containerd on that host (journalctl -u containerd), and restart containerd.
+    - Read containerd's log on the host that the finding names.
 
 - id: process-stability
   label: Crashed or restarted
@@ -645,9 +609,7 @@
   promised: resources.interrupted
   if_missing: no process could be watched
   advice:
-    - Read the end of the crashed process's log (the first error lines are in the findings).
-    - "Look for the kernel's out-of-memory killer: dmesg | grep -i oom"
-    - Warren v1.6.0 does not recover panics, so one malformed request ends a manager; and a manager cannot be restarted on its data.
+    - Read the end of the log of the process that exited.
 
 - id: memory-bounded
   label: Memory growth
@@ -664,10 +626,8 @@
   timed: false
   samples: seconds of steady load
   if_missing: the load was not steady for long enough to measure a trend (see the findings)
-  advice:
-    - "Compare two heap profiles: go tool pprof -base first.prof http://127.0.0.1:9090/debug/pprof/heap on the manager."
-    - "Count goroutines over time: results.json has goroutines, and samples/ the whole series."
-    - Check whether the growth ends in a longer run (more warren_load_latency_calls at a lower warren_load_latency_rate).
+  advice: &growth
+    - The chart Memory in report.html shows which process grew, and when.
 
 - id: memory-plateau
   label: Memory plateau
@@ -685,10 +645,7 @@
   samples: seconds of steady load
   promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough, or not every process was sampled (see the findings)
-  advice:
-    - The findings name the functions whose share of the heap grew while the load was held; profiles/ has every heap.
-    - "Compare two heaps: go tool pprof -base first.pb.gz last.pb.gz"
-    - Hold the load for longer (warren_load_hold); leak-detection.yml measures what each deleted service leaves behind.
+  advice: *growth
 
 - id: goroutines-plateau
   label: Goroutines plateau
@@ -706,7 +663,7 @@
   promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough, or not every process reports its goroutines
   advice:
-    - "See where the goroutines wait: go tool pprof profiles/manager-1-after-goroutine.pb.gz"
+    - The chart Goroutines in report.html shows which process grew, and when.
 
 - id: files-plateau
   label: Open files plateau
@@ -724,7 +681,7 @@
   promised: "resources.interrupted && hold.seconds >= `300`"
   if_missing: the load was not held for long enough, or not every process reports its open files
   advice:
-    - "List the open files on the host: ls -l /proc/PID/fd"
+    - The section Soak in report.txt shows the growth.
 
 - id: load-held
   label: Load held
@@ -744,7 +701,6 @@
   if_missing: the load was not held
   advice:
     - measurements.hold.ticks in results.json has the number of running containers over time.
-    - Check whether a node was marked down because its heartbeats came late.
 
 - id: looks-answered
   label: Polls unanswered
@@ -760,8 +716,6 @@
   timed: false
   promised: hold
   if_missing: the load was not held
-  advice:
-    - The containers' state during those polls is unknown. Check the managers' logs, and the network to them.
 
 - id: churn-failures
   label: Failed in churn
@@ -777,8 +731,6 @@
   limits: {target: 0}
   timed: false
   if_missing: no services were replaced (warren_load_churn)
-  advice:
-    - The findings count the errors by their text.
 
 - id: leaked-records
   label: Records per service
@@ -796,9 +748,6 @@
   samples: services
   promised: settle
   if_missing: no service was deleted
-  advice:
-    - In v1.6.0 DeleteService removes only the service; its container records stay, and the workers go on running their containers.
-    - cleanup.yml purges the records of load tests, and keeps the records of your own services.
 
 - id: leaked-services
   label: Services left
@@ -815,8 +764,6 @@
   samples: services
   promised: settle
   if_missing: no service was deleted
-  advice:
-    - Check that writes reach a leader (cluster-status.yml).
 
 - id: leaked-containers
   label: Containers left
@@ -832,8 +779,8 @@
   timed: false
   samples: services
   if_missing: no real worker runs containers
-  advice:
-    - "On the worker: ctr --namespace warren containers list"
+  advice: &leaks
+    - measurements.leaks.held in results.json has the growth of each process.
 
 - id: leaked-heap
   label: Heap per service
@@ -852,8 +799,7 @@
   samples: services
   promised: "leaks.rounds > `1` && leaks.unreadable"
   if_missing: no process reports its heap, or only one round ran, and at least two are needed (warren_load_rounds)
-  advice:
-    - measurements.profiles.growth of results.json names the functions; profiles/ has the heap before, and after each round.
+  advice: *leaks
 
 - id: leaked-goroutines
   label: Goroutines per service
@@ -871,7 +817,7 @@
   promised: "leaks.rounds > `1` && leaks.unreadable"
   if_missing: no process reports its goroutines, or only one round ran, and at least two are needed (warren_load_rounds)
   advice:
-    - "See where the goroutines wait: go tool pprof profiles/manager-1-settled-goroutine.pb.gz"
+    - If the run took profiles, measurements.leaks.goroutine_stacks in results.json lists the stacks that grew.
 
 - id: leaked-files
   label: Files per service
@@ -887,8 +833,7 @@
   timed: false
   samples: services
   if_missing: the system does not report open files, or only one round ran, and at least two are needed (warren_load_rounds)
-  advice:
-    - "List the open files on the host: ls -l /proc/PID/fd"
+  advice: *leaks
 
 - id: leaked-database
   label: Database per service
@@ -905,8 +850,7 @@
   timed: false
   samples: services
   if_missing: no manager has a database that can be read, or only one round ran, and at least two are needed (warren_load_rounds)
-  advice:
-    - Check for container records of deleted services; in v1.6.0 they stay in warren.db, and every scheduler tick reads them all.
+  advice: *leaks
 
 - id: scale-converged
   label: Services not scaled
@@ -923,9 +867,8 @@
   scenarios: &rollouts [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
   promised: scale
   if_missing: no service was scaled
-  advice: &unconverged
-    - The step's samples show the desired and the running replicas over time.
-    - Check the scheduler in the leader's log, and that the workers are ready and can pull the image.
+  advice: &replicas
+    - The step's file in samples/ has the desired and the available replicas at each poll.
 
 - id: update-finished
   label: Services not updated
@@ -942,7 +885,7 @@
   scenarios: *rollouts
   promised: rolling_update
   if_missing: no service was updated
-  advice: *unconverged
+  advice: *replicas
 
 - id: update-available
   label: Fewest available
@@ -960,8 +903,7 @@
   scenarios: *rollouts
   promised: rolling_update
   if_missing: no service was updated
-  advice:
-    - Check whether the deployer (pkg/deploy) waits for a replacement to run before it stops the next replica.
+  advice: *replicas
 
 - id: update-one-by-one
   label: Most unavailable
@@ -979,8 +921,7 @@
   scenarios: *rollouts
   promised: rolling_update
   if_missing: no service was updated
-  advice:
-    - The services are created without an update configuration, so Warren's default parallelism and delay apply.
+  advice: *replicas
 
 - id: no-leftover
   label: Leftover records
@@ -994,9 +935,8 @@
   limits: {target: 0}
   timed: false
   if_missing: the run was not cleaned up
-  advice:
-    - Run cleanup.yml again; it finds the leftovers of any run by name.
-    - In v1.6.0 a container record is removed only when its node reports it complete and the reconciler sees it.
+  advice: &leftovers
+    - "If the cluster still runs, remove the leftovers with this run's inventory: ansible-playbook warren.load.cleanup"
 
 - id: left-on-hosts
   label: Left on hosts
@@ -1013,9 +953,7 @@
     hollow: hollow workers run no containers
   promised: "cleanup.services_left == `0` && containers.hosts && (containers.unreadable || resources.interrupted)"
   if_missing: no worker's host was cleaned up
-  advice:
-    - Run cleanup.yml again; it finds the containers through the run's journal.
-    - "List the containers on the host: ctr --namespace warren tasks list"
+  advice: *leftovers
 
 # --- faults -----------------------------------------------------------------------------------------------------------
 
@@ -1035,8 +973,6 @@
   if_missing: the writes were not audited
   advice:
     - measurements.audit_writes in results.json names the services; samples/journal.jsonl says when each was sent and acknowledged.
-    - A write that only one manager stored is lost with that manager; a majority must store a write before it is acknowledged.
-    - Warren v1.6.0 accepts duplicate names. Duplicates caused by the run's own retries of unanswered creates are counted separately (resent_doubled).
 
 - id: wrong-target
   label: Wrong target
@@ -1052,8 +988,7 @@
   scenarios: [leader-loss]
   if_missing: the fault did not target the leader
   advice:
-    - The leader changed after the target was chosen; in v1.6.0 a stall of 250 ms of the leader's CPU or disk is enough.
-    - Run the test again on idle machines.
+    - "Run the test again: the leader changed after the target was chosen."
 
 - id: failover-election
   label: Election of a leader
@@ -1071,10 +1006,8 @@
   timed: false
   scenarios: [leader-loss]
   if_missing: no new leader was seen
-  advice: &failover
-    - In v1.6.0 followers wait 0.5 to 1 s for the leader's heartbeat; if it took longer, check the logs for elections that nobody won.
-    - "Look for stalls of CPU and disk on the other managers: in v1.6.0, a stall of 250 ms can trigger an election."
-    - Check the network between the managers (round trip below 50 ms, loss below 1 %).
+  advice: &probes
+    - samples/probe-samples.csv.gz has the time and the outcome of every probe of each manager.
 
 - id: write-outage
   label: Write outage
@@ -1092,7 +1025,7 @@
   timed: false
   scenarios: [leader-loss]
   if_missing: no manager was hit and probed
-  advice: *failover
+  advice: *probes
 
 - id: writes-recovered
   label: Unrecovered outages
@@ -1108,7 +1041,7 @@
   scenarios: *faults
   promised: probe
   if_missing: the cluster was not probed
-  advice: *failover
+  advice: *probes
 
 - id: read-outage
   label: Read outage elsewhere
@@ -1126,9 +1059,7 @@
   timed: false
   scenarios: [leader-loss]
   if_missing: no other manager was probed
-  advice:
-    - Check the manager's CPU and disk, and whether its reads need a leader; in v1.6.0 they do not.
-    - "Look at the probes' samples (samples/probe-samples.csv.gz) for the errors of that time."
+  advice: *probes
 
 - id: worker-undetected
   label: Losses not detected
@@ -1144,9 +1075,8 @@
   scenarios: [worker-loss]
   marks: [hollow]
   if_missing: no worker was silent for long enough to be marked down
-  advice:
-    - The lost worker's containers count as running, and nothing replaces them.
-    - Check the leader's log to see whether the reconciler runs.
+  advice: &loss
+    - timeline in results.json has the fault and the events that followed it, on one clock.
 
 - id: worker-detection
   label: Loss detected
@@ -1166,11 +1096,7 @@
   marks: [hollow]
   scenarios: [worker-loss]
   if_missing: no worker was seen to go down
-  advice: &loss
-    - In v1.6.0 the timers alone take 30 to 40 s until a worker is down, and 30 to 53 s until its containers run elsewhere.
-    - If it took longer, check those timers, and whether the reconciler and scheduler keep up; see Scheduler latency of a load test of this scale.
-    - Warren v1.6.0 moves all lost replicas to one worker, whose heartbeat commits once per container. If the heartbeat exceeds its 5 s deadline,
-      running containers are reported late.
+  advice: *loss
 
 - id: replicas-restored
   label: Replicas restored
@@ -1207,9 +1133,7 @@
   scenarios: *faults
   promised: recovery
   if_missing: the containers were not checked
-  advice:
-    - Up to v1.6.0 workers know only one manager, so after the loss of their leader all go down, and this objective is missed.
-    - "To judge the election alone, switch this row off in warren_load_objectives_file: - {id: replicas-missing, disabled: true}"
+  advice: *loss
 
 # The objectives below are targets that Warren publishes outside its load testing guide.
 - id: worker-spread
@@ -1229,7 +1153,7 @@
   promised: await
   if_missing: no container was placed
   advice:
-    - Check how the scheduler breaks ties, and whether it counts the containers that it has just placed.
+    - The chart Placement by node in report.html shows which workers got the containers.
 
 - id: request-rate
   label: Request rate
@@ -1246,7 +1170,7 @@
   promised: throughput
   if_missing: no throughput was measured
   advice:
-    - Profile the manager's CPU during the throughput step.
+    - The section API Throughput in report.txt has the rate of each part of the step.
 
 - id: delete-p99
   label: Delete p99
@@ -1264,8 +1188,6 @@
   scenarios: [load, api-throughput, scheduler-burst, soak]
   promised: "cleanup.services_deleted > `0`"
   if_missing: no service was deleted
-  advice:
-    - Check the leader's disk, and what else DeleteService does before it replies.
 
 - id: manager-cpu
   label: Manager CPU
@@ -1282,8 +1204,8 @@
   scenarios: [load, soak]
   promised: resources.interrupted
   if_missing: no manager's process was sampled
-  advice:
-    - Run with -e profile=true, and read the CPU profile of the leader.
+  advice: &cpu
+    - "Repeat the run with -e profile=true: its findings then name the functions that use the CPU."
 
 - id: worker-cpu
   label: Worker CPU
@@ -1303,8 +1225,7 @@
     hollow: hollow workers are not Warren's program
   promised: resources.interrupted
   if_missing: no worker's process was sampled
-  advice:
-    - Run with -e profile=true, and read the worker's CPU profile.
+  advice: *cpu
 
 - id: raft-apply-p99
   label: Raft apply p99
@@ -1321,7 +1242,7 @@
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   if_missing: no manager reported warren_raft_apply_duration_seconds
   advice:
-    - Check the fsync latency of the managers' disks.
+    - The chart Raft commit time in report.html shows when commits were slow.
 
 - id: reconciliation-p99
   label: Reconciliation p99
@@ -1337,5 +1258,4 @@
   timed: false
   scenarios: [load, api-throughput, scheduler-burst, soak, leak-detection]
   if_missing: no manager reported warren_reconciliation_duration_seconds
-  advice:
-    - Run with -e profile=true, and look for the reconciler in the CPU profile of the leader.
+  advice: *cpu

@@ -122,7 +122,7 @@ CASES: dict[str, tuple[Any, str, str, str]] = {
         "disk of m1 is nearly full",
         "free some space",
     ),
-    "memory": (lambda p: row(p, "m1").update(rss=600 << 20), "memory", "m1 uses more memory than", "cleanup"),
+    "memory": (lambda p: row(p, "m1").update(rss=600 << 20), "memory", "m1 uses more memory than", "capture-profiles"),
     "old heartbeat": (
         lambda p: p["cluster"]["node_list"][0].update(heartbeat_age=44.0),
         "nodes",

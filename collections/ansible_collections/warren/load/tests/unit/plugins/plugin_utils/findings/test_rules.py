@@ -294,9 +294,9 @@ def test_memory_that_was_not_watched_for_long_enough():
 @pytest.mark.parametrize(
     ("period", "factor", "scheduler", "because"),
     [
-        (15.1, 1, None, "match the period of the metrics collector in v1.6.0; a period alone does not prove"),
-        (1.0, 5, None, "match the period of the scheduler and the workers' heartbeats in v1.6.0;"),
-        (5.0, 1, 20.0, "match the period of the workers' heartbeats in v1.6.0;"),
+        (15.1, 1, None, "match the period of the metrics collector (assumed); a period alone does not prove"),
+        (1.0, 5, None, "match the period of the scheduler and the workers' heartbeats (assumed);"),
+        (5.0, 1, 20.0, "match the period of the workers' heartbeats (assumed);"),
         (20.0, 1, 20.0, "match the period of the scheduler, as measured;"),
         (7.0, 1, None, "matches no known timer"),
         (60.0, 1, None, "cron"),

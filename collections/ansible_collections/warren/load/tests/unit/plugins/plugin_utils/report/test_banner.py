@@ -218,7 +218,7 @@ def test_every_objective_is_there_and_missed_ones_bring_advice(large):
     assert re.search(r"^✗ Manager memory +611 MB  < 512    < 512    critical$", text, re.MULTILINE)
     assert re.search(r"^\? API latency p99 +512 ms  < 200    < 500 +missed$", text, re.MULTILINE)
     assert "needs about" in text
-    assert text.count("Profile the manager's CPU") == 1
+    assert text.count("measurements.latency.slowest") == 1
     assert "API latency p50, API latency p99, List average above target:" in text
     assert "✗ Manager memory over target: critical" in text
     assert "Verdict: ✗ FAIL" in text

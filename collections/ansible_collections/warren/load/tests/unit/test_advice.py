@@ -1,0 +1,38 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Built-in advice rests on the run, and the playbooks and pages that reports name exist."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+import yaml
+
+COLLECTION = Path(__file__).parents[2]
+ROWS = yaml.safe_load((COLLECTION / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+ADVICE = "\n".join(line for row in ROWS for line in row.get("advice", ()))
+
+
+def test_advice_is_short_and_recites_nothing():
+    assert [row["id"] for row in ROWS if len(row.get("advice", ())) > 2] == []
+    assert re.findall(r".*(?:v1\.6\.0|go tool|warren node).*", ADVICE) == []
+
+
+def test_advice_names_playbooks_of_the_collection():
+    named = set(re.findall(r"warren\.load\.(\w+)", ADVICE))
+    assert named
+    assert named <= {path.stem for path in (COLLECTION / "playbooks").glob("*.yml")}
+    assert re.findall(r"\S+\.yml|ansible-playbook (?!warren\.load\.)", ADVICE) == []
+
+
+def test_links_to_known_defects_have_a_heading():
+    page = (COLLECTION / "docs/known-defects.md").read_text(encoding="utf-8")
+    headings = {title.lower().replace(" ", "-") for title in re.findall(r"^## (.+)", page, re.MULTILINE)}
+    sources = [*COLLECTION.glob("plugins/**/*.py"), *COLLECTION.glob("docs/*.md")]
+    text = "".join(path.read_text(encoding="utf-8") for path in sources)
+    linked = set(re.findall(r"known-defects\.md#([\w-]+)", text))
+    assert linked
+    assert linked <= headings
