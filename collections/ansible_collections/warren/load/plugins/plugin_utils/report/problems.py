@@ -79,12 +79,15 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
     rows = judgement["objectives"]
     left = [finding for finding in findings if finding.severity != "note"]
     found: dict[str, list[Problem]] = {}
-    for verdict in ("fail", "invalid", "inconclusive"):
-        groups = causes.grouped([entry for entry in rows if entry["verdict"] == verdict])
-        for group in _merged(groups, left) if verdict == "fail" else groups:
-            problem = _group_problem(group, left)
-            left = [finding for finding in left if finding not in problem.findings]
-            found.setdefault(verdict, []).append(problem)
+    groups = [
+        group
+        for verdict in ("fail", "invalid", "inconclusive")
+        for group in causes.grouped([entry for entry in rows if entry["verdict"] == verdict])
+    ]
+    for group in _merged(groups, left):
+        problem = _group_problem(group, left)
+        left = [finding for finding in left if finding not in problem.findings]
+        found.setdefault(problem.verdict, []).append(problem)
     if found.get("fail") and any(causes.breaks_off(entry) for entry in rows if entry["verdict"] == "fail"):
         # What could not be measured after a crash or a lost write is a consequence, and needs no advice.
         first, *others = found["fail"]
@@ -130,10 +133,11 @@ def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> l
 
 
 def _merged(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
-    """Merge the groups whose best supported cause is the same."""
+    """Merge each group into the first failed one whose best supported cause is the same."""
     merged: dict[object, list[Judgement]] = {}
     for place, group in enumerate(groups):
-        merged.setdefault(next(iter(_causes_of(group, findings)), place), []).extend(group)
+        cause = next(iter(_causes_of(group, findings)), place)
+        merged.setdefault(cause if cause in merged or group[0]["verdict"] == "fail" else place, []).extend(group)
     return list(merged.values())
 
 
