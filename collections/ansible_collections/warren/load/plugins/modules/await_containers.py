@@ -24,6 +24,10 @@ description:
     so the resolution is coarser for containers that start during that gap.
   - Each poll reads every container record of the cluster, so polls are spaced to take at most 5 % of the time. The cost
     of polling is reported.
+  - The module gives up early if the scheduler has placed nothing for 90 s, or if, at the pace of the last 120 s, the
+    remaining containers would need more than 1.5 times the time left. Workers that may still be pulling an image get
+    until the deadline.
+  - With O(limits), it asks for profiles when the wait stalls or will miss the deadline, at most three times.
   - If a container never appears, the time that the module waited for it is used as both its scheduling latency and its
     create-to-running time. The percentiles are then lower bounds.
 extends_documentation_fragment:

@@ -19,6 +19,8 @@ description:
     until its reply. Response time is the sum of both.
   - Send lag includes the generator's own delay, reconnecting, and waiting for the server to accept more concurrent
     calls. Replies are timed without being decoded.
+  - If the calls or probe services exceed one of O(limits), the calls are sent again for up to 42 s while the managers
+    are profiled. Those calls count only in C(rpcs).
   - Failed calls are counted by error message. The times are those of the answered calls, and note how many are missing.
 extends_documentation_fragment:
   - warren.load.attributes

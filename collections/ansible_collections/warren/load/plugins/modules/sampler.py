@@ -18,7 +18,9 @@ description:
     how long the sampler ran. The compressed time series stay in O(dir), and are fetched to O(fetch_to) on the
     controller.
   - A process is found by its pid file or its command line. Exits and restarts are detected.
-  - On Linux the sampler reads C(/proc). Elsewhere it runs C(ps) every 10 s, and open files and threads are unknown.
+  - Before it starts sampling, the module times up to 30 syncs of an unnamed file beside each manager's database.
+  - On Linux the sampler reads C(/proc). Elsewhere it runs C(ps) every 10 s, and open files, threads and the disk are
+    unknown.
 extends_documentation_fragment:
   - warren.load.attributes
 options:
@@ -106,12 +108,15 @@ options:
   memory_limits:
     description:
       - Limits in MB by kind of process. The sampler captures the heap of a process that exceeds its limit.
-      - If there are any limits, it also captures the goroutines or the heap of a manager in which they kept rising.
+      - If there are any limits, O(state=stopped) also captures the goroutines or heap of a manager in which they kept
+        rising.
     type: dict
     default: {}
     version_added: 0.3.0
   peers:
-    description: The C(host:port) of each manager on another host, by name. The sampler measures the round trip to each.
+    description:
+      - The C(host:port) of each manager on another host, by name.
+      - The module times five TCP handshakes with each before it starts sampling, and omits a peer that does not answer.
     type: dict
     default: {}
     version_added: 0.3.0
@@ -196,7 +201,7 @@ rows:
       under steady load, or null if the steady load was too short.
     - Managers also have C(metrics), with the C(start), C(end) and C(max) value of each metric.
     - A manager's C(disk) has C(sync_p50) and C(sync_max) from before the load, and C(free), C(written), C(database) and
-      C(raft_log) in MB. Its C(round_trips) has the ms to each of O(peers).
+      C(raft_log) in MB. A value that could not be measured is absent. C(round_trips) has the ms to each of O(peers).
     - For managers, C(disturbed) is the time spent waiting for a CPU that other programs used, in ms per second, or null
       if unknown. C(stolen) is the hypervisor's steal time in the same unit. C(cpu_wait) is a time series of
       C(disturbed) and C(stolen).
@@ -353,8 +358,11 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
     timing = {name: params[name] for name in ("interval", "scrape", "seconds")}
     images = params["images"]
     at_hand = sampler.images_at_hand(images) if images else None
-    if not all(isinstance(limit, (int, float)) for limit in params["memory_limits"].values()):
-        raise supervision.SupervisionError("memory_limits: give a number of MB for each kind of process.")
+    for kind, limit in params["memory_limits"].items():
+        if kind not in sampler.KINDS or type(limit) not in (int, float) or not limit >= 0:
+            raise supervision.SupervisionError(
+                f"memory_limits has {kind}: {limit!r}: give a number of MB for one of {', '.join(sampler.KINDS)}."
+            )
     peers = {name: str(address) for name, address in params["peers"].items()}
     pid, replaced = sampler.start(
         params["dir"],

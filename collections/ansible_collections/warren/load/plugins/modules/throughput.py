@@ -25,6 +25,7 @@ description:
   - A closed loop sends fewer calls while the server stalls, so its measured latency hides the stall. This effect is
     known as coordinated omission. The closed loops' times are reported, but objectives judge the response times of the
     scheduled calls.
+  - If the scheduled calls exceed one of O(limits), they are repeated for profiling, as in M(warren.load.latency).
   - Failed calls are counted by error message, and excluded from rates and percentiles.
 extends_documentation_fragment:
   - warren.load.attributes

@@ -23,6 +23,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
 CAPTURE_SECONDS = 10.0
+CAPTURE_LEAD = 4.0  # seconds allowed for a request for profiles to reach the samplers
 
 
 class Reporter:
@@ -56,6 +57,7 @@ class Reporter:
         self.returned: dict[str, t.Any] = {}
         self.ended_early: str | None = None
         self.limits: dict[str, float] = {}  # by objective; a phase that exceeds one asks for profiles
+        self._requested: dict[str, float] = {}  # by family, when profiles were last requested
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
@@ -121,8 +123,13 @@ class Reporter:
 
     def request_capture(self, *families: str, seconds: float = CAPTURE_SECONDS) -> None:
         """Ask for profiles of the managers, to explain these families of objectives. They start a little later."""
-        if self.limits:
-            self._status.request_capture("+".join(families), seconds)
+        if not self.limits:
+            return
+        now = time.monotonic()
+        self._requested.update(dict.fromkeys(families, now))
+        # The controller reads only the latest request, so repeat those that it may not have seen yet.
+        recent = [family for family, asked in self._requested.items() if now - asked < CAPTURE_LEAD]
+        self._status.request_capture("+".join(recent), seconds)
 
     def event(self, event: str, **details: t.Any) -> None:
         """Write one event to the journal synchronously."""

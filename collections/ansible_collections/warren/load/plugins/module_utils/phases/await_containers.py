@@ -127,6 +127,7 @@ class _ContainerTracker:
         self._ended: dict[str, tuple[str, str]] = {}
         self._known: set[str] = set()
         self._ran: set[str] = set()
+        self._pulled: set[tuple[str, str]] = set()  # the node and image of each container that has run or ended
         self._polled_at = early.polled_at
 
     def take(self, containers: list[ContainerRecord]) -> list[ContainerRecord]:
@@ -142,6 +143,9 @@ class _ContainerTracker:
             for one in self.records.values()
             if one.actual_state in ENDED
         }
+        self._pulled.update(
+            (one.node_id, one.image) for one in self.records.values() if is_running(one) or one.id in self._ended
+        )
         newly_running = [one for one in self.records.values() if is_running(one) and one.id not in self._ran]
         self._ran.update(one.id for one in newly_running)
         for one in (each for each in newly_running if each.id not in self.running_at):
@@ -176,6 +180,12 @@ class _ContainerTracker:
     @property
     def placed(self) -> int:
         return sum(one.desired_state == "running" for one in self.records.values())
+
+    @property
+    def pulling(self) -> int:
+        """The number of containers that wait on a node where no container of their image has run or ended yet."""
+        wanted = (one for one in self.records.values() if one.desired_state == "running")
+        return sum((one.node_id, one.image) not in self._pulled for one in wanted)
 
 
 class _WorkerMonitor:
@@ -258,7 +268,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             settled = running >= expected and (options.expected is not None or sightings.complete(wanted))
             give_up_reason = await workers.look() or retries.gone() or (None if settled else sightings.lost(wanted))
             if not (settled or give_up_reason):
-                give_up_reason = pace.reason_to_give_up(running, sightings.placed)
+                give_up_reason = pace.reason_to_give_up(running, sightings.placed, sightings.pulling)
             text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
             reporter.progress(running, expected, "containers", text, now=settled or give_up_reason is not None)
             if settled:
@@ -270,6 +280,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             slowest = max(slowest, interval)
             await reporter.pause(interval - (time.monotonic() - poll_started))
     duration, ended = time.monotonic() - started, time.time()
+    if settled:
+        await pace.wait_for_capture()
     nodes: list[NodeRecord] | None = None
     try:
         nodes = await observer.nodes()

@@ -9,48 +9,66 @@ import math
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
+
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 STANDSTILL = 90.0  # seconds without a placement before giving up: three times the critical scheduler latency
-STALL = 20.0  # the wait has stalled if, at the pace of this many seconds, the rest would take three times as long
+STALL = 20.0  # seconds without progress before asking for profiles
+LATE = 60.0  # seconds over which the pace is measured before asking for profiles
+HOPELESS = 120.0  # seconds over which the pace is measured before giving up
+MARGIN = 1.5  # the pace is too slow if the rest would take this multiple of the time left
 CAPTURE_INTERVAL = 45.0  # seconds between requests for profiles
 MOST_CAPTURES = 3
-HOPELESS = 120.0  # seconds over which the pace is measured before giving up
-MARGIN = 1.5  # give up if the rest would take this multiple of the time left
 
 
 class Pace:
-    """Follows the polls of a wait for ``expected`` containers, and asks for profiles while it is stalled."""
+    """Follows the polls of a wait for ``expected`` containers, and asks for profiles while it is in trouble."""
 
     def __init__(self, expected: int, reporter: Reporter) -> None:
         self._expected, self._reporter = expected, reporter
-        self._polls: list[tuple[float, int]] = []  # the time of each poll, and its placed plus running containers
+        # The time of each poll, and the highest sum of placed and running containers so far: restarts are no progress.
+        self._polls: list[tuple[float, int]] = []
         self._captures: list[float] = []
         self._most_placed = 0
-        self._busy_at = time.monotonic()
+        self._began = self._busy_at = self._pulling_at = time.monotonic()
 
-    def reason_to_give_up(self, running: int, placed: int) -> str | None:
-        """Record a poll, and return a reason to give up, or None."""
+    def reason_to_give_up(self, running: int, placed: int, pulling: int) -> str | None:
+        """Record a poll, and return a reason to give up, or None. ``pulling`` containers may lack their image."""
         now = time.monotonic()
-        self._polls.append((now, min(running, self._expected) + min(placed, self._expected)))
+        done = min(running, self._expected) + min(placed, self._expected)
+        self._polls.append((now, max(done, self._polls[-1][1]) if self._polls else done))
         if placed > self._most_placed or running < placed:
             self._busy_at, self._most_placed = now, max(placed, self._most_placed)
-        due = not self._captures or now - self._captures[-1] >= CAPTURE_INTERVAL
-        if due and len(self._captures) < MOST_CAPTURES and self._time_needed(STALL) > 3 * STALL:
-            self._captures.append(now)
-            self._reporter.request_capture("containers")
+        # A worker that pulls an image starts nothing for a while, and then many containers at once.
+        if pulling and running + pulling >= self._expected:
+            self._pulling_at = now
         if now - self._busy_at >= STANDSTILL:
             return f"the scheduler has placed no container for {now - self._busy_at:.0f} s"
         left = self._reporter.time_left()
-        # Workers that are pulling the image start nothing for a while, and then all containers at once.
-        pulling = not running and placed >= self._expected
-        if not pulling and left > STALL and self._time_needed(HOPELESS) > MARGIN * left:
+        needed = self._time_needed(STALL) if now - self._pulling_at >= STALL else 0.0
+        if left > STALL and min(needed, self._time_needed(HOPELESS)) > MARGIN * left:
             return (
-                f"only {running} of {self._expected} containers run, and at the pace of the last {HOPELESS:.0f} s the "
+                f"{running} of {self._expected} containers run, and at the pace of the last {HOPELESS:.0f} s the "
                 f"rest would not run within the {left:.0f} s that remain of warren_load_await_deadline"
             )
+        late = needed == math.inf or min(needed, self._time_needed(LATE)) > MARGIN * left
+        burst_limit = self._reporter.limits.get("schedule-p95", math.inf)
+        if late or (placed < 0.95 * self._expected and now - self._began >= burst_limit):
+            self._request_capture(now)
         return None
+
+    async def wait_for_capture(self) -> None:
+        """Wait until the last capture has ended, so that it does not overlap the calls that are timed next."""
+        if self._captures:
+            await self._reporter.pause(max(0.0, self._captures[-1] + CAPTURE_LEAD + CAPTURE_SECONDS - time.monotonic()))
+
+    def _request_capture(self, now: float) -> None:
+        due = not self._captures or now - self._captures[-1] >= CAPTURE_INTERVAL
+        if due and self._reporter.limits and len(self._captures) < MOST_CAPTURES:
+            self._captures.append(now)
+            self._reporter.request_capture("containers")
 
     def _time_needed(self, window: float) -> float:
         """Return the seconds that the rest takes at the pace of the last ``window`` seconds, or 0 if unknown."""

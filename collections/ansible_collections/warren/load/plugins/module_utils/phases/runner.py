@@ -41,6 +41,7 @@ from .methods import DEFAULT
 from .observing import most_frequent
 from .record_watch import watched
 from .retries import Retries
+from .slow_calls import parse_limits
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping
@@ -225,7 +226,7 @@ def run_phase(
             Reporter(work_dir, name, params["deadline"], stop, step=step, run_dir=run_dir) as reporter,
             call_times.recording() as calls,
         ):
-            reporter.limits = {name: float(limit) for name, limit in (params["limits"] or {}).items()}
+            reporter.limits = parse_limits(params["limits"] or {})
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
             reporter.event(journal.BEGINS, step=step, options=journaled)
             # Nothing restarts the managers of a cluster that is about to be discarded, so do not wait for them.

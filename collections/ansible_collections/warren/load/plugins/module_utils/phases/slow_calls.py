@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Ask for profiles when calls miss their limits. PRIVATE to the collection.
 
-Profiling costs the server time, so timed calls are not profiled. They are sent again afterwards, without being timed.
-Writes cannot be repeated like that, so they are profiled as soon as enough calls have been slow to fail the run.
+Profiling costs the server time, so the calls of a latency measurement are not profiled. They are sent again afterwards.
+Creates and deletes cannot be repeated, so they are profiled as soon as the calls so far clearly miss a limit.
 """
 
 from __future__ import annotations
@@ -14,11 +14,12 @@ import math
 import statistics
 import time
 import typing as t
+from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import open_loop
-from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_SECONDS
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
 
 from .calling import describe
 from .methods import WRITES
@@ -33,25 +34,46 @@ if t.TYPE_CHECKING:
 
     from .calling import CallOptions, Calls
 
-LEAD = 4.0  # seconds from a request for profiles until the capture has surely started
 MOST_ROUNDS = 3  # a stall that recurs every 30 s falls into one of this many captures
 LEAST_SLOW = 3  # fewer slow calls than this are not worth a capture
+DEVIATIONS = 3  # standard deviations by which the count of slow calls must exceed what a limit allows
+
+
+def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
+    """Return the module option ``limits`` as numbers. Raises ValueError."""
+    parsed = {}
+    for name, limit in limits.items():
+        try:
+            parsed[name] = float(str(limit))
+        except ValueError:
+            raise ValueError(f"limits: {name} is {limit!r}; give a number") from None
+    return parsed
 
 
 class SlowCalls:
-    """Asks once for profiles, when the median or the p99 of the calls so far exceeds its limit in ms."""
+    """Asks once for profiles, when the median or the p99 of the calls so far clearly exceeds its limit in ms.
+
+    One stall is not enough, however many calls it delays: it is over before a capture can start.
+    """
 
     def __init__(self, reporter: Reporter, family: str, p50: float | None, p99: float | None = None) -> None:
         self._reporter, self._family = reporter, family
         self._limits = {share: limit for share, limit in ((0.5, p50), (0.01, p99)) if limit is not None}
         self._slow = dict.fromkeys(self._limits, 0)
+        self._first_ended: dict[float, float] = {}  # when the first slow call ended
         self._calls = 0
 
     def add(self, ms: float) -> None:
+        """Record a call that has just ended."""
         self._calls += 1
         for share, limit in self._limits.items():
-            self._slow[share] += ms > limit
-            if self._slow[share] >= max(LEAST_SLOW, share * self._calls):
+            if ms < limit:
+                continue
+            now = time.monotonic()
+            self._slow[share] += 1
+            recurs = now - ms / 1e3 >= self._first_ended.setdefault(share, now)
+            allowed = share * self._calls + DEVIATIONS * math.sqrt(self._calls * share * (1 - share))
+            if recurs and self._slow[share] >= max(LEAST_SLOW, allowed):
                 self._limits = {}
                 self._reporter.request_capture(self._family)
                 return
@@ -70,34 +92,39 @@ async def profile_if_slow(
     if not reporter.limits or options.arrivals in RISING or not timed:
         return
     limit = _missed_limit(timed, calls, reporter.limits)
-    families = [*(["calls"] if limit else []), *_missed_by_probes(probes, reporter.limits)]
+    families = [*([] if limit is None else ["calls"]), *_missed_by_probes(probes, reporter.limits)]
     measured = len(calls.plan) / rate
     seconds = min(CAPTURE_SECONDS, max(2.0, measured))
-    for _round in range(min(MOST_ROUNDS, math.ceil(measured / (LEAD + seconds))) if families else 0):
-        if reporter.stopped() or reporter.time_left() < LEAD + seconds + 2 * options.timeout:
+    for _round in range(min(MOST_ROUNDS, math.ceil(measured / (CAPTURE_LEAD + seconds))) if families else 0):
+        if reporter.stopped() or reporter.time_left() < CAPTURE_LEAD + seconds + 2 * options.timeout:
             return
         reporter.progress(0, 0, "calls", "a limit was missed: repeating the calls to capture profiles")
         reporter.request_capture(*families, seconds=seconds)
-        end = time.monotonic() + LEAD + seconds
+        end = time.monotonic() + CAPTURE_LEAD + seconds
         slowest = math.inf
         with contextlib.suppress(WarrenError):
-            slowest = await _repeat(client, calls, rate, end, options, reporter)
+            slowest = await _repeat(client, calls, rate, (end - seconds, end), options, reporter)
         await reporter.pause(max(0.0, end - time.monotonic()))
-        if not limit or slowest > limit:
+        if limit is None or slowest > limit:
             return
 
 
 def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -> float | None:
-    """Return the highest limit in ms that the calls missed, if any. A call that failed quickly is not slow."""
-    times = sorted(1e3 * (done - due) for due, done in zip(timed.intended, timed.done, strict=True))
-    times += [math.inf] * len(timed.unanswered)
-    kind = "write" if any(method in WRITES for method in calls.mix) else "api"
-    measured = {
-        f"{kind}-latency-p50": statistics.median(times),
-        f"{kind}-latency-p99": times[math.ceil(0.99 * len(times)) - 1],
-        "list-average": statistics.fmean(times) if list(calls.mix) == ["ListServices"] else 0.0,
-    }
-    return max((limits[name] for name, ms in measured.items() if ms >= limits.get(name, math.nan)), default=None)
+    """Return the highest limit in ms that the calls of any method missed. A call that failed quickly is not slow."""
+    waits: dict[str, list[float]] = defaultdict(list)
+    for index, due, done in zip(timed.index, timed.intended, timed.done, strict=True):
+        waits[calls.plan[index]].append(1e3 * (done - due))
+    for index, _due in timed.unanswered:
+        waits[calls.plan[index]].append(math.inf)
+    measured = [("list-average", statistics.fmean(waits["ListServices"]))] if "ListServices" in waits else []
+    for method, times in waits.items():
+        times.sort()
+        kind = "write" if method in WRITES else "api"
+        measured += [
+            (f"{kind}-latency-{name}", times[math.ceil(rank * len(times)) - 1])
+            for name, rank in (("p50", 0.5), ("p99", 0.99))
+        ]
+    return max((limits[name] for name, ms in measured if name in limits and ms >= limits[name]), default=None)
 
 
 def _missed_by_probes(probes: Mapping[str, t.Any] | None, limits: Mapping[str, float]) -> list[str]:
@@ -106,11 +133,12 @@ def _missed_by_probes(probes: Mapping[str, t.Any] | None, limits: Mapping[str, f
 
 
 async def _repeat(
-    client: Client, calls: Calls, rate: float, end: float, options: CallOptions, reporter: Reporter
+    client: Client, calls: Calls, rate: float, capture: tuple[float, float], options: CallOptions, reporter: Reporter
 ) -> float:
-    """Send the calls again until the monotonic time ``end``. Return the ms of the slowest one during the capture."""
+    """Send the calls again until the end of ``capture``, in monotonic time. Return the ms of the slowest one in it."""
     async with calls.through(client, options.timeout, Retries(reporter, patient=False)) as call:
-        count = max(1, round(rate * (end - time.monotonic())))
+        begin, end = (moment - time.monotonic() for moment in capture)
+        count = max(1, round(rate * end))
         recording = await open_loop(
             lambda index: call(index % len(calls.plan)),
             schedule("constant", rate, count, 0),
@@ -119,5 +147,6 @@ async def _repeat(
             ended=reporter.stopped,
             describe=describe,
         )
+    calls.tally(recording)
     await calls.settle(reporter, recording)
-    return max((1e3 * (done - due) for due, _sent, done, _failure in recording.rows() if done >= LEAD), default=0.0)
+    return max((1e3 * (done - due) for due, _sent, done, _failure in recording.rows() if done >= begin), default=0.0)

@@ -34,6 +34,7 @@ DUMP_INTERVAL = 0.3  # seconds between goroutine dumps
 DUMP_PAUSE = 5  # after a slow dump, pause for this multiple of its duration
 GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
 MOST_CAPTURES = 12  # per process
+MOST_BYTES = 128 << 20  # of all profiles together
 _REQUEST = re.compile(r"([a-z+]{1,80}) (\d+(?:\.\d+)?)\n")
 
 
@@ -44,37 +45,47 @@ class Captures:
         self._folder = folder
         self._memory_limits = memory_limits
         self._served = 0  # the number of requests that have been read
+        self._saved_bytes = 0
         self._captured_rss: dict[str, float] = {}
         self._threads: dict[tuple[str, str], threading.Thread] = {}
 
     def new_request(self) -> tuple[str, float] | None:
-        """Return the reason and the duration of the latest request, if it is new."""
+        """Return the reason and the duration of all new requests, merged into one."""
         try:
             with open(os.path.join(self._folder, REQUESTS), encoding="ascii", errors="replace") as stream:
                 requests = _REQUEST.findall(stream.read())
         except OSError:
             return None
-        if len(requests) <= self._served:
+        new, self._served = requests[self._served :], len(requests)
+        if not new:
             return None
-        self._served = len(requests)
-        return requests[-1][0], min(LONGEST, float(requests[-1][1]))
+        families = sorted({family for reason, _seconds in new for family in reason.split("+")})
+        return "+".join(families), min(LONGEST, max(float(seconds) for _reason, seconds in new))
 
     def needs_heap(self, process: str, kind: str, rss: float) -> bool:
         """Return whether a process with ``rss`` bytes has exceeded its limit, or grown much since the last capture."""
         limit = self._memory_limits.get(kind, float("inf")) * (1 << 20)
-        if rss < max(limit, GROWTH * self._captured_rss.get(process, 0)):
+        if rss <= max(limit, GROWTH * self._captured_rss.get(process, 0)):
             return False
         self._captured_rss[process] = rss
         return True
 
     def start(self, process: str, url: str, reason: str, seconds: float) -> None:
-        """Start a CPU profile and a series of goroutine dumps in the background."""
-        folder = self._new_folder(process, reason)
-        self._in_background(process, "cpu", lambda: self._save(process, url, folder, "cpu", seconds))
-        self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, seconds))
+        """Start a CPU profile and a series of goroutine dumps in the background. Both end ``seconds`` from now."""
+        folder, end = self._new_folder(process, reason), time.monotonic() + seconds
+        if folder:
+            self._in_background(process, "cpu", lambda: self._profile_cpu(process, url, folder, end))
+            self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, end))
 
     def start_heap(self, process: str, url: str) -> None:
-        self._in_background(process, "heap", lambda: self.take(process, url, MEMORY, "heap"))
+        folder = self._new_folder(process, MEMORY)
+        self._in_background(process, "heap", lambda: self._save(process, url, folder, "heap"))
+
+    def close(self) -> None:
+        """Record the profiles that are lost because the sampler exits."""
+        for (process, profile), thread in self._threads.items():
+            if profile != "goroutine" and thread.is_alive():
+                self.note(process, f"the run ended before its {profile} profile was complete")
 
     def take(self, process: str, url: str, reason: str, profile: str) -> None:
         """Capture one heap or goroutine profile now."""
@@ -131,21 +142,28 @@ class Captures:
             return ""
         return folder
 
-    def _dump_goroutines(self, process: str, url: str, folder: str, seconds: float) -> None:
-        end = time.monotonic() + seconds
+    def _profile_cpu(self, process: str, url: str, folder: str, end: float) -> None:
+        if (seconds := round(end - time.monotonic())) > 0:
+            self._save(process, url, folder, "cpu", seconds)
+
+    def _dump_goroutines(self, process: str, url: str, folder: str, end: float) -> None:
         for number in itertools.count(1):
             began = time.monotonic()
             if began >= end or not self._save(process, url, folder, f"goroutine-{number}"):
                 return
-            time.sleep(max(DUMP_INTERVAL, DUMP_PAUSE * (time.monotonic() - began)))
+            now = time.monotonic()
+            time.sleep(max(0.0, min(end - now, max(DUMP_INTERVAL, DUMP_PAUSE * (now - began)))))
 
-    def _save(self, process: str, url: str, folder: str, name: str, seconds: float = 0.0) -> bool:
+    def _save(self, process: str, url: str, folder: str, name: str, seconds: int = 0) -> bool:
         if not folder:
             return False
-        query = f"profile?seconds={max(1, round(seconds))}" if name == "cpu" else name.partition("-")[0]
+        query = f"profile?seconds={seconds}" if name == "cpu" else name.partition("-")[0]
         path = os.path.join(folder, f"{name}.pb.gz")
         try:
             content = metrics_page.get_bytes(f"{url}/{query}", TIMEOUT + seconds, largest=LARGEST)
+            self._saved_bytes += len(content)
+            if self._saved_bytes > MOST_BYTES:
+                raise ValueError(f"this host's profiles exceed {MOST_BYTES >> 20} MB")
             with open(f"{path}.part", "wb") as stream:
                 stream.write(content)
             os.replace(f"{path}.part", path)

@@ -77,17 +77,24 @@ def sync_times(pid: int) -> list[float]:
     return times
 
 
+def parse_address(address: str) -> tuple[str, int]:
+    """Split ``host:port``. Raises ValueError."""
+    host, _colon, port = address.rpartition(":")
+    if not (host.strip("[]") and port.isdecimal() and 0 < int(port) < 1 << 16):
+        raise ValueError(f"{address!r} is not host:port")
+    return host.strip("[]"), int(port)
+
+
 def round_trip(address: str) -> float | None:
     """Return the median ms of a TCP handshake with ``host:port``, or None if no connection succeeds."""
-    host, _colon, port = address.rpartition(":")
     times: list[float] = []
-    end = time.monotonic() + TIME_LIMIT
     with contextlib.suppress(OSError, ValueError):
-        family, kind, _protocol, _name, peer = socket.getaddrinfo(host.strip("[]"), int(port), type=socket.SOCK_STREAM)[
-            0
-        ]
+        # A name can have several addresses, so find the one that answers before timing.
+        with socket.create_connection(parse_address(address), TIME_LIMIT) as first:
+            family, peer = first.family, first.getpeername()
+        end = time.monotonic() + TIME_LIMIT
         while len(times) < CONNECTS and time.monotonic() < end:
-            with socket.socket(family, kind) as connection:
+            with socket.socket(family) as connection:
                 connection.settimeout(TIME_LIMIT)
                 began = time.monotonic()
                 connection.connect(peer)
@@ -95,7 +102,7 @@ def round_trip(address: str) -> float | None:
     return round(statistics.median(times), 3) if times else None
 
 
-def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]]) -> dict[str, Figure]:
+def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], restarts: int) -> dict[str, Figure]:
     """Summarize the result of sync_times(), and the ``start``, ``end`` and ``max`` values of METRICS."""
     found = {}
     if syncs:
@@ -103,7 +110,7 @@ def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]]) -> 
         found = {name: figure for name, ms in times.items() if (figure := measurement(ms, "ms", len(syncs), 3))}
     if FREE in metrics:
         found["free"] = megabytes(metrics[FREE]["end"], 1)
-    if WRITTEN in metrics and metrics[WRITTEN]["end"] >= metrics[WRITTEN]["max"]:  # a restart resets the counter
+    if WRITTEN in metrics and not restarts:  # a restart resets the counter
         found["written"] = megabytes(metrics[WRITTEN]["end"] - metrics[WRITTEN]["start"], 1)
     for name in SIZES.values():
         if name in metrics:

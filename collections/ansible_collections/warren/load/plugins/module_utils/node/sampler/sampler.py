@@ -167,7 +167,9 @@ def collect(
             continue
         row["host"] = platform.node()
         if target.kind == "manager":
-            row["disk"] = disk_and_network.disk_row(settings.get("syncs", {}).get(target.name, []), pages)
+            row["disk"] = disk_and_network.disk_row(
+                settings.get("syncs", {}).get(target.name, []), pages, row["restarts"]
+            )
             row["round_trips"] = settings.get("round_trips", {})
         if settings.get("memory_limits"):
             _capture_growth(captured, target, row)

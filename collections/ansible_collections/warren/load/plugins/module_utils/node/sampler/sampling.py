@@ -73,6 +73,7 @@ PAGE_TIMEOUT = 1.0  # timeout in seconds for a scrape; short, so that a hung pag
 PAGE_RETRY = 60.0  # maximum backoff in seconds before a failed scrape is retried
 WORK = 50_000  # number of squares to sum in the benchmark of the host's CPU speed
 PROFILE_EVERY = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
+REQUEST_POLL = 1.0  # most seconds between checks for a capture request, however long the sampling interval
 SLOW = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
 
 
@@ -135,7 +136,10 @@ class Target:
         """The base URL of the process's profiles, such as ``http://127.0.0.1:9090/debug/pprof``, or "" if unknown."""
         if self.pprof_url:
             return self.pprof_url.partition("/debug/pprof")[0] + "/debug/pprof"
-        return self.metrics_url.rpartition("/")[0] + "/debug/pprof" if self.metrics_url else ""
+        if not self.metrics_url:
+            return ""
+        page = urlsplit(self.metrics_url)
+        return f"{page.scheme}://{page.netloc}{page.path.rpartition('/')[0]}/debug/pprof"
 
 
 @dataclass
@@ -270,10 +274,14 @@ class Sampler:
                 sys.stdout.flush()
             # Keep to a fixed schedule, so that delays do not accumulate. Samples missed during a stall are skipped.
             due += self.interval * max(1, -(-(time.monotonic() - due) // self.interval))
+            while due - time.monotonic() > REQUEST_POLL:
+                time.sleep(REQUEST_POLL)
+                self._start_captures()
             time.sleep(max(0.0, due - time.monotonic()))
 
     def close(self) -> None:
         """Stop recording container events, and close the output files."""
+        self.captures.close()
         if self._containerd is not None:
             self._containerd.close()
         for stream in (self._resources, self._metrics, self._unreadable):
@@ -304,7 +312,8 @@ class Sampler:
         """Return metrics.csv lines with a manager's use of its disk."""
         if watch.target.kind != "manager" or watch.pid is None:
             return ""
-        watch.data_files = watch.data_files or disk_and_network.data_files(watch.pid)
+        if len(watch.data_files) < len(disk_and_network.SIZES):
+            watch.data_files = disk_and_network.data_files(watch.pid)
         values = disk_and_network.usage(watch.pid, watch.data_files).items()
         return "".join(f"{now:.2f},{csv_cells.cell(watch.target.name)},{name},{value}\n" for name, value in values)
 

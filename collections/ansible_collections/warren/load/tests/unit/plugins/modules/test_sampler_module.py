@@ -64,6 +64,8 @@ def test_check_mode_starts_nothing(run, tmp_path):
     ("options", "words"),
     [
         ({"processes": [{"name": "m", "match": "("}]}, "match '(' is not a regular expression"),
+        ({"processes": [], "memory_limits": {"manager": "1G"}}, "memory_limits has manager: '1G': give a number"),
+        ({"processes": [], "memory_limits": {"boss": 1}}, "for one of manager, worker, other"),
         ({"processes": [], "interval": 0}, "interval is 0: give a number above 0"),
         ({"processes": [], "dir": "/proc/nowhere"}, "The sampler cannot use /proc/nowhere"),
     ],

@@ -1,0 +1,146 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Capturing profiles from a server on loopback. The test process stands in for the manager."""
+
+from __future__ import annotations
+
+import os
+import tarfile
+import time
+import types
+from http.server import BaseHTTPRequestHandler
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import captures, sampler, sampling
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.captured import MEMBER
+from ansible_collections.warren.load.tests.support.loopback_http import serving
+
+from .conftest import NONE, start
+
+
+@pytest.fixture(name="pprof")
+def pprof_server():
+    state = types.SimpleNamespace(paths=[], status=200, cpu_seconds=0.0)
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_GET(self):
+            if "pprof" in self.path:
+                state.paths.append(self.path.removeprefix("/debug/pprof/"))
+            time.sleep(state.cpu_seconds if "seconds" in self.path else 0)
+            self.send_response(state.status)
+            self.end_headers()
+            self.wfile.write(b"profile")
+
+        def log_message(self, *_arguments):
+            pass
+
+    with serving(Handler) as address:
+        state.url = f"{address}/debug/pprof"
+        state.target = sampling.Target("manager-1", pid=os.getpid(), metrics_url=f"{address}/metrics")
+        yield state
+
+
+def wait_for(condition):
+    end = time.monotonic() + 10
+    while not condition():
+        assert time.monotonic() < end
+        time.sleep(0.02)
+
+
+def finish(taker):
+    for thread in taker._threads.values():
+        thread.join(10)
+
+
+def profiles(archive):
+    with tarfile.open(archive) as packed:
+        names = [member.name for member in packed if member.isreg()]
+    assert all(map(MEMBER.fullmatch, names))
+    return {name.removeprefix("captures/manager-1/") for name in names}
+
+
+def test_nothing_is_captured_without_a_reason(folder, pprof):
+    start(folder, [pprof.target], memory_limits={"manager": 1e6, "worker": 0})
+    collected = sampler.collect(folder, "run-1", NONE)
+    assert (pprof.paths, collected["captures"], collected["capture_errors"]) == ([], "", [])
+
+
+def test_a_request_is_served_between_samples(folder, pprof):
+    start(folder, [pprof.target], interval=600.0)
+    Path(folder, captures.REQUESTS).write_text("reads 1\ncreates 1.0\n", encoding="ascii")
+    capture = Path(folder, "captures/manager-1/creates+reads-1")
+    wait_for(lambda: (capture / "cpu.pb.gz").exists() and (capture / "goroutine-1.pb.gz").exists())
+    assert "creates+reads-1/cpu.pb.gz" in profiles(sampler.collect(folder, "run-1", NONE)["captures"])
+    assert set(pprof.paths) == {"profile?seconds=1", "goroutine"}
+
+
+def test_the_heap_of_a_process_above_its_limit_is_captured(folder, pprof):
+    start(folder, [pprof.target], memory_limits={"manager": 1})
+    wait_for(Path(folder, "captures/manager-1/memory-1/heap.pb.gz").exists)
+    assert profiles(sampler.collect(folder, "run-1", NONE)["captures"]) == {"memory-1/heap.pb.gz"}
+
+
+def test_the_heap_is_captured_again_only_after_growth(tmp_path):
+    taker = captures.Captures(str(tmp_path), {"manager": 100})
+    sizes = [mb for mb in (0, 99, 101, 140, 160, 90, 200, 250) if taker.needs_heap("m", "manager", mb << 20)]
+    assert sizes == [101, 160, 250]
+    assert not taker.needs_heap("w", "worker", 1 << 40)
+
+
+def test_each_complete_request_is_read_once(tmp_path):
+    taker, requests = captures.Captures(str(tmp_path), {}), tmp_path / captures.REQUESTS
+    assert taker.new_request() is None
+    requests.write_bytes(b"\xff\ncalls 9999\nreads 1")
+    assert (taker.new_request(), taker.new_request()) == (("calls", captures.LONGEST), None)
+
+
+def test_a_capture_that_had_to_wait_does_not_outlast_its_request(tmp_path, pprof):
+    taker, pprof.cpu_seconds = captures.Captures(str(tmp_path), {}), 1.0
+    for _request in range(3):
+        taker.start("manager-1", pprof.url, "calls", 1.0)
+    finish(taker)
+    assert pprof.paths.count("profile?seconds=1") == 1
+    assert pprof.paths.count("goroutine") <= 6  # four for the first request, and at most one for each other
+
+
+def test_a_lost_profile_is_reported(tmp_path, pprof):
+    taker, pprof.cpu_seconds, pprof.status = captures.Captures(str(tmp_path), {}), 0.5, 404
+    taker.start("manager-1", pprof.url, "calls", 1.0)
+    taker.close()
+    finish(taker)
+    assert sorted(error.partition(": ")[2] for error in taker.errors()) == [
+        "it answers HTTP/1.0 404 Not Found.",
+        "the run ended before its cpu profile was complete.",
+    ]
+
+
+@pytest.mark.parametrize(("limit", "value", "kept"), [("MOST_CAPTURES", 2, 2), ("MOST_BYTES", 21, 3)])
+def test_captures_are_bounded(tmp_path, pprof, monkeypatch, limit, value, kept):
+    monkeypatch.setattr(captures, limit, value)
+    taker = captures.Captures(str(tmp_path), {})
+    for _attempt in range(5):
+        taker.take("manager-1", pprof.url, captures.MEMORY, "heap")
+    assert len(profiles(taker.pack())) == kept
+
+
+@pytest.mark.parametrize(("ended", "paths"), [(False, ["goroutine", "heap"]), (True, [])])
+def test_what_kept_rising_is_captured_after_the_run(tmp_path, pprof, ended, paths):
+    row = {"pid": os.getpid(), "ended": ended, "rises": {"goroutines": {}, "memory": {}}}
+    sampler._capture_growth(captures.Captures(str(tmp_path), {}), pprof.target, row)
+    assert pprof.paths == paths
+
+
+@pytest.mark.parametrize(
+    ("urls", "expected"),
+    [
+        ({"metrics_url": "http://h:9090"}, "http://h:9090/debug/pprof"),
+        ({"metrics_url": "http://h:9090/m/metrics?a=/b"}, "http://h:9090/m/debug/pprof"),
+        ({"pprof_url": "http://h:6060/debug/pprof/goroutine?debug=1"}, "http://h:6060/debug/pprof"),
+        ({}, ""),
+    ],
+)
+def test_profiles_come_only_from_the_given_host(urls, expected):
+    assert sampling.Target("m", **urls).profiles_url == expected
