@@ -3,6 +3,7 @@ minor_changes:
   - Every scenario judges the new objectives ``containers-stable``, ``writes-applied`` and ``calls-refused``, and also ``wrong-replies`` and
     ``process-stability``.
   - The report times every RPC in one table. Slow RPCs, and goroutines, files or memory that keep rising, are findings.
+  - Every run compares the replies of the Get RPCs with the lists, and fails if its deletes hang.
   - A run that wipes its own cluster no longer purges the container records (option ``discard`` of module ``cleanup``).
 bugfixes:
   - A wrong reply keeps its measured latency, and counts in ``replies.wrong`` instead of ``error_count``. A failed call has no latency.

@@ -23,6 +23,8 @@ description:
   - The module touches only services and records whose name contains a run id.
   - The cleanup ends when nothing has changed for O(deadline) seconds, and after ten times that at the latest.
     During an outage the module retries. It fails if no manager accepts connections for 30 s.
+  - The module gives up on the deletes if they have neither an answer nor an effect for 90 s (25 s with O(discard)),
+    although lists are answered.
   - At the end, the module counts the services and records that remain.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -76,7 +78,7 @@ options:
     default: false
   discard:
     description:
-      - Whether the cluster is about to be stopped and wiped. The module then times the deletes for at most 60 s and
+      - Whether the cluster is about to be stopped and wiped. The module then sends deletes for at most 60 s and
         counts the records that Warren leaves behind, but does not purge them or release the run's claim.
     type: bool
     default: false
@@ -106,7 +108,8 @@ measurements:
       records that had to be reported as failed more than once, because their worker kept reporting them as running.
       C(stuck) counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
     - With O(discard), C(containers_discarded) counts the records that go away with the cluster, and C(services_left)
-      only the services that survived a delete.
+      only the services that survived an acknowledged delete. C(services_discarded) counts the other remaining
+      services. C(containers_left_behind) is null if the time ran out before the reconciler had run.
     - C(invariants) covers the whole of a single run. C(containers_ended) counts containers that stopped or failed
       before their service was deleted, C(containers_extra) those created beyond the replicas, and C(containers_changed)
       the larger of the two for each service. C(containers_missing) is the most that had stopped running at one time.
@@ -179,6 +182,14 @@ retries:
   returned: always
   type: dict
   sample: {}
+rpcs:
+  description: >-
+    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
+    C(failed), its subset C(refused), and C(wrong) count calls by message.
+  returned: always
+  type: dict
+  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
+  version_added: 0.3.0
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup

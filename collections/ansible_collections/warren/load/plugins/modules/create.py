@@ -149,6 +149,14 @@ retries:
   returned: always
   type: dict
   sample: {}
+rpcs:
+  description: >-
+    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
+    C(failed), its subset C(refused), and C(wrong) count calls by message.
+  returned: always
+  type: dict
+  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
+  version_added: 0.3.0
 """
 
 from ansible_collections.warren.load.plugins.module_utils.phases import create

@@ -206,6 +206,14 @@ retries:
   returned: success
   type: dict
   sample: {}
+rpcs:
+  description: >-
+    The calls of each RPC. C(answered) is a histogram, in which key N counts the calls that took about exp(N/25) ms.
+    C(failed), its subset C(refused), and C(wrong) count calls by message.
+  returned: with O(run_id)
+  type: dict
+  sample: {ListServices: {answered: {"17": 3}, failed: {}, refused: {}, wrong: {}}}
+  version_added: 0.3.0
 claims:
   description: The run that has claimed the cluster, with the fields that M(warren.load.cluster_info) returns.
   returned: when another run has claimed the cluster

@@ -13,7 +13,13 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging
-from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, cleanup, create, latency
+from ansible_collections.warren.load.plugins.module_utils.phases import (
+    await_containers,
+    cleanup,
+    create,
+    latency,
+    settle,
+)
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watched
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
@@ -194,3 +200,42 @@ def test_a_napping_scheduler_delays_the_probes(tmp_path):
         options = latency.Options(run_id, calls=50, rate=10, probes=20, probe_image="one", clock_factor=FACTOR)
         probes = run_phase(world, latency, options, tmp_path).measurements["probes"]
     assert probes["scheduling_latency"]["max"]["value"] * FACTOR > 20
+
+
+def test_collected_containers_fail(tmp_path):
+    results = changed("collect=10", tmp_path)
+    assert "containers-stable" in failed(results) <= {"containers-stable", "containers-running"}
+
+
+def test_a_stale_get_is_a_wrong_reply(tmp_path):
+    results = changed("stale-container", tmp_path)
+    assert failed(results) == {"wrong-replies"}
+    for example in results["measurements"]["replies"]["examples"]:
+        assert example.startswith("GetContainer ")
+        assert example.endswith("with actual_state 'pending', but the list has 'running'")
+
+
+def test_services_that_come_back_are_lost_deletes(tmp_path):
+    run_id = new_run_id()
+    with World(simulator(Dialect.TASKS, FACTOR, "--defect", "undead=2"), managers=1) as world:
+        run_phase(world, create, create.Options(run_id, 4, 1, "one"), tmp_path)
+        settled = run_phase(world, settle, settle.Options(run_id, 2, interval=0.1), tmp_path)
+    assert settled.measurements["invariants"]["deletes_lost"] == 2
+
+
+def leftover_verdict(results):
+    return next(row["verdict"] for row in results["judgement"]["objectives"] if row["id"] == "no-leftover")
+
+
+@pytest.mark.parametrize(("discard", "leftovers"), [(True, "not judged"), (False, "fail")])
+def test_deletes_that_hang_are_one_failure(tmp_path, monkeypatch, discard, leftovers):
+    for name in ("WRITE_DEADLINE", "HUNG_TIMEOUT", "HUNG_TIMEOUT_DISCARDING"):
+        monkeypatch.setattr(cleanup, name, 0.5)
+    results = changed("hung-delete=6", tmp_path, discard=discard)
+    assert (failed(results) - {"no-leftover"}, leftover_verdict(results)) == ({"calls-refused"}, leftovers)
+    assert results["judgement"]["summary"].startswith("fail: Refused or hung calls")
+    assert "Leftover" not in results["judgement"]["summary"]
+    assert "cleanup" not in results["judgement"]["summary"]
+    assert "DEADLINE_EXCEEDED" in findings(results)["rpc-refused-DeleteService"]
+    cleaned = results["measurements"]["cleanup"]
+    assert cleaned["containers_left_behind"] == cleaned["services_deleted"] * REPLICAS < SERVICES * REPLICAS

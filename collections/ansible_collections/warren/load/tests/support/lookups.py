@@ -11,10 +11,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 
 def look_up(warren, method, request):
     """Return the reply to a read that names what it wants, or None for any other read."""
-    if method == "ListContainers" and request is not None:
+    if method == "ListContainers" and request is not None and (request.service_id or request.node_id):
         key = "service_id" if request.service_id else "node_id"
         found = [one for one in warren.containers.values() if getattr(one, key) == getattr(request, key)]
         return message("ListContainersResponse")(containers=found)
+    if method in ("ListSecrets", "ListVolumes", "ListIngresses", "ListTLSCertificates"):
+        return message(f"{method}Response")()
     if method == "GetClusterInfo" or not method.startswith("Get"):
         return None
     noun = method.removeprefix("Get").lower()

@@ -9,6 +9,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+import jinja2
+import pytest
 import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
@@ -41,3 +43,16 @@ def test_a_name_says_what_a_task_does() -> None:
     assert [
         (path, name) for path, name in names if not name[:1].isupper() or len(name) > 70 or riddle.match(name)
     ] == []
+
+
+@pytest.mark.parametrize(
+    ("sandbox", "order"),
+    [(False, ["remove_services", "find_owners", "take_down"]), (True, ["take_down", "remove_services", "find_owners"])],
+)
+def test_cleanup_stops_managers_outside_the_sandbox_only_after_its_last_call(sandbox: bool, order: list[str]) -> None:
+    ran = []
+    for play in yaml.safe_load((PLAYBOOKS / "cleanup.yml").read_text(encoding="utf-8")):
+        condition = jinja2.Environment(autoescape=True).compile_expression(play.get("when", "true"))
+        if condition(lookup={"warren.load.cluster": {"sandbox": sandbox}}.get):
+            ran += re.findall(r"\b(take_down(?=\.yml)|remove_services|find_owners)\b", str(play))
+    assert ran == order

@@ -31,7 +31,8 @@ class Counts(t.TypedDict):
     """The calls of one RPC.
 
     ``answered`` is a histogram: see milliseconds(). ``failed`` counts the other calls by error message. ``refused``
-    counts the subset that Warren answered with a permanent error, except those that their phase reports itself.
+    counts the subset that Warren answered with a permanent error, except those that their phase reports itself,
+    and the calls that kept hanging.
     ``wrong`` counts the polls whose reply was wrong, by defect.
     """
 
@@ -72,6 +73,11 @@ class CallTimes:
             _count(self._failed[method], text, count)
             if not judged and not text.endswith(TRANSIENT) and text.endswith(")"):
                 _count(self._refused[method], text, count)
+
+    def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
+        """Count earlier transient failures as refusals, because retrying the call has turned out to be hopeless."""
+        for text, count in errors.items():
+            _count(self._refused[method], text, count)
 
     def add_wrong(self, method: str, defect: str) -> None:
         """Record that the reply to an earlier call has turned out to be wrong."""

@@ -84,6 +84,8 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
         return other in _API_DEPENDENT
     if kind == "writes":
         return other in ("replies", "cleanup") or entry["id"] == "leaked-services"
+    if kind == "refusals":
+        return "DeleteService" in str(cause["note"]) and (other == "cleanup" or entry["id"] == "leaked-services")
     unanswered = sum(_unanswered_calls(one) for one in missed)
     if kind == "replies":
         # Up to release 0.2, a wrong reply counted as a failed call whose latency was the full timeout.

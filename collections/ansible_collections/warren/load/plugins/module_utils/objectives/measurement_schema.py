@@ -665,6 +665,7 @@ MEASUREMENTS = Fields(
                 "probes_removed": Leaf("1"),
                 "services_left": Leaf("services"),
                 "services_vanished": Leaf("services"),
+                "services_discarded": Leaf("services"),
                 "containers_found": Leaf("records"),
                 "containers_purged": Leaf("records"),
                 "containers_removed_by_warren": Leaf("records"),

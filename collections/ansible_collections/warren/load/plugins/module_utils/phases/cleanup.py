@@ -16,12 +16,19 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
+import math
 import random
 import time
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError, is_transient
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    NotFound,
+    WarrenError,
+    is_transient,
+    outcome_is_unknown,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     adding_run,
     claiming_run,
@@ -41,7 +48,7 @@ from .final_checks import FinalChecks
 from .leftovers import Leftovers
 from .observing import Observer, check_positive, check_run_id, is_running
 from .record_watch import Changes, of_journal
-from .retries import Retries
+from .retries import Query, Retries
 from .timed_deletes import TimedDeletes
 
 if t.TYPE_CHECKING:
@@ -65,6 +72,8 @@ DELETE_ATTEMPTS = 5  # give up on a service after this many deletes that were ac
 # Records that appear this many seconds after the last delete do not count as progress, because they may never stop.
 LATE_RECORDS = 30.0
 DISCARD_TIMEOUT = 60.0  # seconds for the timed deletes if the cluster is discarded anyway
+# Give up once deletes have had neither an answer nor an effect for this many seconds, although lists are answered.
+HUNG_TIMEOUT, HUNG_TIMEOUT_DISCARDING = 90.0, 25.0
 QUIET = 1.0  # seconds after the last delete before an empty list is trusted: a scheduler tick may still be writing
 
 
@@ -167,7 +176,13 @@ class Cleanup:
         self._ids, self._deleted = _journaled_ids(journal.read(reporter.journal.path), options)
         self._never_listed = self._ids - self._deleted.keys()
         self._attempts: Counter[str] = Counter()  # the deletes of each service that got an answer
-        self._acknowledged: set[str] = set()  # the deletes that no poll has confirmed yet
+        self._acknowledged: set[str] = set()
+        self.undeleted: set[str] = set()  # the services that the last poll listed after their delete was acknowledged
+        self._unanswered: Counter[str] = Counter()  # the errors of unanswered deletes since a service last went away
+        self._unanswered_since = math.inf
+        self._last_unanswered: dict[str, float] = {}  # by service id
+        self.hung = False  # whether the deletes were given up
+        self.until = math.inf  # the monotonic time after which no write is sent
         self._late: set[str] = set()
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
@@ -188,14 +203,29 @@ class Cleanup:
         self.last_delete = 0.0
         self.last_gone: float | None = None
 
-    async def look(self) -> None:
+    async def look(self, *, leader: bool = False) -> None:
         """Poll the remaining services and records. Confirm an empty result with the leader, as a follower may lag."""
-        await self._read(self._observer)
-        if not self.left:
-            await self._read(self._leader)
-        if self._acknowledged & self.services_left:
+        before = self.services_left
+        try:
+            await self._read(self._leader if leader else self._observer)
+            if not (self.left or leader):
+                await self._read(self._leader)
+        except WarrenError:
+            self._unanswered.clear()  # an outage is not the fault of DeleteService
+            raise
+        if before - self.services_left:
+            self._unanswered.clear()
+        timeout = HUNG_TIMEOUT_DISCARDING if self.leftovers.discarding else HUNG_TIMEOUT
+        if self._unanswered and time.monotonic() - self._unanswered_since >= timeout and not self.hung:
+            self.hung = True
+            call_times.current().add_hung("DeleteService", self._unanswered)
+            self._reporter.problems.append(
+                f"the deletes were given up with {many(len(self.services_left), 'service')} to go, because "
+                f"DeleteService had neither answered nor deleted anything for {timeout:g} s"
+            )
+        self.undeleted = self._acknowledged & self.services_left
+        if self.undeleted:
             await lost_writes.find(self._cluster, self._reporter, self.services_left, time.time())
-        self._acknowledged &= self.services_left
 
     async def first_look(self) -> None:
         """Poll like look(), but retry through an outage. Raise the last error if the retries give up."""
@@ -282,13 +312,8 @@ class Cleanup:
 
     @property
     def undeletable(self) -> set[str]:
-        """The ids of the services that still exist after DELETE_ATTEMPTS deletes."""
-        return {one for one in self.services_left if self._attempts[one] >= DELETE_ATTEMPTS}
-
-    @property
-    def undeleted(self) -> set[str]:
-        """The ids of the services that still exist although a delete was acknowledged or failed."""
-        return self.services_left & self._attempts.keys()
+        """The ids of the services that still exist after DELETE_ATTEMPTS deletes, or all of them if deletes hang."""
+        return {one for one in self.services_left if self.hung or self._attempts[one] >= DELETE_ATTEMPTS}
 
     @property
     def left(self) -> int:
@@ -318,9 +343,10 @@ class Cleanup:
         async def sender() -> None:
             nonlocal broken
             for request in waiting:
-                if broken or self._reporter.stopped():
+                if broken or self._reporter.stopped() or time.monotonic() >= self.until:
                     return
                 self.writes += 1
+                sent = time.monotonic()
                 deadline = max(0.1, min(WRITE_DEADLINE, self._reporter.time_left()))
                 timed = self.deletes.one(request.id) if method == "DeleteService" else contextlib.nullcontext()
                 try:
@@ -329,13 +355,14 @@ class Cleanup:
                 except WarrenError as error:
                     self.failed(error)
                     if method == "DeleteService":
-                        self._attempts[request.id] += not is_transient(error)
+                        self._delete_failed(request.id, error, sent)
                     broken = True  # probably no leader: poll again rather than let the other writes time out
                 else:
                     self.retries.answered()
                     if method == "DeleteService":
                         self._attempts[request.id] += 1
                         self._acknowledged.add(request.id)
+                        self._unanswered.clear()
                         self._reporter.event("deleted", ids=[request.id])
                         self._record_step(request.id, GONE)
                     else:
@@ -344,9 +371,20 @@ class Cleanup:
         self.first_delete = self.first_delete or time.time()
         await asyncio.gather(*(sender() for _sender in range(self._options.outstanding)))
 
+    def _delete_failed(self, service_id: str, error: WarrenError, sent: float) -> None:
+        self._attempts[service_id] += not is_transient(error)
+        if outcome_is_unknown(error):
+            if not self._unanswered:
+                self._unanswered_since = sent
+            self._unanswered[str(error)] += 1
+            self._last_unanswered[service_id] = sent
+
     async def delete_services(self) -> None:
         request = message("DeleteServiceRequest")
-        service_ids = sorted(self.services_left - self.undeletable)
+        # Send unanswered deletes last: Warren may still be working on them, or they may hang again.
+        service_ids = sorted(
+            self.services_left - self.undeletable, key=lambda one: (self._last_unanswered.get(one, 0), one)
+        )
         self._reporter.event("delete", ids=service_ids)
         self.leftovers.deleting()
         async with self.deletes.batch():
@@ -360,8 +398,6 @@ class Cleanup:
         """
         updates = []
         for one in self.leftovers.to_purge():
-            if one.service_id in self.services_left:
-                continue  # Warren would replace it
             if one.desired_state == "running" and one.actual_state != "failed":
                 if one.id in self.failed_once:
                     self.forced.add(one.id)
@@ -416,7 +452,7 @@ class Cleanup:
                 more = await self.step()
             except WarrenError as error:
                 self.failed(error)
-            if not more:
+            if not more or time.monotonic() >= self.until:
                 return
             if self._reporter.stopped() or self.retries.gone():
                 self._reporter.end_early(self.retries.gone() or "")
@@ -495,11 +531,13 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     cleanup.progress(now=True)
     left = _left(cleanup, options)
     reporter.event("cleaned", services_left=left["services_left"], containers_left=left["containers_left"])
+    # Whether Warren leaves the records behind is unknown until its reconciler has run.
+    unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
     return {
         **found,
         **left,
         "services_vanished": vanished,
-        "containers_left_behind": cleanup.leftovers.left_behind if counting else None,
+        "containers_left_behind": cleanup.leftovers.left_behind if counting and not unknown else None,
         "duration": time.monotonic() - started,
         **cleanup.deletes.measurements(),
         **(checks.measurements() if counting else {}),
@@ -536,16 +574,18 @@ def _containers(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> di
 async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
     """Run the cleanup, then count what is left."""
     async with quiet(options.hollow_workers):
-        try:
-            await asyncio.wait_for(cleanup.run(), DISCARD_TIMEOUT if options.discard else None)
-        except asyncio.TimeoutError:
-            reporter.problems.append(
-                f"the deletes were stopped after {DISCARD_TIMEOUT:g} s, as the cluster is discarded"
-            )
+        cleanup.until = time.monotonic() + (DISCARD_TIMEOUT if options.discard else math.inf)
+        await cleanup.run()
+    timed_out = time.monotonic() >= cleanup.until
     try:
-        await cleanup.look()
+        await cleanup.look(leader=timed_out)
     except WarrenError as error:
         reporter.problems.append(f"the final count of leftovers failed ({error}); the previous count is reported")
+    if timed_out and (left := cleanup.services_left - cleanup.undeletable):
+        reporter.problems.append(
+            f"the deletes were stopped after {DISCARD_TIMEOUT:g} s with {many(len(left), 'service')} to go, "
+            "as the cluster is discarded"
+        )
 
 
 async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
@@ -555,7 +595,7 @@ async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporte
     except WarrenError as error:
         cleanup.failures[str(error)] += 1
     try:
-        await release(cluster, cleanup.claims, cleanup.retries)
+        await release(cluster, cleanup.claims, Retries(Query(WRITE_DEADLINE)) if cleanup.hung else cleanup.retries)
     except WarrenError as error:
         reporter.problems.append(f"the cluster is still claimed for this run ({error}); cleanup.yml releases the claim")
     else:
@@ -590,6 +630,7 @@ def _left(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
     names += [one.service_name for one in cleanup.containers.values()]
     probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()
     by_warren, records = cleanup.leftovers.removed_by_warren, len(cleanup.containers_left)
+    discarded = {"containers_discarded": records, "services_discarded": len(cleanup.services_left - cleanup.undeleted)}
     return {
         "services_deleted": len(cleanup.services.keys() - cleanup.services_left - probes),
         "probes_removed": len(probes),
@@ -597,7 +638,7 @@ def _left(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
         "containers_purged": cleanup.purged - len(probes & cleanup.containers.keys() - by_warren),
         "containers_removed_by_warren": len(by_warren - probes),
         "containers_left": 0 if options.discard else records,
-        **({"containers_discarded": records} if options.discard else {}),
+        **(discarded if options.discard else {}),
         "forced": len(cleanup.forced),
         "stuck": len(cleanup.stuck),
         "writes": cleanup.writes,

@@ -46,6 +46,7 @@ class Leftovers:
         self._present: dict[str, ContainerRecord] = {}
         self._seen: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
         self._orphaned: set[str] = set()  # records whose service was already gone before the first delete
+        self._in_use: set[str] = set()  # records whose service still exists, so that Warren would replace them
         self._reported: set[str] = set()
         self._stopped: set[str] = set()  # records that Warren stopped by itself
         self._vanished: set[str] = set()  # records that disappeared without being purged
@@ -86,6 +87,7 @@ class Leftovers:
                 self._vanished.add(gone)
         self._warren_active = len(self._handled) > handled
         self._present = dict(records)
+        self._in_use = {one.id for one in records.values() if one.service_id in services}
         self._seen.update((name, _should_run(one)) for name, one in records.items())
 
     @property
@@ -94,7 +96,7 @@ class Leftovers:
 
     def to_purge(self) -> list[ContainerRecord]:
         """Return the records that may be purged now. Call this once per poll."""
-        records = list(self._present.values())
+        records = [one for one in self._present.values() if one.id not in self._in_use]
         if self.waiting:
             if self._canary is None:
                 wanted = [one.id for one in records if _should_run(one) and one.id not in self._orphaned]
@@ -117,7 +119,7 @@ class Leftovers:
     def removed_by_warren(self) -> set[str]:
         """The ids of the records that no longer exist, and that Warren removed or stopped by itself."""
         handled = self._handled
-        if self._canary and handled and self._seen.keys() - self._orphaned - handled == {self._canary}:
+        if self._canary and handled and self._seen.keys() - self._orphaned - self._in_use - handled == {self._canary}:
             # Warren removed or stopped every other record, so it would have done the same to the one purged as a test.
             handled.add(self._canary)
         return handled - self._present.keys()
@@ -125,7 +127,7 @@ class Leftovers:
     @property
     def left_behind(self) -> int:
         """The number of records of the deleted services that had to be purged or still exist."""
-        return len(self._seen.keys() - self._orphaned - self.removed_by_warren)
+        return len(self._seen.keys() - self._orphaned - self._in_use - self.removed_by_warren)
 
 
 def _should_run(record: ContainerRecord) -> bool:

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Call each read RPC a few times, so that a broken one is noticed in every run. PRIVATE to the collection.
 
-A reply is compared with what the list calls have just returned. Failed calls are counted by api/call_times.py.
+Every field of a reply is compared with the same record in the unfiltered list. The record may have changed since it was
+listed, so a difference counts only if a later list confirms it. Failed calls are counted by api/call_times.py.
 """
 
 from __future__ import annotations
@@ -17,12 +18,16 @@ from .observing import is_running
 from .reply_checks import MAX_EXAMPLES, ReplySummary
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Iterator, Sequence
+
+    from google.protobuf.message import Message
 
     from ansible_collections.warren.load.plugins.module_utils.api.client import Client
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
     from .messages import ContainerRecord, ServiceRecord
+
+    Fields = dict[str, object]  # the fields of a record that are set, by name
 
 ROUNDS = 3
 TIMEOUT = 5.0  # seconds for one call
@@ -31,110 +36,145 @@ MOST_SILENT = 3  # stop after this many such RPCs in a row, because the manager 
 ABSENT = "wl-no-such-name"
 _LISTS = ("GetClusterInfo", "ListNodes", "ListSecrets", "ListVolumes", "ListIngresses", "ListTLSCertificates")
 _BY_NAME = ("GetSecretByName", "GetVolumeByName", "GetIngress", "GetTLSCertificate")
+# The list that each read is compared with. Secrets and certificates are not read back: they are never the run's own,
+# and their Get calls return key material.
+_LIST_OF = {
+    "GetService": "ListServices",
+    "GetContainer": "ListContainers",
+    "ListContainers": "ListContainers",
+    "GetNode": "ListNodes",
+    "GetVolumeByName": "ListVolumes",
+    "GetIngress": "ListIngresses",
+}
+# The fields that can change and change back between two lists.
+_VOLATILE = frozenset({"desired_state", "actual_state", "runtime_container_id", "error", "status", "last_heartbeat"})
 
 
 class _Read(t.NamedTuple):
-    """A call to make. ``defect`` describes what is wrong with a reply, or returns "". None stands for "not found"."""
+    """A call to make. With ``listed``, it asks for that record by its field ``key``."""
 
     method: str
-    fields: dict[str, str]
-    defect: Callable[[t.Any], str]
+    key: str = ""
+    listed: Fields | None = None
+
+    @property
+    def request(self) -> Fields:
+        return {self.key: ABSENT if self.listed is None else self.listed.get(self.key, "")} if self.key else {}
 
 
 async def check(
     leader: Client, reporter: Reporter, services: Sequence[ServiceRecord], containers: Sequence[ContainerRecord]
 ) -> ReplySummary:
     """Read some of the run's ``services`` and ``containers`` back, and return how many replies were wrong."""
-    running = [one for one in containers if is_running(one)]
-    reads = [read for turn in range(ROUNDS) for read in _reads(_pick(services, turn), _pick(running, turn))]
-    answered, in_a_row, defects = 0, 0, []
+    lists: dict[str, Sequence[object]] = {
+        "ListServices": services,
+        "ListContainers": [one for one in containers if is_running(one)] or containers,
+    }
+    answered, checked, in_a_row, defects = 0, 0, 0, []
     silent: set[str] = set()
-    for read in (one for one in reads if leader.dialect.supports(one.method) and one.method not in silent):
+    for read in (one for one in _reads(lists) if leader.dialect.supports(one.method) and one.method not in silent):
         if reporter.stopped() or in_a_row == MOST_SILENT:
             break
         try:
-            reply = await _call(leader, read)
+            records = await _call(leader, read)
+            answered, in_a_row = answered + 1, 0
+            defect = await _defect(leader, read, records)
         except WarrenError as error:
             if is_transient(error):
                 silent.add(read.method)
                 in_a_row += 1
             continue
-        answered, in_a_row = answered + 1, 0
-        if defect := read.defect(reply):
-            defects.append(f"{read.method} {defect}")
+        checked += 1
+        defects += [f"{read.method} {defect}"] if defect else []
+        if not read.key:
+            lists[read.method] = records or ()
     return {
         "answered": answered,
-        "checked": answered,
-        "wrong": len(defects) if answered else None,
+        "checked": checked,
+        "wrong": len(defects) if checked else None,
         "lag_allowed": 0.0,
         "examples": list(dict.fromkeys(defects))[:MAX_EXAMPLES],
     }
 
 
-async def _call(leader: Client, read: _Read, attempts: int = ATTEMPTS) -> object:
-    """Return the reply, or None for "not found"."""
+def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
+    """Yield the calls. Each round reads back the first, the middle or the last record of the latest ``lists``."""
+    for turn in range(ROUNDS):
+        yield from map(_Read, _LISTS)
+        yield from (_Read(method, "name") for method in _BY_NAME)
+        for method, keys in (
+            ("GetNode", ("id",)),
+            ("GetVolumeByName", ("name",)),
+            ("GetIngress", ("id", "name")),
+            ("GetService", ("id", "name")),
+            ("GetContainer", ("id",)),
+            ("ListContainers", ("service_id", "node_id")),
+        ):
+            if records := lists.get(_LIST_OF[method]):
+                listed = _fields(records[turn * (len(records) - 1) // (ROUNDS - 1)])
+                yield from (_Read(method, key, listed) for key in keys if key in listed)
+
+
+async def _call(leader: Client, read: _Read, attempts: int = ATTEMPTS) -> Sequence[object] | None:
+    """Return the records in the reply, or None for "not found"."""
     try:
-        return await leader.call(read.method, message(METHODS[read.method].request)(**read.fields), TIMEOUT)
+        reply = await leader.call(read.method, message(METHODS[read.method].request)(**read.request), TIMEOUT)
     except NotFound:
         return None
     except WarrenError as error:
         if attempts == 1 or not is_transient(error):
             raise
-    return await _call(leader, read, attempts - 1)
+        return await _call(leader, read, attempts - 1)
+    first = getattr(reply, reply.DESCRIPTOR.fields[0].name)
+    return list(first) if read.method.startswith("List") else [first]
 
 
-_Item = t.TypeVar("_Item")
+def _fields(record: object) -> Fields:
+    return {field.name: value for field, value in t.cast("Message", record).ListFields()}
 
 
-def _pick(items: Sequence[_Item], turn: int) -> _Item | None:
-    """Return the first, the middle or the last item."""
-    return items[turn * (len(items) - 1) // (ROUNDS - 1)] if items else None
+def _find(records: Sequence[object] | None, like: Fields) -> Fields:
+    """Return the record with the same id as ``like``, or {}."""
+    return next((_fields(one) for one in records or () if getattr(one, "id", None) == like.get("id")), {})
 
 
-def _reads(service: ServiceRecord | None, container: ContainerRecord | None) -> Iterator[_Read]:
-    for method in _LISTS:
-        yield _Read(method, {}, lambda reply: "" if reply is not None else "returned 'not found'")
-    for method in _BY_NAME:
-        yield _Read(method, {"name": ABSENT}, lambda reply: "" if reply is None else "found a name that does not exist")
-    if service is not None:
-        for key in ("id", "name"):
-            # Duplicates of a service share its name, so compare the id only if the request has it.
-            same = _same("service", service, (key, "name", "image", "replicas"))
-            yield _Read("GetService", {key: getattr(service, key)}, same)
-    if container is not None:
-        same = _same("container", container, ("id", "service_id", "node_id", "image"))
-        yield _Read("GetContainer", {"id": container.id}, same)
-        yield _Read("GetNode", {"id": container.node_id}, _is_node(container.node_id))
-        for key in ("service_id", "node_id"):
-            yield _Read("ListContainers", {key: getattr(container, key)}, _filtered(key, container))
-
-
-def _same(noun: str, listed: ServiceRecord | ContainerRecord, fields: Sequence[str]) -> Callable[[t.Any], str]:
-    def defect(reply: t.Any) -> str:
-        if reply is None:
-            return f"did not find {noun} {listed.id}, which is listed"
-        for field in fields:
-            got, expected = getattr(getattr(reply, noun), field), getattr(listed, field)
-            if got != expected:
-                return f"returned {noun} {listed.id} with {field} {got!r}, but the list has {expected!r}"
+async def _defect(leader: Client, read: _Read, records: Sequence[object] | None) -> str:
+    """Describe what is wrong with a reply, or return ""."""
+    if not read.key:
+        return "returned 'not found'" if records is None else ""
+    if (listed := read.listed) is None:
+        return "" if records is None else "found a name that does not exist"
+    wanted = listed[read.key]
+    if other := [value for one in records or () if (value := getattr(one, read.key)) != wanted]:
+        return f"returned {read.key} {other[0]!r} when asked for {wanted!r}"
+    got = _find(records, listed)
+    if got == listed:
         return ""
+    whole_list = _Read(_LIST_OF[read.method])
+    current = await _call(leader, whole_list)
+    if read.key == "name" and records and not got:  # several records may have this name
+        got = _fields(records[0])
+        listed = _find(current, got) or listed
+    before = _find(current, listed)
+    if not before or got == before:
+        return ""
+    if not got:
+        return f"with {read.key}={wanted} lacks {listed.get('id')}, which is listed"
+    if defect := _difference(got, listed, before, _VOLATILE):
+        return defect
+    # Only a state differs, so read it again, right between two lists.
+    got = _find(await _call(leader, read), listed)
+    after = _find(await _call(leader, whole_list), listed)
+    return _difference(got, before, after, frozenset() if before == after else _VOLATILE) if got and after else ""
 
-    return defect
 
-
-def _is_node(node_id: str) -> Callable[[t.Any], str]:
-    def defect(reply: t.Any) -> str:
-        got = "no node" if reply is None else reply.node.id
-        return "" if got == node_id else f"returned {got or 'no node'} when asked for {node_id}"
-
-    return defect
-
-
-def _filtered(key: str, listed: ContainerRecord) -> Callable[[t.Any], str]:
-    def defect(reply: t.Any) -> str:
-        records, wanted = () if reply is None else reply.containers, getattr(listed, key)
-        if any(getattr(one, key) != wanted for one in records):
-            return f"ignored its filter {key}={wanted}"
-        return "" if any(one.id == listed.id for one in records) else f"with {key}={wanted} lacks {listed.id}"
-
-    return defect
+def _difference(got: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
+    """Describe the first field in which ``got`` differs from both lists although they agree, or return ""."""
+    for name in sorted({*got, *before} - ignored):
+        value, expected = got.get(name), before.get(name)
+        if value != expected == after.get(name):
+            if not isinstance(value or expected, (str, int)):  # do not show an environment, which may be private
+                return f"and the list disagree on {name} of {before.get('id')}"
+            shown = [repr(one) if one else "unset" for one in (value, expected)]
+            return f"returned {before.get('id')} with {name} {shown[0]}, but the list has {shown[1]}"
+    return ""

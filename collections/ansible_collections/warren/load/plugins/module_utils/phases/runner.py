@@ -250,7 +250,7 @@ def run_phase(
 
     knows_check_mode = any(field.name == "check_mode" for field in dataclasses.fields(kind))
     if module.check_mode and changing and not knows_check_mode:
-        module.exit_json(changed=True, measurements={}, audit={}, stopped=None, problems=[], retries={})
+        module.exit_json(changed=True, measurements={}, audit={}, stopped=None, problems=[], retries={}, rpcs={})
     try:
         for folder in (run_dir, work_dir):
             state_folder.make(str(folder.absolute()))

@@ -34,7 +34,7 @@ STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "hear
 WORST_RESOLUTION = "create_to_running_resolution_max"  # older results lack this key
 MEANING = {
     "commit": "the create is sent, committed and acknowledged",
-    "scheduler tick": "the service waits for the next scheduler tick",
+    "scheduler tick": "the service waits for the scheduler's next pass",
     "assignment": "the scheduler first places other queued containers",
     "worker poll": "the worker asks for its containers",
     "start": "the image is pulled and the process starts",

@@ -493,7 +493,7 @@
     - measurements.replies.examples in results.json has an example of each kind of wrong reply.
 
 - id: calls-refused
-  label: Refused calls
+  label: Refused or hung calls
   sentence: Every RPC that the run or its hollow workers call works. Each read RPC is called at least three times.
   junit_name: No RPC refuses a valid call.
   source: "an invariant of every run: a valid request gets an answer"
@@ -929,7 +929,8 @@
   junit_name: Nothing of the run is left on the cluster after cleanup.
   source: "load testing guide, After Load Tests: clean up; Warren keeps container records of deleted services"
   statistic: count
-  path: "sum([cleanup.services_left, cleanup.containers_left])"
+  # A service that was discarded with the cluster before its delete was acknowledged is no evidence either way.
+  path: "{value: sum([cleanup.services_left, cleanup.containers_left]), complete: !(cleanup.services_discarded > `0`)}"
   unit: records
   direction: equal
   limits: {target: 0}

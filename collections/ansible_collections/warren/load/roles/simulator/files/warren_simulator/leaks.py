@@ -36,7 +36,7 @@ class Leaks:
         self._leak(self._amount("kept-memory") * 2**10, self._amount("kept-threads"), self._amount("kept-files"))
 
     def listed_services(self) -> None:
-        self._leak(0, self._amount("list-threads"), 0)
+        self._leak(0, self._amount("list-threads"), self._amount("list-files"))
 
     def created_service(self) -> None:
         self._leak(self._amount("create-memory") * 2**20, 0, 0)

@@ -69,6 +69,21 @@ class Reconciler:
                 self._orphans.add(record_id)
         return record_id in self._orphans
 
+    def _collect(self) -> list[Command]:
+        """Return the command of the `collect` defect, which deletes the record of a healthy container."""
+        manager = self._manager
+        if "collect" not in manager.defects:
+            return []
+        limit = time.time_ns() - int(manager.clock.real(manager.defects.number("collect")) * SECOND)
+        for one in manager.store.containers:
+            if (
+                one.actual_state == "running"
+                and time_of(one.created_at) < limit
+                and manager.store.services.get(one.service_id)
+            ):
+                return [("delete", "containers", one.id)]
+        return []
+
     async def tick(self) -> None:
         """Run one cycle: reconcile nodes first, because the handling of containers depends on node status."""
         manager = self._manager
@@ -78,7 +93,7 @@ class Reconciler:
             if "unnoticed" not in manager.defects:
                 await manager.try_commit_all(plan_nodes(manager.store, time.time_ns(), down_after))
             await manager.costs.scan(2 * len(manager.store.containers), loop=True)
-            commands = plan_containers(manager.store, stranded="stranded" in manager.defects)
+            commands = plan_containers(manager.store, stranded="stranded" in manager.defects) + self._collect()
             await manager.try_commit_all([command for command in commands if not self._deletes_orphan(command)])
         manager.metrics.observe("warren_reconciliation_duration_seconds", time.perf_counter() - start)
         if manager.metrics.fed:

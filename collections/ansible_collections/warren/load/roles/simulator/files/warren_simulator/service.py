@@ -266,6 +266,8 @@ class Service:
             self._require_leader()
             await self._hold_lock("delete-lock")
             self.delete_calls += 1
+            if "hung-delete" in self.manager.defects and self.delete_calls > self.manager.defects.number("hung-delete"):
+                await asyncio.Event().wait()
             if self.manager.defects.hits("lost-delete", self.delete_calls):
                 return _status_response("ok")
             service = self.store.services.get(request.id)
@@ -434,7 +436,12 @@ class Service:
         return containers.list_of_node(request.node_id) if request.node_id else containers.list()
 
     async def get_container(self, request: t.Any) -> bytes:
-        return self.store.containers.encoded(self._get_or_refuse(self.store.containers, request.id, self.noun))
+        container = self._get_or_refuse(self.store.containers, request.id, self.noun)
+        if "stale-container" in self.manager.defects:
+            stale = message("Container").FromString(container.SerializeToString())
+            stale.actual_state, stale.runtime_container_id = "pending", ""
+            return field_one(stale.SerializeToString())
+        return self.store.containers.encoded(container)
 
     # -- secrets and volumes
 

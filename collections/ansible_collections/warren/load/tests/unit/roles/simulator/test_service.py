@@ -8,6 +8,9 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import os
+import threading
+import tracemalloc
 import types
 import typing as t
 
@@ -65,8 +68,8 @@ class FakeManager:
             await self.commit(command)
         return True
 
-    def crash(self, text):
-        raise Crashed(text)
+    def crash(self, text, function=""):
+        raise Crashed(f"{text} {function}".strip())
 
 
 class World:
@@ -322,3 +325,36 @@ def test_cluster_info(world):
     assert [(each.id, each.suffrage) for each in info.servers] == [("manager-1", "Voter"), ("manager-2", "Voter")]
     world.manager.replica.leader_address = ""
     assert world.call("GetClusterInfo").leader_id == ""
+
+
+def test_list_crash():
+    world = World(defects=Defects({"list-crash": 2}))
+    world.call("ListServices")
+    with pytest.raises(Crashed, match=r"nil map.*ListServices"):
+        world.call("ListServices")
+
+
+def test_each_list_leaks_threads_and_files():
+    world = World(defects=Defects({"list-threads": 2, "list-files": 3}))
+    threads, files = set(threading.enumerate()), len(os.listdir("/dev/fd"))
+    for _call in range(2):
+        world.call("ListServices")
+    leaked = len(set(threading.enumerate()) - threads), len(os.listdir("/dev/fd")) - files
+    world.manager.leaks._never_set.set()
+    assert leaked == (4, 6)
+
+
+@pytest.mark.parametrize(("defect", "kept", "peak"), [("create-memory", 8, 8), ("heartbeat-garbage", 0, 4)])
+def test_a_create_keeps_its_memory_and_a_heartbeat_does_not(defect, kept, peak):
+    world = World(defects=Defects({defect: 4}))
+    world.call("RegisterNode", id="n1", resources={"cpu_cores": 1})
+    tracemalloc.start()
+    try:
+        for name in "ab":
+            world.call("CreateService", name=name)
+            world.call("Heartbeat", node_id="n1")
+        now, most = (size >> 20 for size in tracemalloc.get_traced_memory())
+    finally:
+        tracemalloc.stop()
+    assert now == kept
+    assert most >= peak

@@ -337,3 +337,56 @@ def test_whatever_extends_the_deadline_shows_in_the_progress(run_phase, cluster,
     ticking(cluster)
     run_phase(cleanup, OPTIONS)
     assert {(step, 8, "1 of 1 services deleted, 0 of 1 records gone") for step in (5, 6, 7)} <= set(counts)
+
+
+def deleting(cluster, monkeypatch, delete):
+    """Let ``delete(service id, done)`` handle each DeleteService. ``await done()`` deletes the service."""
+    write = cluster.write
+
+    async def handle(method, request, deadline):
+        if method != "DeleteService":
+            return await write(method, request, deadline)
+        await asyncio.sleep(0.02)
+        return await delete(request.id, lambda: write(method, request, deadline))
+
+    monkeypatch.setattr(cluster, "write", handle)
+
+
+TIMED_OUT = OutcomeUnknown("Deadline Exceeded", "DEADLINE_EXCEEDED", "DeleteService")
+DISCARDING = cleanup.Options(RUN_ID, interval=0.01, outstanding=1, discard=True)
+
+
+@pytest.mark.parametrize("answered", [True, False])
+def test_slow_deletes_of_a_discarded_cluster_leave_no_leftovers(run_phase, cluster, monkeypatch, answered):
+    async def delete(_service_id, done):
+        await done()
+        if not answered:
+            raise TIMED_OUT
+
+    fill(cluster, services=40)
+    deleting(cluster, monkeypatch, delete)
+    monkeypatch.setattr(cleanup, "DISCARD_TIMEOUT", 0.3)
+    monkeypatch.setattr(cleanup, "HUNG_TIMEOUT_DISCARDING", 0.01)
+    ran = run_phase(cleanup, DISCARDING)
+    measured, left = ran.measurements, len(cluster.services)
+    assert (measured["services_left"], measured["services_discarded"]) == (0, left)
+    assert measured["containers_left_behind"] is None
+    assert ran.reporter.problems == [
+        f"the deletes were stopped after 0.3 s with {left} services to go, as the cluster is discarded"
+    ]
+
+
+def test_one_delete_that_hangs_does_not_hold_up_the_others(run_phase, cluster, monkeypatch):
+    async def delete(service_id, done):
+        if service_id == "s1":
+            raise TIMED_OUT
+        await done()
+
+    fill(cluster)
+    ticking(cluster)
+    deleting(cluster, monkeypatch, delete)
+    monkeypatch.setattr(cleanup, "HUNG_TIMEOUT_DISCARDING", 0.2)
+    ran = run_phase(cleanup, DISCARDING)
+    assert list(cluster.services) == ["s1"]
+    assert (ran.measurements["services_left"], ran.measurements["containers_left_behind"]) == (0, 9)
+    assert ran.reporter.problems[0].startswith("the deletes were given up with 1 service to go")

@@ -1,0 +1,106 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import asyncio
+import copy
+import itertools
+import types
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound
+from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
+from ansible_collections.warren.load.plugins.module_utils.phases import read_checks
+
+RUNNING = {"desired_state": "running", "actual_state": "running", "runtime_container_id": "r1"}
+
+
+class Leader:
+    """Has one record of each kind. ``change(method, record)`` edits a reply, ``tick()`` the store."""
+
+    dialect = Dialect.CONTAINERS
+
+    def __init__(self, change=lambda *_call: None, tick=lambda _records: None):
+        self.change, self.tick = change, tick
+        self.records = {
+            "Service": [message("Service")(id="s1", name="web", replicas=1, mode="replicated", env={"KEY": "private"})],
+            "Container": [message("Container")(id="c1", service_id="s1", node_id="n1", **RUNNING)],
+            "Node": [message("Node")(id="n1", status="ready", address="10.0.0.1")],
+            "Volume": [message("Volume")(id="v1", name="data", driver="local")],
+            "Ingress": [message("Ingress")(id="i1", name="front", labels={"a": "b"})],
+        }
+
+    async def call(self, method, request, _timeout):
+        self.tick(self.records)
+        reply = message(METHODS[method].response)
+        stored = next((records for kind, records in self.records.items() if kind in method), [])
+        asked = [(field.name, value) for field, value in request.ListFields()]
+        found = [copy.deepcopy(one) for one in stored if all(getattr(one, key) == value for key, value in asked)]
+        for one in found if asked else ():
+            self.change(method, one)
+        if method == "GetClusterInfo":
+            return reply()
+        if method.startswith("Get") and not found:
+            raise NotFound("not found")
+        return reply(**{reply.DESCRIPTOR.fields[0].name: found if method.startswith("List") else found[0]})
+
+    def check(self):
+        listed = copy.deepcopy(self.records)
+        reporter = types.SimpleNamespace(stopped=lambda: None)
+        return asyncio.run(read_checks.check(self, reporter, listed["Service"][-1:], listed["Container"]))
+
+
+@pytest.mark.parametrize(
+    ("method", "field"),
+    [
+        *(("GetContainer", field) for field in ("id", "node_id", *RUNNING)),
+        *(("GetService", field) for field in ("name", "replicas", "mode", "env")),
+        *(("GetNode", field) for field in ("status", "address")),
+        ("ListContainers", "actual_state"),
+        ("GetVolumeByName", "driver"),
+        ("GetIngress", "labels"),
+    ],
+)
+def test_every_field_is_compared(method, field):
+    found = Leader(lambda called, record: called == method and record.ClearField(field)).check()
+    assert found["wrong"] >= read_checks.ROUNDS
+    assert all(text.startswith(method) and field in text and "private" not in text for text in found["examples"])
+
+
+def test_a_single_wrong_reply_counts():
+    calls = itertools.count()
+    leader = Leader(lambda method, record: method == "GetService" and not next(calls) and record.ClearField("mode"))
+    assert leader.check()["wrong"] == 1
+
+
+def beat(records):
+    records["Node"][0].last_heartbeat.seconds += 1
+    records["Node"][0].status = "down" if records["Node"][0].status == "ready" else "ready"
+
+
+def update(records):
+    records["Service"][0].replicas += 1
+
+
+def fail(records):
+    records["Container"][0].actual_state = "failed"
+
+
+def delete(records):
+    records["Service"], records["Container"] = [], []
+
+
+@pytest.mark.parametrize("tick", [lambda _records: None, beat, update, fail, delete])
+def test_a_record_that_changes_is_no_wrong_reply(tick):
+    found = Leader(tick=tick).check()
+    assert (found["wrong"], found["checked"]) == (0, found["answered"])
+
+
+def test_services_may_share_a_name():
+    leader = Leader()
+    leader.records["Service"].append(message("Service")(id="s2", name="web"))
+    assert leader.check()["wrong"] == 0
