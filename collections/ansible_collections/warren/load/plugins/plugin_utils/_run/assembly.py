@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from .timeline import timeline
 
 # The version of the measuring method: raise it when a value changes its meaning. Results without it have method 1.
-METHOD = 2
+METHOD = 3
 
 
 class JudgeResult(t.TypedDict, total=False):

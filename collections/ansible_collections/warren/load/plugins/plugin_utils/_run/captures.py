@@ -28,6 +28,7 @@ UNITS = {
     **{f"reads-during-{write}-{statistic}": "ms" for write in ("create", "delete") for statistic in ("p50", "p99")},
     "list-average": "ms",
     "scheduler-latency": "s",
+    "schedule-p95": "s",
     "service-creation": "1/s",
     "manager-memory": "MB",
     "worker-memory": "MB",
