@@ -28,6 +28,7 @@ SLOW_ROUND_TRIP = 10.0  # ms; a commit waits for one round trip, and Warren comm
 FULL = 64.0  # MB
 BUSY = 0.5  # cores; the CPU use of a process that needs less does not explain a miss
 MOST_CAUSES = 3  # for each family of objectives
+WEAK = 0.4  # a site is left out if its weight is below this part of the best one
 _STATES = {
     "running": "running",
     "sleeping": "sleeping",
@@ -90,8 +91,11 @@ def sites(evidence: Evidence) -> Iterator[Finding]:
             better = (weight, _amount(site)) >= (known[0], _amount(known[1]))
             best[key] = (max(weight, known[0]), site if better else known[1], families | known[2])
     ranked = sorted(best.values(), key=lambda one: -one[0])
-    for place, (_weight_of_site, site, families) in enumerate(ranked):
-        if all(sum(family in other[2] for other in ranked[:place]) >= MOST_CAUSES for family in families):
+    for place, (weight, site, families) in enumerate(ranked):
+        rivals = [[other[0] for other in ranked[:place] if family in other[2]] for family in families]
+        if all(len(better) >= MOST_CAUSES or weight < WEAK * max(better, default=0) for better in rivals):
+            continue
+        if site.get("state") == "running" and ("cpu", site["function"], None) in best:
             continue
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
         name = f"cause-{'+'.join(sorted(families))}-{site['kind']}"

@@ -149,7 +149,7 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
         )
     if (rate := evidence.value("await.scheduler.rate")) and (took := evidence.value("await.scheduler.duration")):
         sentence = f"The scheduler placed the load in {number(took)} s, at {number(rate / 60)} containers a second"
-        because = "This includes the time of the creates, and the wait for the scheduler's first tick."
+        because = "This includes the time of the creates, and the wait for the scheduler's first pass."
         yield Finding("scheduling", "note", sentence, because)
 
 

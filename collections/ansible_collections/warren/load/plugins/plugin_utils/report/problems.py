@@ -44,7 +44,9 @@ _EVIDENCE = {
     "leaks": ("leak",),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
-_DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
+# For an objective, the finding of the phase that fails with it.
+_FAILS_PHASE = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
+DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
 MOST_STEPS = 3  # in the whole report
 SLOW_HARDWARE = ("slow-disk", "slow-network")
 _WAIT_FOR_COMMITS = {
@@ -95,15 +97,19 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]
         covered = (*first.objectives, *(name for one in undecided for name in one.objectives))
         return (dataclasses.replace(first, objectives=covered, findings=(*first.findings, *failed)), *others)
-    if found.get("fail"):  # more samples would not change the verdict
-        found["inconclusive"] = [dataclasses.replace(one, next_steps=()) for one in found.get("inconclusive", ())]
+    for verdict in ("invalid", "inconclusive") if found.get("fail") else ():  # another run would fail too
+        found[verdict] = [dataclasses.replace(one, next_steps=()) for one in found.get(verdict, ())]
+    found["fail"] = [_with_failed_phase(problem, findings) for problem in found.get("fail", ())]
+    explained = {finding for problem in found["fail"] for finding in problem.findings}
     broken = [
         Problem(finding.sentence, "error", (), (), (finding.because,) if finding.because else (), findings=(finding,))
         for finding in findings
-        if finding.id.startswith("phase-failed")
+        if finding.id.startswith("phase-failed") and finding not in explained
     ]
     unproven = [entry for entry in rows if entry.get("required") and entry["verdict"] == "not judged"]
-    if unproven and not broken:
+    failing = {causes.family(entry) for entry in rows if entry["verdict"] == "fail"}
+    unproven = [entry for entry in unproven if causes.family(entry) not in failing]
+    if unproven and not any(finding.id.startswith("phase-failed") for finding in findings):
         evidence = tuple(f"{entry['label']}: {entry['note']}" for entry in unproven)
         prefixes = tuple(prefix for entry in unproven for prefix in _EVIDENCE.get(causes.family(entry), ()))
         evidence = (
@@ -113,6 +119,14 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         problem = Problem("Required objectives could not be judged", "not judged", (), evidence, ())
         broken.append(dataclasses.replace(problem, objectives=tuple(entry["id"] for entry in unproven)))
     return (*found.get("fail", ()), *broken, *found.get("invalid", ()), *found.get("inconclusive", ()))
+
+
+def _with_failed_phase(problem: Problem, findings: t.Sequence[Finding]) -> Problem:
+    """Add the errors of the phases that failed because of the problem to its evidence."""
+    names = {_FAILS_PHASE.get(name) for name in problem.objectives}
+    failed = [finding for finding in findings if finding.id in names]
+    evidence = (*problem.evidence, *(finding.sentence for finding in failed))
+    return dataclasses.replace(problem, evidence=evidence, findings=(*problem.findings, *failed))
 
 
 def deciding_limit(entry: Judgement) -> str:
@@ -147,7 +161,7 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
     prefixes = (
         [prefix for name in families for prefix in _EVIDENCE.get(name, ())]
         if verdict == "fail"
-        else _DISTURBANCE_EVIDENCE
+        else DISTURBANCE_EVIDENCE
     )
     matching = dict.fromkeys(one for prefix in prefixes for one in findings if one.id.startswith(prefix))
     related = tuple(sorted(matching, key=lambda one: one.severity != "problem"))

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
-from .problems import SLOW_HARDWARE
+from .problems import DISTURBANCE_EVIDENCE, SLOW_HARDWARE
 from .wording import FINDING_SIGNS
 
 if t.TYPE_CHECKING:
@@ -31,6 +31,7 @@ if t.TYPE_CHECKING:
 SCREEN = 40  # the number of lines on one screen
 MOST_EVIDENCE = 4
 MOST_STEPS = 3
+MOST_FINDINGS = 3  # of a failed run, in which most findings are consequences of its problems
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
 # The facts that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
@@ -53,7 +54,10 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
 
 def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[str, ...]]) -> list[Line]:
     title: list[Line] = [[(f"━━ {report.terminal_title} ".ljust(columns, "━"), "title")]]
-    problems = [list(_problem(problem, columns)) for problem in report.problems]
+    # In a failed run, an invalid or inconclusive objective gets one line, because it does not change the verdict.
+    minor = [one for one in report.problems if report.verdict == "fail" and one.verdict in ("invalid", "inconclusive")]
+    problems = [list(_problem(problem, columns)) for problem in report.problems if problem not in minor]
+    problems.append([line for problem in minor for line in _title(problem, columns)])
     problems.append(
         [line for one in _unexplained(report) if one.id in SLOW_HARDWARE for line in _finding(one, columns)]
     )
@@ -78,9 +82,13 @@ def _text(text: str, lead: str, columns: int, style: str = "", below: str | None
     return [[(part, style)] for part in wrap(text, columns, lead, below)]
 
 
-def _problem(problem: Problem, columns: int) -> Iterator[Line]:
+def _title(problem: Problem, columns: int) -> list[Line]:
     sign = {"fail": "✗ ", "error": "✗ "}.get(problem.verdict, f"? {problem.verdict.capitalize()}: ")
-    yield from _text(problem.title, sign, columns, problem.verdict, "  ")
+    return _text(problem.title, sign, columns, problem.verdict, "  ")
+
+
+def _problem(problem: Problem, columns: int) -> Iterator[Line]:
+    yield from _title(problem, columns)
     if problem.evidence:
         yield [("  Evidence:", "dim")]
     for text in problem.evidence[:MOST_EVIDENCE]:
@@ -168,7 +176,9 @@ def _row(row: Objective, limits: int, columns: int) -> list[Line]:
 def _findings(report: Report, columns: int, room: int) -> list[Line]:
     """Return the findings that need action and were not shown with a problem, in at most ``room`` lines."""
     wanted = [one for one in _unexplained(report) if one.id not in SLOW_HARDWARE]
-    for count in range(len(wanted), 0, -1):
+    if report.verdict == "pass":  # a busy host did not change the verdict, so it comes after findings about Warren
+        wanted.sort(key=lambda one: one.id.startswith(DISTURBANCE_EVIDENCE))
+    for count in range(min(len(wanted), MOST_FINDINGS) if report.verdict == "fail" else len(wanted), 0, -1):
         lines = [line for finding in wanted[:count] for line in _finding(finding, columns)]
         if count < len(wanted):
             lines.append([(f"  and {len(wanted) - count} more in the report", "dim")])
@@ -180,6 +190,7 @@ def _findings(report: Report, columns: int, room: int) -> list[Line]:
 def _unexplained(report: Report) -> list[Finding]:
     """Return the findings that need action and are not shown with a problem."""
     shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MOST_EVIDENCE])]
+    shown += [one.sentence for problem in report.problems for one in problem.findings if one.id.startswith("phase-")]
     return [one for one in report.findings if one.needs_action and not any(one.sentence in text for text in shown)]
 
 

@@ -121,3 +121,35 @@ def test_slow_hardware_leads_the_summary_of_a_passing_run(small, manager, words)
 def test_fast_hardware_is_no_finding(small):
     found = report(small, disk={"sync_p50": 1.0, "free": 5000.0}, round_trips={"manager-2": 0.3})
     assert not [one for one in found.findings if one.id.startswith(("slow-", "disk-"))]
+
+
+def test_an_idle_scheduler_is_named_only_without_a_better_cause(small):
+    miss(small, "scheduler-latency")
+    idle = site("scheduler.run", ["containers"], kind="scheduler", state="blocked")
+    assert "scheduler.run" in top(report(small, [idle]))
+    (problem,) = report(small, [idle, site(families=["containers"], kind="cpu")]).problems
+    assert not [text for text in problem.evidence if "scheduler.run" in text]
+
+
+@pytest.mark.parametrize(("objective", "phase"), [("containers-running", "await"), ("process-stability", "cleanup")])
+def test_a_phase_that_fails_as_a_consequence_is_no_entry(small, objective, phase):
+    miss(small, objective)
+    small["phases"] = [{"name": phase, "status": "failed", "duration": None, "error": "no reply"}]
+    found = report(small)
+    assert len(found.problems) == 1
+    assert "✗ The phase" not in render(summary(found))
+
+
+def test_a_busy_host_gets_one_line_if_the_run_fails_anyway(small):
+    miss(small, "manager-memory")
+    miss(small, "api-latency-p50", "invalid")
+    text = render(summary(report(small)))
+    assert "? Invalid: API latency p50: 900 ms (limit < 100)\n\n" in text
+    assert "Run again" not in text
+
+
+def test_a_busy_function_is_named_once(small):
+    miss(small, "api-latency-p50")
+    running = site(**SLEEP | {"state": "running"}, families=["calls", "reads"])
+    (problem,) = report(small, [site(kind="cpu"), running]).problems
+    assert sum("api.slow" in text for text in problem.evidence) == 1

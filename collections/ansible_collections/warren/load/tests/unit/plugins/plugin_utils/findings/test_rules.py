@@ -31,7 +31,7 @@ def test_nothing_measured_nothing_found():
 
 def test_the_small_run(small):
     found = [finding["id"] for finding in assemble(small)["findings"]]
-    assert found == ["placement", "records-purged", "scheduling", "memory-unknown"]
+    assert found == ["placement", "records-purged", "memory-unknown"]
 
 
 def test_the_large_run_has_it_all(large):
@@ -46,7 +46,6 @@ def test_the_large_run_has_it_all(large):
         "200 container records of the run were left because the cleanup ended early.",
         "Hollow workers reported 57 errors (57 x deadline exceeded).",
         "2600 of 2700 containers were placed on worker-1, one of 10 nodes.",
-        "Scheduling the load took 97.2 s at p99.",
         "worker-1: its process could not be read (no permission).",
         "Polling for running containers took 171 of 600 s, so the polling itself added load.",
         "2 services had been created although the create call got no reply.",
@@ -76,29 +75,17 @@ def probed(period):
 
 
 @pytest.mark.parametrize(
-    ("period", "p99", "found"),
+    ("period", "found"),
     [
-        (None, 4.79, [("note", "Scheduling the load took 4.79 s at p99.")]),
-        (
-            20.0,
-            4.79,
-            [
-                ("warning", "The scheduler ran every 20 s."),
-                ("note", "Scheduling the load took 4.79 s at p99, which is within one period of the scheduler."),
-            ],
-        ),
-        (
-            1.0,
-            4.0,
-            [
-                ("warning", "Scheduling the load took 4 s at p99, 3 s more than one period of the scheduler."),
-                ("note", "The scheduler ran every 1 s."),
-            ],
-        ),
+        (None, []),
+        (20.0, [("warning", "The scheduler ran every 20 s.")]),
+        (1.0, [("note", "The scheduler ran every 1 s.")]),
     ],
 )
-def test_scheduling_is_compared_with_the_measured_period(period, p99, found):
-    measured = {"await": {"scheduling_latency": {"p99": {"value": p99, "unit": "s"}}}, "latency": probed(period)}
+def test_the_period_and_the_rate_of_the_scheduler(period, found):
+    placing = {"rate": {"value": 1800.0, "unit": "1/min"}, "duration": {"value": 5.0, "unit": "s"}}
+    measured = {"await": {"scheduler": placing}, "latency": probed(period)}
+    found = [*found, ("note", "The scheduler placed the load in 5 s, at 30 containers a second.")]
     assert [(one.severity, one.sentence) for one in find({"measurements": measured})] == found
 
 

@@ -41,8 +41,8 @@ def test_without_probes_nothing_is_added():
     assert with_probes({}, [step()]) == {}
 
 
-@pytest.mark.parametrize(("burst", "waits", "worst"), [(2, [4], 4), (12, [4], 12), (2, [19, 4], 19), (2, [4, 19], 19)])
-def test_the_worst_of_the_load_and_of_every_step_counts(burst, waits, worst):
+@pytest.mark.parametrize(("burst", "waits", "worst"), [(2, [4], 4), (12, [4], 4), (2, [19, 4], 19), (2, [4, 19], 19)])
+def test_the_worst_probe_of_every_step_counts_but_not_the_burst(burst, waits, worst):
     steps = [{"planned": step(waits[0])}, *map(step, waits[1:])]
     waited = with_probes(load(burst), steps)["await"]
     assert waited["overall_scheduling_latency"]["p99"]["value"] == worst
@@ -53,6 +53,7 @@ def test_a_gap_or_a_lower_bound_carries_over_to_the_worst():
     measured = load(60.0)
     assert with_probes(measured, [step(None)])["await"]["overall_scheduling_latency"]["p99"]["at_least"]
     measured["await"]["scheduling_latency"]["p99"] |= {"value": 1.0, "complete": False, "coverage": "a clock was set"}
+    measured["await"]["unscheduled"] = number(1, "containers")
     p99 = with_probes(measured, [step()])["await"]["overall_scheduling_latency"]["p99"]
     assert (p99["value"], p99["complete"], p99["coverage"]) == (4.0, False, "a clock was set")
 
