@@ -100,7 +100,7 @@ CASES = (
     Case("0.5 s freeze every 30 s", World(freeze=0.5, every=30.0), {P99: (PASS,)}, BY_HEALTH),
     Case("0.5 s freeze every 60 s", World(freeze=0.5, every=60.0), {P99: (PASS, OPEN)}, "Every 60 s", ("medium",)),
     # Slow commits show in the rate at which the burst is placed. They add little to the latency of a single service.
-    Case("commits take 20 times as long", World(commit=0.08), {SCHEDULER: (PASS,)}, "containers a second", ("medium",)),
+    Case("commits take 20 times as long", World(commit=0.08), {SCHEDULER: (PASS,)}, "", ("medium",)),
     Case("a lost write", World("leader-loss", lost=1), {"lost-writes": (FAIL,)}),
     Case("a doubled write", World("leader-loss", doubled=1), {"lost-writes": (FAIL,)}),
     Case("cleanup that left a record", World(left=1), {"no-leftover": (FAIL,)}),

@@ -59,7 +59,7 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
     given = found if isinstance(found, dict) else {"value": found}
     value = given.get("value")
     if value is None:
-        return "was not measured"
+        return "no call was answered" if given.get("missing") else "was not measured"
     if given.get("unjudged"):
         return str(given["unjudged"])
     # Reject booleans: the expression "a == b && c" yields false if a differs from b, which must not pass as 0.

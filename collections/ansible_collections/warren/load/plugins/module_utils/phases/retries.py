@@ -25,6 +25,7 @@ T = t.TypeVar("T")
 
 PAUSE = 0.5  # seconds between two attempts
 GONE_TIMEOUT = 30.0  # seconds to wait for a stopped manager to be restarted
+SILENT_TIMEOUT = 60.0  # seconds to wait for any answer, with patient=False
 
 
 class Phase(t.Protocol):
@@ -62,28 +63,33 @@ class Retries:
     """Retries a read with ``await retries(read)``, and counts each failure in the phase's ``retries``.
 
     A loop that polls anyway calls failed() and answered() instead, and stops when gone() returns a reason. With
-    ``patient=False``, a refused connection is final; use that if no manager is expected to be running.
+    ``patient=False``, a refused connection is final, and so is a silence of SILENT_TIMEOUT; use that if nothing
+    restarts the managers.
     """
 
     def __init__(self, phase: Phase, *, patient: bool = True) -> None:
         self._phase = phase
         self._patient = patient
         self._refused_since: float | None = None
+        self._failing_since: float | None = None
 
     def answered(self) -> None:
         """Record that a manager has answered."""
-        self._refused_since = None
+        self._refused_since = self._failing_since = None
 
     def failed(self, error: WarrenError) -> None:
         """Count a failed call."""
         self._phase.retries[str(error)] += 1
+        self._failing_since = self._failing_since or time.monotonic()
         if not (isinstance(error, Unreachable) and error.refused):
             self._refused_since = None
         elif self._refused_since is None:
             self._refused_since = time.monotonic()
 
     def gone(self) -> str | None:
-        """Return a reason to give up if the managers have refused connections for too long, else None."""
+        """Return a reason to give up if the managers have refused connections or been silent for too long."""
+        if not self._patient and self._failing_since and time.monotonic() - self._failing_since > SILENT_TIMEOUT:
+            return f"no manager has answered for {SILENT_TIMEOUT:.0f} s"
         if self._refused_since is None:
             return None
         refused_for = time.monotonic() - self._refused_since

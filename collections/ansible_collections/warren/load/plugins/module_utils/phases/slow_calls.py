@@ -74,9 +74,14 @@ class SlowCalls:
             recurs = now - ms / 1e3 >= self._first_ended.setdefault(share, now)
             allowed = share * self._calls + DEVIATIONS * math.sqrt(self._calls * share * (1 - share))
             if recurs and self._slow[share] >= max(LEAST_SLOW, allowed):
-                self._limits = {}
-                self._reporter.request_capture(self._family)
+                self.request_capture()
                 return
+
+    def request_capture(self) -> None:
+        """Ask for profiles now, unless that was done before or there is no limit."""
+        if self._limits:
+            self._limits = {}
+            self._reporter.request_capture(self._family)
 
 
 async def profile_if_slow(

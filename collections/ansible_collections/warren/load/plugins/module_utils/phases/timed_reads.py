@@ -42,6 +42,8 @@ TIMEOUT = 10.0  # seconds for one read
 # The most service records per second that reads should make a manager decode (about 4 % of a core).
 RECORDS_PER_SECOND = 5000
 MIN_RATE, MAX_RATE = 2.0, 25.0  # reads per second
+# Warren keeps working on a read that has timed out, so unlimited reads would bury a manager that cannot keep up.
+MOST_PENDING = 30
 CONNECT_ATTEMPTS = 3
 STOP_POLL = 0.1  # seconds between checks for a stop while waiting for the last reads
 # If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
@@ -68,8 +70,8 @@ def needs_more(longest: float, seconds: float, reads: int) -> bool:
     return longest > SLOW and (seconds < MIN_SECONDS or reads < MIN_READS)
 
 
-def summarize(recording: Recording, stalls: Stalls, rate: float) -> dict[str, t.Any]:
-    """Return the measurements of the reads. The times are those of the answered reads."""
+def summarize(recording: Recording, stalls: Stalls, rate: float, skipped: int = 0) -> dict[str, t.Any]:
+    """Return the measurements of the reads. The times are those of the answered reads; the others are missing."""
     answered = recording.answered()
     failed = len(recording) - len(answered)
     return {
@@ -80,8 +82,8 @@ def summarize(recording: Recording, stalls: Stalls, rate: float) -> dict[str, t.
         "rate_planned": rate,
         "started": recording.origin,
         "ended": recording.origin + max(recording.done),
-        "response_time": latencies(answered.waits(TIMEOUT), failed),
-        "server_time": latencies(answered.waits(TIMEOUT, stalls.within), failed),
+        "response_time": latencies(answered.waits(TIMEOUT), failed + skipped),
+        "server_time": latencies(answered.waits(TIMEOUT, stalls.within), failed + skipped),
         "slowest": slowest_calls(recording, lambda _index: METHOD),
     }
 
@@ -106,7 +108,7 @@ class TimedReads:
         self._checks: ReplyChecks | None = None
         self._manager = ""
         self._rate = MAX_RATE
-        self._planned = 0
+        self._planned = self._skipped = 0
         self._longest = 0.0
         objective = f"reads-during-{'create' if adding else 'delete'}"
         self._slow = SlowCalls(
@@ -132,7 +134,7 @@ class TimedReads:
         """Return the reads' measurements, or None without reads. Replies are checked when the outer block ends."""
         if self._checks is None or not self._recording:
             return None
-        found = summarize(self._recording, self._audit.stalls, self._rate)
+        found = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
         if Expected(journal.read(self._reporter.journal.path)).faults:
             for figure in found["response_time"].values():
                 figure["unjudged"] = "the run injects faults, but the limit is for a run without faults"
@@ -197,6 +199,10 @@ class TimedReads:
     async def _send(self, call: Callable[[bytes], Awaitable[bytes]], start: float) -> None:
         for offset in read_offsets(self._rate, random.Random()):
             await asyncio.sleep(start + offset - self._clock())
+            if len(self._pending) >= MOST_PENDING:
+                self._skipped += 1
+                self._slow.request_capture()
+                continue
             task = asyncio.create_task(self._read(call, self._planned, start + offset))
             self._planned += 1
             self._pending[task] = start + offset

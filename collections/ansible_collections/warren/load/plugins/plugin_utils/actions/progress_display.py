@@ -18,7 +18,7 @@ if t.TYPE_CHECKING:
 
 
 FIRST_LINE = 1.0  # seconds before the first progress line, so that a quick step prints only its final line
-STEADY = ("s", "calls", "services")  # units that advance at a steady pace, so that the time left can be estimated
+STEADY = ("s", "calls")  # units that advance at a steady pace, so that the time left can be estimated
 LINE = 15.0  # seconds between two progress lines in a log
 
 

@@ -53,14 +53,17 @@ def rpcs(evidence: Evidence) -> Iterator[Finding]:
     overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # slow calls are then expected
     for row in evidence.table("rpcs.rows"):
         method, own = text_at(row, "method"), row["caller"] == GENERATOR
-        calls = many(count_at(row, "calls") or 0, "call") + ("" if own else " from hollow workers")
+        caller = "" if own else " from hollow workers"
+        calls = many(count_at(row, "calls") or 0, "call") + caller
         unreported = own and row["failed"] and not overloaded and method not in (*judged, "CreateService")
         if row["refused"] or unreported:
             errors = listed({text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()})
             sentence = f"{method} failed in {row['failed']} of {calls}{errors}"
             yield Finding(f"rpc-refused-{method}", "problem" if row["refused"] else "note", sentence)
         if not (own and method in judged) and (slow := _slowness(row, tail=not overloaded)):
-            yield Finding(f"rpc-slow-{method}", "warning", f"{method} took {slow} of {calls}")
+            answered = many((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
+            sentence = f"{method} took {slow} of {answered + caller if row['failed'] else calls}"
+            yield Finding(f"rpc-slow-{method}", "warning", sentence)
 
 
 def _slowness(row: Measurements, *, tail: bool) -> str:

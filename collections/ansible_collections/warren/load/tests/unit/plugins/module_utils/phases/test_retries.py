@@ -243,3 +243,13 @@ def test_a_manager_that_is_gone_is_waited_for_as_long_as_one_may_start(monkeypat
             asyncio.run(retries.Retries(phase, patient=patient)(read))
         assert phase.retries.total() >= tries
         assert (phase.retries.total() == 1) == (not patient)
+
+
+@pytest.mark.parametrize(("patient", "gone"), [(True, False), (False, True)])
+def test_a_long_silence_is_final_only_if_nothing_restarts_the_managers(monkeypatch, patient, gone):
+    monkeypatch.setattr(retries, "SILENT_TIMEOUT", -1.0)
+    waiting = retries.Retries(retries.Query(60), patient=patient)
+    waiting.failed(Unreachable("silent"))
+    assert bool(waiting.gone()) == gone
+    waiting.answered()
+    assert not waiting.gone()

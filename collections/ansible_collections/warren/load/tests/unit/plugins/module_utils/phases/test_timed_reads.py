@@ -104,6 +104,23 @@ def test_a_scenario_with_faults_that_is_judged_as_load_does_not_judge_them(run_p
     assert verdict({"create": run_phase(create, options()).measurements}, "reads-during-create-p99") == "not judged"
 
 
+def test_reads_do_not_pile_up_on_a_manager_that_cannot_keep_up(run_phase, cluster, monkeypatch):
+    pending, most = [], []
+
+    async def slow(_request):
+        pending.append(None)
+        most.append(len(pending))
+        await asyncio.sleep(0.3)
+        pending.pop()
+        return b""
+
+    monkeypatch.setattr(DoubleLeanClient, "raw", lambda *_arguments: slow)
+    monkeypatch.setattr(timed_reads, "MOST_PENDING", 3)
+    measured = run_phase(create, options()).measurements
+    assert max(most) == 3
+    assert measured["reads"]["response_time"]["p50"]["missing"] > 0
+
+
 def test_refused_reads_are_counted_and_do_not_fail_the_phase(run_phase, monkeypatch):
     async def refuse(_request):
         raise Rejected("busy")
@@ -114,7 +131,9 @@ def test_refused_reads_are_counted_and_do_not_fail_the_phase(run_phase, monkeypa
     assert calls.counts()["ListServices"]["refused"] == {"busy (UNKNOWN)": ran.measurements["reads"]["calls"]}
     assert (ran.measurements["created"], ran.reporter.ended_early) == (3, None)
     assert ran.measurements["reads"]["ok"] == 0
-    assert verdict({"create": ran.measurements}, "reads-during-create-p99") == "not judged"
+    judged = judge({"create": ran.measurements}, {}, rows(), scale="small", scenario="load")["judgements"]
+    row = next(row for row in judged if row["id"] == "reads-during-create-p99")
+    assert (row["verdict"], row["note"]) == ("not judged", "no call was answered")
 
 
 @pytest.mark.parametrize(("leader", "lag"), [("manager-1", 0.0), ("manager-2", None)])
