@@ -28,9 +28,9 @@
               new_binary: "{{ new_binary | default(omit) }}"
               base_sha256: "{{ base_binary_sha256 | default(omit) }}"
               new_sha256: "{{ new_binary_sha256 | default(omit) }}"
-              playbook: "{{ playbook | default(omit) }}"
-              runs: "{{ runs | default(omit) }}"
-              threshold: "{{ threshold | default(omit) }}"
+              playbook: "{{ query('warren.load._argument', 'playbook') | first | default(omit) }}"
+              runs: "{{ query('warren.load._argument', 'runs') | first | default(omit) }}"
+              threshold: "{{ query('warren.load._argument', 'threshold') | first | default(omit) }}"
             check_only: true
       rescue: &refuse
         - name: Record why the series was refused

@@ -20,9 +20,9 @@
 
     - name: Show two runs side by side
       warren.load.compare:
-        base: "{{ [base | default('previous', true)] | flatten | join(',') }}"
-        new: "{{ [new | default('latest', true)] | flatten | join(',') }}"
-        threshold: "{{ threshold | default(omit) }}"
+        base: "{{ [query('warren.load._argument', 'base') | first | default('previous', true)] | flatten | join(',') }}"
+        new: "{{ [query('warren.load._argument', 'new') | first | default('latest', true)] | flatten | join(',') }}"
+        threshold: "{{ query('warren.load._argument', 'threshold') | first | default(omit) }}"
         results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
       register: compare_made
       changed_when: false

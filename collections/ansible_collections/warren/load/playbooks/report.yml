@@ -20,7 +20,7 @@
 
     - name: Write the reports
       warren.load.render:
-        run: "{{ run | default('latest', true) }}"
+        run: "{{ query('warren.load._argument', 'run') | first | default('latest', true) }}"
         results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
       register: report_made
       # The generator is contacted only to fetch the data that a killed run left there.

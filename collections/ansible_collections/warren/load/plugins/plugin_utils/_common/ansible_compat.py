@@ -87,6 +87,19 @@ def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variabl
     return raw, Templar(loader=hostvars._loader, variables=raw).template
 
 
+def inventory_variables(hostvars: Mapping[str, Variables], host: str) -> dict[str, object]:
+    """Return a host's untemplated variables, without those from -e, set_fact and include_vars."""
+    raw, others = raw_host_vars(hostvars, host)[0], set[str]()
+    if isinstance(hostvars, HostVars):
+        manager = hostvars._variable_manager
+        others = {
+            *manager.extra_vars,
+            *manager._nonpersistent_fact_cache.get(host, ()),
+            *manager._vars_cache.get(host, ()),
+        }
+    return {name: raw[name] for name in raw if name not in others}
+
+
 def task_id(task: Task) -> str:
     """Return the id that all copies of a task share."""
     return task._uuid

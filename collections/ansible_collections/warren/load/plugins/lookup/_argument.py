@@ -1,0 +1,49 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read an argument of a playbook. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+name: _argument
+short_description: Read an argument of a playbook, unless it comes from the inventory
+version_added: 0.2.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+  - Arguments have short names, such as C(base), which an inventory may use for other purposes.
+options:
+  _terms:
+    description: The names of the arguments.
+    type: list
+    elements: str
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Show the run that was asked for
+  ansible.builtin.debug:
+    msg: "{{ query('warren.load._argument', 'run') | first | default('latest') }}"
+"""
+
+RETURN = r"""
+_list:
+  description: The value of each argument that was given with C(-e) or by a playbook.
+  type: list
+  elements: raw
+"""
+
+from ansible.plugins.lookup import LookupBase
+
+from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
+
+
+class LookupModule(LookupBase):
+    def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[object]:
+        given = variables or {}
+        foreign = ansible_compat.inventory_variables(magic(given)["hostvars"], magic(given)["inventory_hostname"])
+        own = [name for name in terms if name in given and (name not in foreign or foreign[name] != given[name])]
+        return [self._templar.template(given[name]) for name in own]
