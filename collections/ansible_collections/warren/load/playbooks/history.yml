@@ -1,5 +1,6 @@
 ---
 # Shows comparable runs over time, marks where their results changed, and exports the data. Needs no cluster.
+# With -e gate=true it fails if the newest runs failed or got worse.
 - name: Check the inventory
   ansible.builtin.import_playbook: _inventory.yml
   vars: {settings_needs_hosts: false}
@@ -20,4 +21,5 @@
     - name: Find the change points and write the page and the exports
       warren.load.history:
         results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
+        gate: "{{ query('warren.load._argument', 'gate') | first | default(omit) }}"
       changed_when: false

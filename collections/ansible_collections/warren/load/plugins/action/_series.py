@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import SetReport, write_all
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import with_broken
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
@@ -155,7 +156,10 @@ def _locked(series: Series, display: SeriesDisplay) -> Iterator[int]:
 def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
     if series.kind == "repeat":
         return one_set.report(series.results(""), error=stopped)
-    base, new = series.results("base"), series.results("new")
+    failed = [series.folder / one.side / one.run for one in series.attempts if one.error and one.run]
+    base, new = (
+        with_broken(series.results(side), [one for one in failed if one.parent.name == side]) for side in SIDES["ab"]
+    )
     return two_sets.report(base, new, threshold, error=stopped, same_settings=True, series=series.folder.name)
 
 

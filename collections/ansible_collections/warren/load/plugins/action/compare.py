@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import r
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import report_markdown
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE, shown
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import stored_id
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
     load,
@@ -45,9 +46,9 @@ class ActionModule(ControllerAction):
         return self._two_sets(base, new, threshold_of(options["threshold"]))
 
     def _two_sets(self, base: list[Path], new: list[Path], threshold: float) -> dict[str, object]:
-        if both := [path for path in base if path in new]:
-            raise ResultsError(f"Run {both[0].parent.name} is in both `base` and `new`: name it on one side only.")
-        folder = new[-1].parent / f"compare-{base[0].parent.name}"
+        if both := {stored_id(path.parent) for path in base} & {stored_id(path.parent) for path in new}:
+            raise ResultsError(f"Run {min(both)} is in both `base` and `new`: name it on one side only.")
+        folder = new[-1].parent / f"compare-{stored_id(base[0].parent)}"
         with whole(base[0].parent.parent, new[0].parent.parent):
             found = two_sets.report(read_set(base), read_set(new), threshold)
             show(report_lines(found, "" if self._task.check_mode else shown(folder / PAGE)))
@@ -65,8 +66,8 @@ class ActionModule(ControllerAction):
         }
 
     def _two_runs(self, paths: list[Path]) -> dict[str, object]:
-        if paths[0] == paths[1]:
-            raise ResultsError(f"base and new are the same run, {paths[0].parent.name}: name two different runs.")
+        if (first := stored_id(paths[0].parent)) == stored_id(paths[1].parent):
+            raise ResultsError(f"base and new are the same run, {first}: name two different runs.")
         documents = [load(path) for path in paths]
         target = paths[1].parent / f"compare-{run_id(documents[0]['run'])}.md"
         with whole(*paths):

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.history import wording
 from ansible_collections.warren.load.plugins.plugin_utils.history.content import full_report, short_report
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, groups
+from ansible_collections.warren.load.plugins.plugin_utils.history.newest import state
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
@@ -44,8 +45,12 @@ class ActionModule(ControllerAction):
                 files = [page, *exports]
         finally:  # print the summary even if the folder is read-only
             show(report_lines(short_report(runs, found), shown(page) if files else "", "Charts:"))
+        newest = state(runs, found)
         return {
+            **({"failed": True, "msg": newest.sentence} if options["gate"] and not newest.green else {}),
             "changed": bool(files),
+            "green": newest.green,
+            "summary": newest.sentence,
             "runs": len(runs.records),
             "groups": [{"id": one.id, "runs": len(one.runs), "conditions": one.runs[0].conditions} for one in found],
             "changes": [_change_result(change) for group in found for change in group.changes],
@@ -65,7 +70,7 @@ def _change_result(change: Change) -> dict[str, object]:
         "before": change.before,
         "after": change.after,
         "unit": change.measure.unit,
-        "percent": round(change.percent, 1),
+        "percent": change.percent and round(change.percent, 1),
         "worse": change.worse,
         "program_before": change.previous.program._asdict(),
         "program": change.run.program._asdict(),

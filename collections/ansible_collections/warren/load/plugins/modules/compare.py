@@ -110,7 +110,7 @@ summary:
 changes:
   description: >-
     One entry for each measurement, with its verdict, its change in percent, the confidence interval of that change, and
-    the value of each run.
+    the value of each run. If values can be zero or negative, the entry has a C(difference) instead of percentages.
   returned: for sets of runs
   type: list
   elements: dict

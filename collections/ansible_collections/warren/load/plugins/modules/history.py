@@ -15,8 +15,8 @@ author: warren.load contributors (@warren-load)
 description:
   - Reads the runs in a results folder, and groups them by scenario, scale, settings and hosts. In each group, the
     module finds change points, which are lasting changes in a measurement.
-  - The output names the Warren program that was tested before and after each change point. A change point does not fail
-    the task.
+  - The output names the Warren program that was tested before and after each change point. It begins with the state
+    of the newest runs, which fails the task only if O(gate) is set.
   - Prints a summary. Writes an HTML page with charts to the folder C(history) in O(results_dir), and exports the runs
     there as Go benchmark text, OpenMetrics and CSV.
   - Runs on the controller and needs no cluster. The charts need the Python package plotly.
@@ -34,6 +34,12 @@ options:
       the checkout. If the collection is installed outside a checkout, the default is C(results) in the current
       directory.
     type: path
+  gate:
+    description: >-
+      Whether to fail if the newest run of a load test did not pass, broke off, or shows a regression. The files are
+      written either way.
+    type: bool
+    default: false
 """
 
 EXAMPLES = r"""
@@ -41,12 +47,22 @@ EXAMPLES = r"""
   warren.load.history:
   register: history
 
-- name: Fail if a measurement got worse
-  ansible.builtin.assert:
-    that: history.changes | selectattr('worse') | list | length == 0
+- name: Fail if the newest runs failed or got worse
+  warren.load.history:
+    gate: true
 """
 
 RETURN = r"""
+green:
+  description: Whether the newest runs passed and show no regression.
+  returned: success
+  type: bool
+  sample: false
+summary:
+  description: The state of the newest runs.
+  returned: success
+  type: str
+  sample: API latency p50 is 180 ms in the newest 3 runs, and was 1.8 ms before.
 runs:
   description: The number of runs in the history.
   returned: success
@@ -66,7 +82,8 @@ changes:
     - The change points of each group, newest first.
     - C(run) is the best estimate of the first run after the change. Because of noise, the change may have come at any
       run from C(earliest) to C(latest).
-    - C(before) and C(after) are the medians of the measurement before and after the change.
+    - C(before) and C(after) are the medians of the measurement before and after the change. C(percent) is null
+      if the measurement was zero before, or is a slope.
     - C(worse) is always false for C(send-lag-p50), because that measurement describes the load generator and not
       Warren.
   returned: success

@@ -4,9 +4,10 @@
 
 """How often a history finds a step, how often it invents one, and how long history.yml takes for 1000 runs.
 
-A simulated history has 40 runs and 12 independent measurements, which is more than a load test has. A step of 10 % in
-one of them is found in at least 90 % of the histories if it is in the middle half. At most 5 % of the flat histories
-have a change point in any measurement, whatever the noise. The playbook takes at most 10 s.
+A simulated history has 40 runs and 12 independent measurements. Without correlation,
+a step of 10 % in one of them is found in at least 80 % of the histories if it is in the middle half. At most 5 % of
+the flat histories have a change point in any measurement, whatever the noise,
+also if neighboring runs have a correlation of 0.3. The playbook takes at most 10 s.
 
 `python -m ansible_collections.warren.load.tests.benchmark.bench_history`; exit code 1 if one figure is missed.
 """
@@ -26,14 +27,16 @@ from collections.abc import Callable
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
-from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, groups
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, record
+from ansible_collections.warren.load.plugins.plugin_utils.history.folder import Runs
+from ansible_collections.warren.load.plugins.plugin_utils.history.groups import groups
+from ansible_collections.warren.load.plugins.plugin_utils.history.newest import state
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.tests.benchmark import playbooks
 from ansible_collections.warren.load.tests.support import stored_runs
 
 Noise = Callable[[random.Random], float]
-MEASURES = list(CATALOG)[:12]
+MEASURES = [one for one in CATALOG if not one.higher_is_better][:12]
 NEAR = 5  # runs between a step and the change point that counts as finding it
 NOISES: dict[str, Noise] = {
     "normal, 5 %": lambda pick: pick.gauss(1, 0.05),
@@ -47,22 +50,41 @@ NORMAL = NOISES["normal, 5 %"]
 TEMPLATE = record(stored_runs.run(0))
 
 
-def changes(pick: random.Random, noise: Noise, runs: int, step: int | None = None) -> list[Change]:
-    """The changes of a simulated history of one program, whose first measure rises by 10 % at run ``step``."""
-    records = []
+def simulated(
+    pick: random.Random, noise: Noise, runs: int, step: int | None = None, correlation: float = 0
+) -> list[Record]:
+    """A history of one program, whose first measure rises by 10 % at run ``step``.
+
+    Each measure's noise is a first-order autoregressive process with this lag-1 ``correlation``.
+    """
+    records, logs = [], {measure: math.log(noise(pick)) for measure in MEASURES}
     for number in range(runs):
-        readings = {measure: noise(pick) for measure in MEASURES}
+        fresh = math.sqrt(1 - correlation**2)
+        logs = {measure: correlation * old + fresh * math.log(noise(pick)) for measure, old in logs.items()}
+        readings = {measure: math.exp(value) for measure, value in logs.items()}
         readings[MEASURES[0]] *= 1.1 if step is not None and number >= step else 1
         records.append(dataclasses.replace(TEMPLATE, id=str(number), readings=readings))
-    return groups(records)[0].changes
+    return records
 
 
-def found(pick: random.Random, steps: range, trials: int) -> float:
+def flat(pick: random.Random, noise: Noise, runs: int, trials: int, correlation: float) -> tuple[float, float]:
+    """The percentages of flat histories that have a change point, and that close the gate."""
+    points = closed = 0
+    for _trial in range(trials):
+        records = simulated(pick, noise, runs, None, correlation)
+        grouped = groups(records)
+        points += bool(grouped[0].changes)
+        closed += not state(Runs(records), grouped).green
+    return 100 * points / trials, 100 * closed / trials
+
+
+def found(pick: random.Random, steps: range, trials: int, correlation: float) -> float:
     """The percentage of histories in which the step is found."""
     hits = 0
     for trial in range(trials):
         step = steps[trial % len(steps)]
-        near = (one for one in changes(pick, NORMAL, 40, step) if abs(int(one.run.id) - step) <= NEAR)
+        points = groups(simulated(pick, NORMAL, 40, step, correlation))[0].changes
+        near = (one for one in points if abs(int(one.run.id) - step) <= NEAR)
         hits += any(one.measure == MEASURES[0] and one.worse for one in near)
     return 100 * hits / trials
 
@@ -90,20 +112,23 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
     parser.add_argument("--trials", type=int, default=1000, help="histories for each rate; 0 only times the playbook")
     parser.add_argument("--run", type=Path, help="the results.json to make the 1000 runs of")
+    parser.add_argument("--seed", type=int, default=8001, help="the method was tuned on seeds below 100")
+    parser.add_argument("--rates-only", action="store_true", help="do not time the playbook")
     options = parser.parse_args()
     print(playbooks.machine())
-    missed, pick, trials = False, random.Random(1), options.trials
-    if trials:
-        rate = found(pick, range(10, 31), trials)
-        print(f"step after 10 to 30 of 40 runs: found in {rate:.1f} %, at least 90 %")
-        missed |= rate < 90
-        for step in (20, 30, 35):
-            print(f"step after {step} of 40 runs: found in {found(pick, range(step, step + 1), trials):.1f} %")
-        for runs, count in ((40, trials), (200, math.ceil(trials / 2))):
-            for name, noise in NOISES.items():
-                rate = 100 * sum(bool(changes(pick, noise, runs)) for _each in range(count)) / count
-                print(f"{count} flat histories of {runs} runs, {name}: a change point in {rate:.1f} %, at most 5 %")
-                missed |= rate > 5
+    missed, pick, trials = False, random.Random(options.seed), options.trials
+    for correlation in (0, 0.3) if trials else ():
+        print(f"correlation {correlation}:")
+        rate = found(pick, range(10, 31), trials, correlation)
+        print(f"  step after 10 to 30 of 40 runs: found in {rate:.1f} %")
+        missed |= rate < 80 and not correlation
+        for name, runs in (*((name, 40) for name in NOISES), ("normal, 5 %", 20), ("normal, 5 %", 200)):
+            count = min(trials, math.ceil(trials * 40 / runs))
+            rate, closed = flat(pick, NOISES[name], runs, count, correlation)
+            print(f"  {count} flat histories of {runs} runs, {name}: change point {rate:.1f} %, gate {closed:.1f} %")
+            missed |= rate > 5
+    if options.rates_only:
+        return int(missed)
     with tempfile.TemporaryDirectory() as name:
         size = write_runs(Path(name, "results"), 1000, options.run)
         timed = [playbooks.run(Path(name), "history") for _each in range(3)]

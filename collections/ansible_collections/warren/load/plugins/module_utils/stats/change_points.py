@@ -27,6 +27,7 @@ SMALLEST = 0.02  # relative changes smaller than this are not reported
 CLIP = 2.5  # clip a value at this many standard deviations from the median of its neighbours
 WHOLE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
 _MAX_EXACT_STEPS = 20_000  # maximum steps for an exact rank test; beyond that, the normal approximation is used
+_BIAS_PER_CHANGE = 5  # found by simulation
 _PLAUSIBLE = 7.35  # twice the log likelihood ratio that bounds the 95 % confidence set for a change's position
 
 
@@ -40,23 +41,28 @@ class Change(t.NamedTuple):
     after: float
 
 
-def change_points(values: Sequence[float], alpha: float, suspects: Collection[int] = ()) -> list[Change]:
+def change_points(
+    values: Sequence[float], alpha: float, suspects: Collection[int] = (), correlation: float = 0.0
+) -> list[Change]:
     """Return the change points of positive ``values``, in order. The false alarm rate is about ``alpha`` per series.
 
     ``suspects`` are indexes with a known possible cause. They do not affect whether a change is found, only its
-    position: a change is placed at a suspect if the data allows.
+    position: a change is placed at a suspect if the data allows. ``correlation`` is the noise's lag-1 autocorrelation.
     """
     if len(values) < fewest(alpha):
         return []
-    logs = _clipped([math.log(value) for value in values])
+    raw = [math.log(value) for value in values]
+    # Prewhitening: take out the part of each value that the previous one predicts. This keeps the levels.
+    fresh = [raw[0], *((now - correlation * last) / (1 - correlation) for last, now in itertools.pairwise(raw))]
+    logs = _clipped(fresh)
     edges, parts = [0, len(logs)], [(0, len(logs))]
     while parts:
         start, end = parts.pop()
-        if (found := _strongest_split(logs[start:end], values[start:end], alpha)) is not None:
+        if (found := _strongest_split(logs[start:end], fresh[start:end], alpha)) is not None:
             edges.append(start + found)
             parts += [(start, start + found), (start + found, end)]
     edges = _confirmed_edges(logs, sorted(edges), alpha)
-    ranges = []
+    ranges, logs = [], _clipped(raw)
     for index in range(1, len(edges) - 1):
         start, end = edges[index - 1], edges[index + 1]
         places = [start + place for place in _plausible_splits(logs[start:end])]
@@ -64,6 +70,23 @@ def change_points(values: Sequence[float], alpha: float, suspects: Collection[in
         ranges.append((edges[index], min(places), max(places)))
     levels = [statistics.median(values[start:end]) for start, end in itertools.pairwise(edges)]
     return [Change(*where, *pair) for where, pair in zip(ranges, itertools.pairwise(levels), strict=True)]
+
+
+def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> float | None:
+    """Estimate the lag-1 autocorrelation of positive ``values`` around their levels. None if they have no noise."""
+    if len(values) < FEWEST:
+        return None
+    logs, rests = [math.log(value) for value in values], []
+    for start, end in itertools.pairwise([0, *(change.at for change in changes), len(logs)]):
+        level = statistics.median(logs[start:end])
+        rests += [value - level for value in logs[start:end]]
+    if max(rests) - min(rests) < 1e-9:
+        return None
+    ordered = sorted(rests)  # ranks keep outliers from diluting the correlation
+    ranks = [bisect.bisect_left(ordered, rest) + bisect.bisect_right(ordered, rest) - len(rests) for rest in rests]
+    found = sum(a * b for a, b in itertools.pairwise(ranks)) / sum(rank * rank for rank in ranks)
+    # Fitting a mean biases the estimate by -(1 + 4r) / n. Each fitted change point adds to that bias.
+    return found + (1 + 4 * max(found, 0) + _BIAS_PER_CHANGE * len(changes)) / len(logs)
 
 
 def fewest(alpha: float) -> int:

@@ -49,24 +49,6 @@ def welch(base: Sequence[float], new: Sequence[float], least_spread: float = 0.0
     return Shift(statistics.fmean(new) - statistics.fmean(base), math.sqrt(sum(parts)), freedom)
 
 
-def adjusted(
-    base: Sequence[float], new: Sequence[float], covariate: Sequence[Sequence[float]], least_spread: float = 0.0
-) -> Shift:
-    """Like welch(), but adjusted for a covariate (ANCOVA). ``covariate`` has one list for base and one for new."""
-    xs, ys = ([one - statistics.fmean(side) for side in sides for one in side] for sides in (covariate, (base, new)))
-    squares = math.fsum(x * x for x in xs)
-    if squares < 1e-12:
-        return welch(base, new, least_spread)
-    slope = math.fsum(x * y for x, y in zip(xs, ys, strict=True)) / squares
-    rests = [[y - slope * x for x, y in zip(*pair, strict=True)] for pair in zip(covariate, (base, new), strict=True)]
-    shift = welch(rests[0], rests[1], least_spread)
-    freedom = len(xs) - 3  # the two means and the slope each use one degree of freedom
-    residual = math.fsum((y - slope * x) ** 2 for x, y in zip(xs, ys, strict=True)) / freedom
-    apart = statistics.fmean(covariate[1]) - statistics.fmean(covariate[0])
-    variance = shift.error**2 * (freedom + 1) / freedom + residual * apart**2 / squares
-    return Shift(shift.estimate, math.sqrt(variance), min(shift.freedom, freedom))
-
-
 def mean(values: Sequence[float], least_spread: float = 0.0) -> Shift:
     """Return the mean of two or more values, with its standard error."""
     spread = max(statistics.stdev(values), least_spread)

@@ -41,6 +41,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     tree_at,
     value_at,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -107,6 +108,17 @@ class Capacity(Phase):
     resume = "never"
     standalone = True
     sections = {"capacity": _section}
+    comparable = (
+        Measure(
+            "capacity-found",
+            "Largest size held",
+            "1",
+            higher_is_better=True,
+            primary=True,
+            paths=("capacity.holds",),
+            row=5,
+        ),
+    )
     undecided_advice = (
         "Raise warren_load_capacity_max or warren_load_capacity_budget if the search ended there, or else give the "
         "managers their own hosts."

@@ -88,9 +88,9 @@ class Latency(calls.Calls):
     begins = (name, "started")
     sections = {"rates": _rates_section, "generators": _generators_section}
     comparable = (
-        Measure("api-latency-p50", "API latency p50", "ms", primary=True, gauged=True, paths=_paths("p50"), row=10),
+        Measure("api-latency-p50", "API latency p50", "ms", primary=True, paths=_paths("p50"), row=10),
         Measure("api-latency-p99", "API latency p99", "ms", paths=_paths("p99"), row=20),
-        Measure("cpu-per-call", "CPU per call", "ms", primary=True, gauged=True, paths=("cost.cpu_per_call",), row=30),
+        Measure("cpu-per-call", "CPU per call", "ms", primary=True, paths=("cost.cpu_per_call",), row=30),
         Measure(
             "allocated-per-call", "Allocated per call", "KB", primary=True, paths=("cost.allocated_per_call",), row=40
         ),

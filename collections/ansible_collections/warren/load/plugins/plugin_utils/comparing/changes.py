@@ -4,7 +4,8 @@
 
 """Test how each measurement changed between two sets of runs. PRIVATE to the collection.
 
-Each run is one observation. The tests use logarithms, so a change is a ratio. docs/compare.md has the method.
+Each run is one observation. The tests use logarithms, so a change is a ratio. Values that can be zero or negative are
+compared by their difference. docs/compare.md has the method.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, adjusted, student_reach, welch
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, student_reach, welch
 
 from .measures import GAUGE
 
@@ -28,7 +29,6 @@ FALSE_ALARMS = 0.04  # false alarm rate for all measurements together
 PRIMARY_SHARE = 0.75  # the fraction of FALSE_ALARMS that is allotted to the primary measures
 LEAST_SPREAD = 0.002  # minimum spread between runs, because rounded values can be equal by chance
 FEWEST = 2  # minimum runs per side
-FEWEST_GAUGED = 5  # minimum runs per side to correct for the host's speed
 MOST = 200  # the most runs per side that a report suggests
 
 
@@ -47,6 +47,19 @@ class Change:
     low: float | None = None
     high: float | None = None
     more_runs: int | None = None  # extra runs needed per side; None if unknown or if the total exceeds MOST
+    scale: float | None = None  # set if the change is a difference: the value that counts as 100 %
+
+    @property
+    def difference(self) -> float | None:
+        """The change in the measure's unit, if it is not a ratio."""
+        return None if self.scale is None else (self.percent or 0.0) * self.scale / 100
+
+    @property
+    def worst_loss(self) -> float:
+        """The largest loss, in percent, that the runs do not rule out."""
+        if self.low is None or self.high is None:
+            return math.inf
+        return -self.low if self.measure.higher_is_better else self.high
 
     @property
     def loss(self) -> float:
@@ -64,29 +77,14 @@ def changes(
 ) -> list[Change]:
     """Return a Change for each measure that either side has. ``threshold`` is in percent."""
     measures = [one for one in {**base, **new} if one != GAUGE]
-    gauge = _gauge(base.get(GAUGE, ()), new.get(GAUGE, ()))
     testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= FEWEST]
     alphas = _alphas(testable)
     return [
-        _test_change(one, base[one], new[one], alphas[one], threshold, gauge)
+        _test_change(one, base[one], new[one], alphas[one], threshold)
         if one in alphas
         else Change(one, base.get(one, ()), new.get(one, ()), UNKNOWN)
         for one in measures
     ]
-
-
-def _logs(*sides: Sequence[float]) -> list[list[float]]:
-    return [[math.log(value) for value in side] for side in sides]
-
-
-def _gauge(base: Sequence[float], new: Sequence[float]) -> list[list[float]]:
-    """Return the logarithms of the generator's send lag in the base and new runs, to correct for the host's speed.
-
-    Return [] if there are too few runs, or if the send lag differs significantly between the two sets. A difference
-    means that the new program itself delays the generator, and a correction would hide that.
-    """
-    logs = _logs(base, new)
-    return logs if min(len(base), len(new)) >= FEWEST_GAUGED and welch(logs[0], logs[1]).p > 0.01 else []
 
 
 def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
@@ -97,26 +95,32 @@ def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
     return {one: FALSE_ALARMS * (share / primary if one.primary else (1 - share) / others) for one in measures}
 
 
+def has_ratios(measure: Measure, *sides: Sequence[float]) -> bool:
+    """Return whether these values can be compared by their ratios."""
+    return not measure.signed and all(value > 0 for side in sides for value in side)
+
+
 def _test_change(
-    measure: Measure,
-    base: Sequence[float],
-    new: Sequence[float],
-    alpha: float,
-    threshold: float,
-    gauge: list[list[float]],
+    measure: Measure, base: Sequence[float], new: Sequence[float], alpha: float, threshold: float
 ) -> Change:
-    before, after = _logs(base, new)
-    if measure.gauged and list(map(len, gauge)) == [len(base), len(new)]:
-        shift = adjusted(before, after, gauge, LEAST_SPREAD)
-    else:
-        shift = welch(before, after, LEAST_SPREAD)
+    scale = None
+    if not has_ratios(measure, base, new):
+        before, after = (abs(statistics.fmean(side)) for side in (base, new))
+        scale = max(before, measure.limit * measure.signed) or after or 1.0
+    shift = welch(on_scale(base, scale), on_scale(new, scale), LEAST_SPREAD)
     low, high = shift.interval(alpha)
-    change = Change(measure, base, new, UNKNOWN, percent(shift.estimate), percent(low), percent(high))
+    estimate, least, most = (100 * one if scale else percent(one) for one in (shift.estimate, low, high))
+    change = Change(measure, base, new, UNKNOWN, estimate, least, most, scale=scale)
     if low > 0 or high < 0:
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
     if change.bound <= 2 * threshold:
         return dataclasses.replace(change, verdict=NO_CHANGE)
     return dataclasses.replace(change, more_runs=_more_runs(shift, min(len(base), len(new)), alpha, threshold))
+
+
+def on_scale(values: Sequence[float], scale: float | None) -> list[float]:
+    """Return the values as they are tested: as fractions of ``scale``, or else as logarithms."""
+    return [value / scale if scale else math.log(value) for value in values]
 
 
 def _more_runs(shift: Shift, have: int, alpha: float, threshold: float) -> int | None:

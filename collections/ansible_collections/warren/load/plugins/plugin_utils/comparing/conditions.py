@@ -7,6 +7,8 @@
 from __future__ import annotations
 
 import json
+import math
+import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
@@ -155,21 +157,48 @@ def _limit_differences(base: Results, new: Results) -> Iterator[str]:
         yield f"Not the same limits of {', '.join(changed[:3])}{' and more' if len(changed) > 3 else ''}."
 
 
+class Machine(t.NamedTuple):
+    """What decides a host's speed. ``kind`` leaves out the patch levels of the system and the kernel."""
+
+    kind: tuple[str, ...]
+    memory: float
+    text: str
+
+    def like(self, other: Machine) -> bool:
+        """Return whether the hosts are interchangeable. Machines of one type report slightly different memory."""
+        return self.kind == other.kind and math.isclose(self.memory, other.memory, rel_tol=0.05)
+
+
+def machines(document: Results) -> tuple[Machine, ...]:
+    """Return the hosts of a run, in an order that does not depend on their names."""
+    found = []
+    for host in document["environment"].get("hosts") or []:
+        role = str(host.get("kind") or "host")
+        system = re.sub(r"(\d+\.\d+)(\.\d+)+", r"\1", str(host.get("os")))
+        kernel = re.sub(r"(\d+\.\d+).*", r"\1", str(host.get("kernel")))
+        kind = (role, system, kernel, str(value_of(host.get("cores"))), str(host.get("cpu_model")))
+        found.append(Machine(kind, value_of(host.get("memory")) or 0, f"{role}: {host_text(host)}"))
+    return tuple(sorted(found))
+
+
 def _hosts(document: Results) -> list[str]:
-    hosts = document["environment"].get("hosts") or []
-    return sorted(f"{host.get('kind') or 'host'}: {host_text(host)}" for host in hosts)
+    return sorted(host.text for host in machines(document))
 
 
 def _host_differences(base: Results, new: Results) -> Iterator[str]:
-    before, after = _hosts(base), _hosts(new)
-    if before == after or not (before and after):
+    before, after = machines(base), machines(new)
+    if not (before and after):
         return
     if len(before) != len(after):
         yield f"Not the same number of hosts: {len(before)}, now {len(after)}."
-    gone = [host for host in before if host not in after]
-    added = [host for host in after if host not in before]
+    gone, added = [], list(after)
+    for host in before:
+        if match := next(filter(host.like, added), None):
+            added.remove(match)
+        else:
+            gone.append(host)
     if gone and added:
-        yield f"Not the same hosts: {gone[0]}; now {added[0]}."
+        yield f"Not the same hosts: {gone[0].text}; now {added[0].text}."
 
 
 def _scalar(value: object) -> str | None:

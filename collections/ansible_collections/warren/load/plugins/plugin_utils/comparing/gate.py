@@ -6,28 +6,30 @@
 
 from __future__ import annotations
 
-import collections
 import dataclasses
 import math
-import re
+import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import student_reach
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
-from .changes import FASTER, FEWEST, NO_CHANGE, SLOWER, UNKNOWN, Change, changes
+from . import outcomes
+from .changes import FASTER, FEWEST, LEAST_SPREAD, NO_CHANGE, SLOWER, UNKNOWN, Change, changes, on_scale
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
+    from collections.abc import Sequence
 
     from .sets import RunSet
 
 BROKEN, ERROR = "fails", "error"
 THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
-# With three runs per side, this p-value is reached only if all new runs fail and no base run does.
-_SIGNIFICANCE = 0.05
+# An undecided primary measurement passes only if a loss of this many times the threshold is ruled out.
+_OPEN_LOSS = 4
+# Any undecided measurement blocks if it is worse by the first factor and the base's spread does not explain that, or by
+# the second factor. Tail latencies differ by 30 % between runs of one program, so less would block by chance.
+_LARGE, _HUGE = 1.5, 2.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,14 +59,18 @@ def threshold_of(given: object) -> float:
 
 def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate:
     """Compare two sets of runs. A non-empty ``error`` makes the verdict "error" and becomes its reason."""
-    found = changes(base.values(), new.values(), threshold)
-    failures = list(_failures(base, new))
+    before, after = outcomes.compared_values(base, new)
+    found = changes(before, after, threshold)
+    failures = list(outcomes.failures(base, new))
     if error:
         verdict, green, sentence = ERROR, False, error
     elif failures:
         verdict, green, sentence = BROKEN, False, " ".join(failures[:3])
     else:
         verdict, green, sentence = conclude(found, threshold)
+        if doubts := " ".join(list(outcomes.doubts(base, new))[:3]):
+            sentence = doubts if green else f"{sentence} {doubts}"
+            verdict, green = UNKNOWN if green else verdict, False
     return Gate(verdict, green, sentence, threshold, found, failures)
 
 
@@ -81,14 +87,46 @@ def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]
     deciding = [one for one in found if one.measure.primary] or found
     unknown = [one for one in deciding if one.verdict == UNKNOWN]
     open_text = _undecided(unknown) if unknown else ""
-    if len(unknown) == len(deciding) or any(one.loss > 2 * threshold for one in unknown):
+    if large := [one for one in found if one.verdict == UNKNOWN and _large_loss(one, threshold)]:
+        return UNKNOWN, False, f"{_listed(large)}: a large loss, but not a certain one. {_undecided(large)}"
+    risky = any(one.loss >= threshold or one.worst_loss > _OPEN_LOSS * threshold for one in unknown)
+    if risky or len(unknown) == len(deciding):
         return UNKNOWN, False, open_text or "The runs have no measurement to compare."
     if slower := [one for one in found if one.verdict == SLOWER]:
         return SLOWER, True, f"{_listed(slower)}: within {limit}. {open_text}".strip()
-    if faster := [one for one in found if one.verdict == FASTER]:
-        return FASTER, True, f"{_listed(faster)}. {open_text}".strip()
-    bounds = all_of([f"{bound_text(one)} in {one.measure.label}" for one in deciding if one.verdict == NO_CHANGE])
-    return UNKNOWN if unknown else NO_CHANGE, True, f"No change beyond {bounds}. {open_text}".strip()
+    faster = [one for one in found if one.verdict == FASTER]
+    gains = f"{_listed(faster)}. " if faster else ""
+    # A small gain does not make a program faster while a larger loss is possible.
+    if faster and not unknown and max(-one.loss for one in faster) > max(one.worst_loss for one in deciding):
+        return FASTER, True, gains.strip()
+    bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding if one.verdict == NO_CHANGE]
+    unchanged = f"No change beyond {all_of(bounds)}. " if bounds else ""
+    return UNKNOWN if unknown else NO_CHANGE, True, f"{gains}{unchanged}{open_text}".strip()
+
+
+def _large_loss(change: Change, threshold: float) -> bool:
+    """Return whether an undecided measurement is estimated to be far worse.
+
+    A regression that hits only some runs, such as a stall, widens its own interval. So the loss is compared with the
+    spread of the base runs alone.
+    """
+    if change.loss <= 2 * threshold:
+        return False
+    if change.difference is not None and abs(change.difference) < change.measure.limit * threshold / 100:
+        return False
+    factor = 100 / max(100 - change.loss, 1) if change.measure.higher_is_better else 1 + change.loss / 100
+    base, new = (on_scale(side, change.scale) for side in (change.base, change.new))
+    error = max(statistics.stdev(base), LEAST_SPREAD) * math.sqrt(1 / len(base) + 1 / len(new))
+    unusual = abs(statistics.fmean(new) - statistics.fmean(base)) > student_reach(0.1, len(base) - 1) * error
+    return factor >= (_LARGE if unusual else _HUGE)
+
+
+def size_text(change: Change) -> str:
+    """Format the estimate of a change, such as ``+4.2 %``, or ``up by 3 MB/min`` if it is a difference."""
+    if change.difference is None:
+        return f"{percent_text(change.percent or 0)} %"
+    way = "down" if change.difference < 0 else "up"
+    return f"{way} by {quantity(abs(change.difference), change.measure.unit)}" if change.difference else "equal"
 
 
 def percent_text(value: float) -> str:
@@ -98,11 +136,13 @@ def percent_text(value: float) -> str:
 
 def bound_text(change: Change) -> str:
     """Format the largest change that the runs do not rule out, such as ``±4.2 %``."""
+    if change.scale:
+        return f"±{quantity(change.bound * change.scale / 100, change.measure.unit)}"
     return f"±{percent_text(change.bound)[1:]} %"
 
 
 def _listed(found: Sequence[Change]) -> str:
-    return ", ".join(f"{one.measure.label} {percent_text(one.percent or 0)} %" for one in found)
+    return ", ".join(f"{one.measure.label} {size_text(one)}" for one in found)
 
 
 def _undecided(unknown: Sequence[Change]) -> str:
@@ -111,39 +151,3 @@ def _undecided(unknown: Sequence[Change]) -> str:
     if all(max(len(one.base), len(one.new)) < FEWEST for one in unknown):
         needed = f": a verdict needs at least {FEWEST} runs on each side"
     return f"Not enough runs for {all_of([one.measure.label for one in unknown])}{needed}."
-
-
-def _failures(base: RunSet, new: RunSet) -> Iterator[str]:
-    """Yield a sentence for each error or failed objective that is more frequent in the new runs than in the base.
-
-    Timings alone would miss these, because a program that crashes or answers wrongly can look fast. An objective that
-    requires an exact value is reported after a single failure, if no base run failed it.
-    """
-    if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _SIGNIFICANCE:
-        ended = f"{len(new.errors)} of {many(new.attempts, 'new run')} ended with an error"
-        yield f"{ended}, and {len(base.errors)} of the base."
-    before, after = failed_objectives(base), failed_objectives(new)
-    for (label, exact), count in after.items() if base.documents else ():
-        earlier = before[label, exact]
-        chance = fisher(earlier, len(base.documents), count, len(new.documents))
-        if chance <= _SIGNIFICANCE / len({*before, *after}) or (exact and not earlier):
-            yield (
-                f"{label} failed in {count} of {many(len(new.documents), 'new run')}, and in {earlier} of the base "
-                "runs."
-            )
-
-
-def _label(entry: Judgement) -> str:
-    """Return an objective's label with its own percentile, even if a run with few samples judged the maximum."""
-    percentile = re.search(r"-(p\d+)\b", entry["id"])
-    return re.sub(r"\bmax\b", percentile[1], entry["label"]) if percentile else entry["label"]
-
-
-def failed_objectives(runs: RunSet) -> collections.Counter[tuple[str, bool]]:
-    """Count the runs in which each objective failed, keyed by (label, whether it requires an exact value)."""
-    return collections.Counter(
-        (_label(entry), entry["direction"] == "equal")
-        for document in runs.documents
-        for entry in document["judgement"]["objectives"]
-        if entry["verdict"] == "fail"
-    )

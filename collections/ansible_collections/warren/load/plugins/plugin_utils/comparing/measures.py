@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import dataclasses
 import functools
+import math
 import re
 import typing as t
 from pathlib import Path
@@ -27,7 +28,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 
-# The generator does the same work in every run, so its delay shows how fast the host was during the calls.
+# The generator's delay shows how busy the host was. Histories and exports have it; comparisons do not.
 GAUGE = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
 # The measures that belong to no particular phase.
 _COMMON_MEASURES = (
@@ -40,36 +41,62 @@ _PHASE_MEASURES = [measure for phase in PHASES.values() for measure in phase.com
 CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, GAUGE), key=lambda one: one.row)}
 
 
-def readings(document: Results) -> dict[Measure, float]:
-    """Return a run's value for each measure in CATALOG, each separately judged step, and each user-defined objective.
+# Built-in objectives whose verdicts are compared, but not their values.
+_NOT_COMPARED = (
+    *("scheduler-latency", "schedule-p95", "start-p99"),  # mostly the time that happened to remain until the next pass
+    *("cluster-size", "services-per-cluster", "containers-per-cluster"),  # the size of the load, which is a condition
+    *("capacity-nodes", "capacity-services", "capacity-containers"),  # multiples of capacity-found
+)
 
-    Values that are not positive are left out.
-    """
+
+def readings(document: Results) -> dict[Measure, float]:
+    """Return a run's value for each measure in CATALOG, and for each objective that has an upper or lower limit."""
     found: dict[Measure, float] = {}
+    measured = document.get("measurements")
+    searched = lookup(measured, "capacity") is not None
     for measure, paths in CATALOG.items():
-        values = (_in_unit(lookup(document.get("measurements"), path), measure.unit) for path in paths)
-        if value := next(filter(None, values), None):
+        if searched and paths[0].startswith("resources."):  # the peak depends on how far the search got
+            continue
+        values = (_in_unit(lookup(measured, path), measure.unit) for path in paths)
+        if (value := next((one for one in values if one is not None and one >= 0), None)) is not None:
             found[measure] = value
-    for measure, entry in _objective_measures(document["judgement"]["objectives"]):
-        if value := _in_unit(entry, measure.unit):
-            found[measure] = value
+    for entry in document["judgement"]["objectives"]:
+        if (own := _objective_measure(entry)) and (value := _in_unit(entry, own.unit)) is not None:
+            found[own] = value
     return found
 
 
-def _objective_measures(entries: t.Iterable[Judgement]) -> Iterator[tuple[Measure, Judgement]]:
-    built_in = _built_in_ids()
-    for entry in entries:
-        name, label = str(entry["id"]), str(entry["label"])
-        if name in built_in or entry["direction"] == "equal":
-            continue
-        if label.endswith(")") and name.startswith(
-            tuple(f"{one}-" for one in built_in)
-        ):  # a built-in objective, applied to one of several steps of a phase
-            for measure in CATALOG:
-                if name.startswith(f"{measure.id}-"):
-                    yield dataclasses.replace(measure, id=name, label=label, gauged=False), entry
-        elif all(name != measure.id for measure in CATALOG):
-            yield Measure(name, label, str(entry["unit"]), entry["direction"] == "above"), entry
+def misses(document: Results) -> Iterator[tuple[Measure, float]]:
+    """Yield by how much a run missed each objective that requires an exact value, such as its wrong replies."""
+    for entry in document["judgement"]["objectives"]:
+        value, target = value_of(entry), value_of(entry.get("limit"))
+        if entry["direction"] == "equal" and entry["verdict"] in ("pass", "fail") and value is not None:
+            label = f"{entry['label']}, off by" if target else entry["label"]
+            yield Measure(entry["id"], label, entry["unit"]), abs(value - (target or 0))
+
+
+def derives_from(name: str, ids: t.Iterable[str]) -> bool:
+    """Return whether an objective's id is one of ``ids``, or that of its copy for one step or RPC."""
+    return any(name == one or name.startswith(f"{one}-") for one in ids)
+
+
+def _objective_measure(entry: Judgement) -> Measure | None:
+    name, label = str(entry["id"]), str(entry["label"])
+    stem = name
+    if step := re.search(r" \(([\w-]+)\)$", label):  # the objective is applied to one of several steps of a phase
+        stem = name.removesuffix("-" + step[1].replace("_", "-"))
+    if entry["direction"] == "equal" or stem in _NOT_COMPARED or ("advisory" in entry and stem in _built_in_ids()):
+        return None
+    if known := next((one for one in CATALOG if one.id == stem), None):
+        return None if name == stem else dataclasses.replace(known, id=name, label=label)
+    return Measure(
+        name,
+        label,
+        str(entry["unit"]),
+        higher_is_better=entry["direction"] == "above",
+        limit=abs(value_of(entry.get("limit")) or 0),
+        signed=entry.get("statistic") in ("trend", "slope"),
+    )
 
 
 @functools.cache
@@ -80,6 +107,6 @@ def _built_in_ids() -> frozenset[str]:
 
 def _in_unit(entry: object, unit: str) -> float | None:
     value = value_of(entry)
-    if value is None or not 0 < value < float("inf"):
+    if value is None or not math.isfinite(value):
         return None
     return convert(value, str(entry.get("unit") or unit), unit) if isinstance(entry, dict) else value

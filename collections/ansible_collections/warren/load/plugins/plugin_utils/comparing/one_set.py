@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
 
+from .changes import has_ratios
 from .conditions import edited
 from .set_report import GATE, SetReport, programs, remarks, set_report, unlike
 
@@ -26,7 +27,10 @@ if t.TYPE_CHECKING:
 
     from .sets import RunSet
 
-METHOD = "Values are geometric means of the runs, with a 95 % interval. Spread is the standard deviation between runs."
+METHOD = (
+    "Values are geometric means of the runs, with a 95 % interval. Spread is the standard deviation between runs. "
+    "Values that can be zero or negative have an arithmetic mean and no spread."
+)
 _WORST_FIRST = ("error", "fail", "invalid", "inconclusive", "not judged", "pass")
 
 
@@ -77,14 +81,17 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
 
 def _row(measure: Measure, values: Sequence[float]) -> _Row:
     low = high = spread = None
-    if len(values) > 1:
+    ratios = has_ratios(measure, values)
+    if len(values) > 1 and ratios:
         low, high = map(math.exp, mean([math.log(value) for value in values]).interval(0.05))
         spread = 100 * statistics.stdev(values) / statistics.fmean(values)
+    elif len(values) > 1:
+        low, high = mean(values).interval(0.05)
     return _Row(
         id=measure.id,
         label=measure.label,
         unit=measure.unit,
-        value=statistics.geometric_mean(values),
+        value=statistics.geometric_mean(values) if ratios else statistics.fmean(values),
         low=low,
         high=high,
         spread_percent=spread,
@@ -98,7 +105,8 @@ def _cells(row: _Row) -> tuple[str, ...]:
         return row["label"], value, "", "", "one run"
     ends = ((row["low"], row["high"]), (min(row["values"]), max(row["values"])))
     interval, extremes = (f"{number(low)} to {number(high)}" for low, high in ends)
-    return row["label"], value, interval, f"{row['spread_percent']:.1f} %", extremes
+    spread = "" if row["spread_percent"] is None else f"{row['spread_percent']:.1f} %"
+    return row["label"], value, interval, spread, extremes
 
 
 def _objective_cases(runs: RunSet) -> Iterator[Case]:

@@ -19,8 +19,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measures impor
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results, RunInfo
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import moment, plain
 
-from .conditions import conditions
+from .conditions import Machine, conditions, machines
 from .measures import readings
+from .sets import broke_off, why_broken
 
 _MAX_VALUE = 1e30  # no measurement is that large, and changing its unit could overflow
 
@@ -55,6 +56,9 @@ class Record:
     group: str
     conditions: dict[str, str]
     readings: dict[Measure, float]
+    green: bool
+    summary: str
+    hosts: tuple[Machine, ...]
 
 
 def record(document: Results) -> Record:
@@ -66,7 +70,7 @@ def record(document: Results) -> Record:
     program = tree_at(environment, "program") or {"name": environment.get("program")}
     found = {_text(name): _text(value, name) for name, value in conditions(document).items()}
     values = readings(document)
-    if not all(1 / _MAX_VALUE < value < _MAX_VALUE for value in values.values()):
+    if not all(not value or 1 / _MAX_VALUE < abs(value) < _MAX_VALUE for value in values.values()):
         raise ValueError("a measurement is out of range")
     return Record(
         id=_text(run["id"]),
@@ -75,13 +79,35 @@ def record(document: Results) -> Record:
         scale=_text(run.get("scale")),
         verdict=_text(document["judgement"].get("verdict")),
         program=Program(*(_text(program.get(name), name) for name in Program._fields)),
-        group=hashlib.sha256(json.dumps(found, sort_keys=True).encode()).hexdigest()[:8],
+        group=_digest(found),
+        green=bool(document["judgement"].get("green")),
+        summary=_text(why_broken(document) if broke_off(document) else document["judgement"].get("summary")),
+        hosts=machines(document),
         conditions=found,
         readings={
             dataclasses.replace(one, id=_text(one.id), label=_text(one.label), unit=_text(one.unit)): value
             for one, value in values.items()
         },
     )
+
+
+def on_like_hosts(records: t.Iterable[Record]) -> t.Iterator[Record]:
+    """Yield the records, each with the hosts of the first run on interchangeable hosts, so that they share a group."""
+    firsts: list[Record] = []
+    for one in records:
+        alike = (
+            old for old in firsts if len(old.hosts) == len(one.hosts) and all(map(Machine.like, old.hosts, one.hosts))
+        )
+        if one.hosts and (first := next(alike, None)):
+            found = one.conditions | {"hosts": first.conditions["hosts"]}
+            yield dataclasses.replace(one, conditions=found, group=_digest(found))
+        else:
+            firsts += [one] * bool(one.hosts)
+            yield one
+
+
+def _digest(found: dict[str, str]) -> str:
+    return hashlib.sha256(json.dumps(found, sort_keys=True).encode()).hexdigest()[:8]
 
 
 def measures_of(records: t.Iterable[Record]) -> list[Measure]:

@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 from .conditions import differences
 from .exports import write_exports
-from .gate import failed_objectives
+from .outcomes import failed_objectives
 from .sets import RunSet
 
 SCHEMA = 1  # the schema version of summary.json
@@ -121,13 +121,13 @@ def unlike(documents: Sequence[Results]) -> list[str]:
 
 
 def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
-    """Yield notes on skipped runs, on failed or unjudged objectives, and on simulated parts of the cluster."""
+    """Yield notes on broken runs, on failed or unjudged objectives, and on simulated parts of the cluster."""
     for side, runs in sides.items():
         kind = f"{side} run".strip()
         if runs.errors:
             reasons = some([error.rstrip(".") for error in runs.errors], 2, "; ")
-            yield f"Skipped {many(len(runs.errors), kind)} that ended with an error: {reasons}."
-        if failed := [f"{label} ({count})" for (label, _exact), count in failed_objectives(runs).most_common()]:
+            yield f"No values from {many(len(runs.errors), kind)} that ended with an error: {reasons}."
+        if failed := [f"{one.label} ({count})" for one, count in failed_objectives(runs).most_common()]:
             yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."
         entries = (entry for one in runs.documents for entry in one["judgement"]["objectives"])
         if missing := {str(one["label"]) for one in entries if one.get("required") and one["verdict"] == "not judged"}:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import os
 import typing as t
@@ -13,7 +14,9 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import stored_id
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    ResultsError,
     find_run,
     load,
     run_folder,
@@ -26,14 +29,20 @@ from .measures import readings
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
+_LONGEST_ERROR = 600  # characters
+
 
 @dataclasses.dataclass
 class RunSet:
-    """The runs that reached a verdict, and their folders. ``errors`` has a sentence for each other run."""
+    """The runs that reached a verdict, and their folders. ``errors`` has a sentence for each other run.
+
+    ``broken`` has the results of those other runs, if they left any. Their verdicts count, but not their values.
+    """
 
     documents: list[Results] = dataclasses.field(default_factory=list)
     folders: list[Path] = dataclasses.field(default_factory=list)
     errors: list[str] = dataclasses.field(default_factory=list)
+    broken: list[Results] = dataclasses.field(default_factory=list)
 
     @property
     def attempts(self) -> int:
@@ -49,10 +58,16 @@ class RunSet:
 
 
 def find_set(results_dir: str, wanted: str) -> list[Path]:
-    """Return the results.json of each run in ``wanted``, a comma-separated list of runs and folders of runs."""
+    """Return the results.json of each run in ``wanted``, a comma-separated list of runs and folders of runs.
+
+    Copies of a run count once.
+    """
     exists = os.path.exists(os.path.expanduser(wanted))  # a path may hold a comma
     names = [wanted] if exists else [name.strip() for name in wanted.split(",") if name.strip()]
-    return list(dict.fromkeys(path for name in names or [wanted] for path in _runs(results_dir, name)))
+    found: dict[str, Path] = {}
+    for path in (path for name in names or [wanted] for path in _runs(results_dir, name)):
+        found.setdefault(stored_id(path.parent), path)
+    return list(found.values())
 
 
 def _runs(results_dir: str, name: str) -> list[Path]:
@@ -71,6 +86,25 @@ def broke_off(document: Results) -> bool:
     return failed or bool(run.get("incomplete")) or document["judgement"]["verdict"] == "error"
 
 
+def why_broken(document: Results) -> str:
+    """Return why a run broke off: the error of its first failed phase, and any objectives that it missed."""
+    run, judgement = document["run"], document["judgement"]
+    failed = next((phase for phase in run.get("phases") or () if phase["status"] == "failed"), None)
+    if not (failed and failed.get("error")):
+        return str(run.get("incomplete") or judgement["summary"])
+    cause = f"the phase {failed['name']} failed: {' '.join(str(failed['error']).split())[:_LONGEST_ERROR]}"
+    return f"{judgement['summary']}; {cause}" if judgement["verdict"] == "fail" else cause
+
+
+def with_broken(runs: RunSet, folders: Iterable[Path]) -> RunSet:
+    """Return the set with the results of the runs that broke off, which are in ``folders``."""
+    broken: list[Results] = []
+    for folder in folders:
+        with contextlib.suppress(ResultsError):  # the run is in ``errors`` anyway
+            broken += read_set([folder / "results.json"]).broken
+    return dataclasses.replace(runs, broken=broken)
+
+
 def read_set(paths: Iterable[Path]) -> RunSet:
     """Load runs into a set. Raises ResultsError if a file is damaged."""
     found = RunSet()
@@ -78,7 +112,8 @@ def read_set(paths: Iterable[Path]) -> RunSet:
         document = load(path)
         with whole(path):
             if broke_off(document):
-                found.errors.append(f"{document['run']['id']}: {document['judgement']['summary']}")
+                found.errors.append(f"{document['run']['id']}: {why_broken(document)}")
+                found.broken.append(document)
             else:
                 found.documents.append(document)
                 found.folders.append(path.parent)

@@ -13,10 +13,11 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
-from .changes import FASTER, FEWEST, MOST, NO_CHANGE, SLOWER, UNKNOWN, Change
+from .changes import FASTER, FEWEST, MOST, NO_CHANGE, SLOWER, UNKNOWN, Change, has_ratios
 from .conditions import edited
-from .gate import Gate, bound_text, decide, fails, percent_text
+from .gate import Gate, bound_text, decide, fails, percent_text, size_text
 from .profile_gains import Gains, profile_gains
 from .set_report import GATE, SetReport, programs, remarks, set_report, unlike
 
@@ -27,9 +28,11 @@ if t.TYPE_CHECKING:
 
 CHANGES = "warren.load.changes"
 METHOD = (
-    "Values are geometric means. Changes in API p50 and CPU are adjusted for the host's speed. The 95 % confidence "
+    "Values are geometric means, or arithmetic means if a change is given as a difference. The 95 % confidence "
     "applies to all intervals jointly. (+N) means that about N more runs per side are needed."
 )
+HOLLOW = "Changed worker code did not run, because the workers were hollow."
+AT_LEAST = "Some searches ended before they found Warren's limit, so their largest size held is only a lower bound."
 APART = (
     "The two sides ran at different times, so a busier machine can look like a slower program. ab.yml alternates the "
     "runs to avoid this."
@@ -57,6 +60,9 @@ def report(
     error = error or (edited(documents) if same_settings else "")
     gate = decide(base, new, threshold, error)
     notes = [*differing, *remarks(sides), *([] if same_settings or _overlap_in_time(base, new) else [APART])]
+    hollow = any("hollow" in (one["run"].get("marks") or ()) for one in documents)
+    searches = [tree_at(one["measurements"], "capacity") for one in documents]
+    notes += [HOLLOW] * hollow + [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
     sections = [_measurements(gate.changes, threshold)] if gate.changes else []
     data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
     pages: dict[str, str] = {}
@@ -71,7 +77,7 @@ def report(
     if series and gate.verdict == UNKNOWN:
         notes.append(f"To add runs, repeat the command with -e resume={series} and a higher -e runs.")
     cases = [*(_case(change, threshold) for change in gate.changes), _gate_case(gate)]
-    outcome = gate.verdict, gate.green, gate.sentence
+    outcome = gate.verdict, gate.green, gate.sentence + f" {HOLLOW}" * (hollow and gate.green)
     return set_report(
         "Warren A/B Comparison", outcome, sides, sections, notes=notes, cases=cases, data=data, pages=pages
     )
@@ -113,11 +119,14 @@ def _overlap_in_time(base: RunSet, new: RunSet) -> bool:
     return not all(ids) or (ids[0][0] < ids[1][-1] and ids[1][0] < ids[0][-1])
 
 
-def _mean_text(values: Sequence[float], unit: str) -> str:
-    return quantity(statistics.geometric_mean(values), unit) if values else "–"
+def _mean_text(change: Change, values: Sequence[float]) -> str:
+    mean = statistics.geometric_mean if has_ratios(change.measure, change.base, change.new) else statistics.fmean
+    return quantity(mean(values), change.measure.unit) if values else "–"
 
 
 def _change_text(change: Change) -> str:
+    if change.scale:
+        return size_text(change)
     if change.percent is None or change.low is None or change.high is None:
         return ""
     return f"{percent_text(change.percent)} ({percent_text(change.low)} to {percent_text(change.high)})"
@@ -126,14 +135,15 @@ def _change_text(change: Change) -> str:
 def _row(change: Change, threshold: float) -> tuple[str | Note, ...]:
     measure = change.measure
     style = {SLOWER: "inconclusive", FASTER: "pass", NO_CHANGE: "", UNKNOWN: "not judged"}[change.verdict]
-    means = (_mean_text(values, measure.unit) for values in (change.base, change.new))
+    means = (_mean_text(change, values) for values in (change.base, change.new))
     verdict = Note(verdict_text(change), "fail" if fails(change, threshold) else style)
     return measure.label, *means, _change_text(change), verdict
 
 
 def _case(change: Change, threshold: float) -> Case:
     label, base, new, moved, verdict = _row(change, threshold)
-    text = f"{label}: {base}, now {new}{f', change in % {moved}' if moved else ''}: {verdict}"
+    moved = moved and (f", {moved}" if change.scale else f", change in % {moved}")
+    text = f"{label}: {base}, now {new}{moved}: {verdict}"
     state = "failure" if fails(change, threshold) else "skipped" if change.verdict == UNKNOWN else "passed"
     name = f"{change.measure.id}: not worse than the base"
     return Case(CHANGES, name, state, kind=change.verdict, message=text, output=text)
@@ -148,5 +158,8 @@ def _data(change: Change) -> dict[str, object]:
     measure = change.measure
     found = {"id": measure.id, "label": measure.label, "unit": measure.unit, "verdict": change.verdict}
     numbers = {"percent": change.percent, "low": change.low, "high": change.high, "more_runs": change.more_runs}
+    if change.scale:
+        numbers |= dict.fromkeys(("percent", "low", "high"))
     rounded = {name: round(value, 2) if value and math.isfinite(value) else value for name, value in numbers.items()}
-    return {**found, **rounded, "base": list(change.base), "new": list(change.new)}
+    difference = {"difference": change.difference} if change.scale else {}
+    return {**found, **rounded, **difference, "base": list(change.base), "new": list(change.new)}

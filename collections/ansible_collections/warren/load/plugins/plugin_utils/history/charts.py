@@ -71,7 +71,7 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, objec
     medians = {"mode": "lines", "x": edges, "y": [*levels, levels[-1]], "line": steps, "hoverinfo": "skip"}
     ticks = sorted({int((len(runs) - 1) * (tick + 0.5) / _TICKS + 0.5) for tick in range(_TICKS)})
     xaxis = {"range": [edges[0], edges[-1]], "tickvals": ticks, "ticktext": [day(runs[x]) for x in ticks]}
-    wide = max(values.values()) > _LOG_AXIS_RATIO * min(values.values())
+    wide = max(values.values()) > _LOG_AXIS_RATIO * min(values.values()) > 0
     yaxis = {"fixedrange": True}
     return {
         "data": [dots, medians],

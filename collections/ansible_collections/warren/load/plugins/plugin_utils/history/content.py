@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.model import Re
 from . import charts, wording
 from .folder import Runs
 from .groups import Change, Group, ranked
+from .newest import state
 
 MOST = 5  # the short report shows at most this many groups, change points per group, and skipped files
 MOST_CHARTED = 8  # the maximum number of groups with charts, so that the page loads quickly
@@ -37,7 +38,7 @@ def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
     return Report(
         title="History of Warren load tests",
         subject=wording.overview(runs, groups),
-        sections=sections,
+        sections=[_newest_section(runs, groups), *sections],
         links=links,
         chart_legend=charts.LEGEND,
         playbook="history",
@@ -54,8 +55,17 @@ def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
     omitted += [Fact("Skipped", sentence, "warning") for sentence in (*runs.skipped[:MOST], *more)]
     sections = [_short_section(group, groups) for group in ranked(groups)[:MOST]]
     return Report(
-        title=f"History: {wording.overview(runs, groups)}", sections=[*sections, Section("left-out", "", omitted)]
+        title=f"History: {wording.overview(runs, groups)}",
+        sections=[_newest_section(runs, groups, MOST), *sections, Section("left-out", "", omitted)],
     )
+
+
+def _newest_section(runs: Runs, groups: Sequence[Group], most: int | None = None) -> Section:
+    found = state(runs, groups)
+    notes = [Note(text, "fail") for text in found.problems[:most]] or [Note(found.sentence, "pass")]
+    if more := len(found.problems) - len(notes) if found.problems else 0:
+        notes.append(Note(f"Not shown: {many(more, 'more problem')}."))
+    return Section("newest", "Newest runs", items=notes)
 
 
 def _introduction(group: Group, differences: str) -> list[Note]:

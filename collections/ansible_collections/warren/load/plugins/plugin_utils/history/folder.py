@@ -8,20 +8,19 @@ from __future__ import annotations
 
 import dataclasses
 import os
-import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, record
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, on_like_hosts, record
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import broke_off
+from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import RUN_ID
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, whole
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-_RUN_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 _SIDES = ("base", "new")  # the folders of an A/B test
 
 
@@ -30,13 +29,16 @@ class Runs:
     """The runs in a results folder. ``records`` are oldest first, and ``folders`` maps each run id to its folder.
 
     ``unfinished`` names the runs that errored, were killed or are still running. ``skipped`` has a sentence for each
-    file that could not be used.
+    file that could not be used. ``broken`` has the unfinished runs that left results, and ``lost`` the ids of the runs
+    that left none, or none that can be read.
     """
 
     records: list[Record] = dataclasses.field(default_factory=list)
     folders: dict[str, Path] = dataclasses.field(default_factory=dict)
     unfinished: list[str] = dataclasses.field(default_factory=list)
     skipped: list[str] = dataclasses.field(default_factory=list)
+    broken: list[Record] = dataclasses.field(default_factory=list)
+    lost: list[str] = dataclasses.field(default_factory=list)
 
 
 def read_runs(home: Path) -> Runs:
@@ -56,7 +58,10 @@ def read_runs(home: Path) -> Runs:
             found.skipped.append(str(error).rpartition(": ")[0])  # drop the remedy, which is meant for a single run
         except RecursionError:
             found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
-    found.records.sort(key=lambda one: (one.started, one.id))
+    found.records = list(on_like_hosts(sorted(found.records, key=lambda one: (one.started, one.id))))
+    found.unfinished = [name for name in dict.fromkeys(found.unfinished) if name not in found.folders]
+    known = {*found.folders, *(one.name for one in found.folders.values()), *(one.id for one in found.broken)}
+    found.lost = sorted({one.name for one in folders if RUN_ID.fullmatch(one.name)} - known)
     masked = Secrets().out_of
     found.skipped = [masked(untrusted.line(text.replace(f"{home}{os.sep}", ""))) + "." for text in found.skipped]
     return found
@@ -73,7 +78,10 @@ def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
     The runs of an A/B test count only if ``home`` is that test's folder, because they test unreleased code.
     """
     for folder in _folders(home):
-        if not (folder.name.startswith("repeat-") or folder.name in _SIDES) or os.path.lexists(folder / "results.json"):
+        repeated = folder.name.startswith("repeat-") or (
+            os.path.lexists(folder / "series.json") and not any(os.path.lexists(folder / side) for side in _SIDES)
+        )
+        if not (repeated or folder.name in _SIDES) or os.path.lexists(folder / "results.json"):
             yield folder
             continue
         try:
@@ -85,7 +93,7 @@ def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
 def _read(folder: Path, found: Runs) -> None:
     path = folder / "results.json"
     if not os.path.lexists(path) and os.access(folder, os.X_OK):
-        if _RUN_ID.fullmatch(folder.name):
+        if RUN_ID.fullmatch(folder.name):
             found.unfinished.append(folder.name)
         return
     if os.path.lexists(path) and not os.path.isfile(path):  # reading a pipe would never end
@@ -94,6 +102,7 @@ def _read(folder: Path, found: Runs) -> None:
     with whole(path):
         one = record(document)
         if broke_off(document):
+            found.broken += [one] * (one.id not in found.unfinished)
             found.unfinished.append(one.id)
         elif one.id in found.folders:
             found.skipped.append(f"{path} is the same run as {found.folders[one.id]}")

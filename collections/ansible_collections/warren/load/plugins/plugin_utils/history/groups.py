@@ -9,9 +9,15 @@ from __future__ import annotations
 import collections
 import dataclasses
 import itertools
+import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.change_points import change_points, fewest
+from ansible_collections.warren.load.plugins.module_utils.stats.change_points import (
+    change_points,
+    fewest,
+    serial_correlation,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import has_ratios
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -20,6 +26,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 FALSE_ALARMS = 0.05  # the false alarm rate per group, divided equally among the group's measures
+_USUAL_CORRELATION, _USUAL_WEIGHT = 0.3, 60  # assumed in advance, with the weight of that many values
+_MOST_CORRELATION = 0.8  # a series with more is drifting, which should be reported
 
 
 @dataclasses.dataclass(frozen=True)
@@ -37,8 +45,9 @@ class Change:
     after: float
 
     @property
-    def percent(self) -> float:
-        return 100 * (self.after / self.before - 1)
+    def percent(self) -> float | None:
+        """The change in percent, or None if the levels have no meaningful ratio."""
+        return None if self.before <= 0 or self.measure.signed else 100 * (self.after / self.before - 1)
 
     @property
     def style(self) -> str:
@@ -85,7 +94,7 @@ def ranked(found: Iterable[Group]) -> list[Group]:
 def _group(runs: list[Record]) -> Group:
     series = {measure: [run for run in runs if measure in run.readings] for measure in measures_of(runs)}
     alpha = FALSE_ALARMS / max(1, len(series))
-    changes = [change for measure, having in series.items() for change in _changes(measure, having, alpha)]
+    changes = list(_changes(series, alpha))
     changes.sort(key=lambda change: (change.run.started, change.run.id), reverse=True)
     needed = fewest(alpha)
     return Group(runs, changes, needed, any(len(having) >= needed for having in series.values()))
@@ -97,8 +106,32 @@ def new_programs(runs: Sequence[Record]) -> set[int]:
     return {index for index, (before, after) in pairs if before != after}
 
 
-def _changes(measure: Measure, runs: list[Record], alpha: float) -> list[Change]:
-    return [
-        Change(measure, runs[one.at - 1], runs[one.at], runs[one.earliest : one.latest + 1], one.before, one.after)
-        for one in change_points([run.readings[measure] for run in runs], alpha, new_programs(runs))
-    ]
+def offset(measure: Measure, values: Sequence[float]) -> float:
+    """Return what to add to a measure's values so that they are positive and their ratios are meaningful."""
+    if has_ratios(measure, values):
+        return 0.0
+    return (max(max(values) - min(values), measure.limit * (1 if measure.signed else 0.05)) or 1.0) - min(values)
+
+
+def _changes(series: dict[Measure, list[Record]], alpha: float) -> t.Iterator[Change]:
+    """Search as if the runs were independent, estimate the correlation of what is left, and search again."""
+    offsets = {one: offset(one, [run.readings[one] for run in runs]) for one, runs in series.items()}
+    values = {one: [run.readings[one] + offsets[one] for run in runs] for one, runs in series.items()}
+    candidates = {one: change_points(values[one], alpha) for one in series}
+    if not any(candidates.values()):
+        return
+    estimates = {
+        one: found for one in series if (found := serial_correlation(values[one], candidates[one])) is not None
+    }
+    # One short series says little about its correlation, but the measures share their hosts. So use the mean of all
+    # estimates, or the measure's own estimate if that is clearly higher.
+    weighted = sum(found * len(values[one]) for one, found in estimates.items()) + _USUAL_CORRELATION * _USUAL_WEIGHT
+    shared = weighted / (sum(len(values[one]) for one in estimates) + _USUAL_WEIGHT)
+    for measure, runs in series.items():
+        if not candidates[measure]:
+            continue
+        own = estimates.get(measure, 0.0) - 1.5 / math.sqrt(len(runs))
+        correlation = min(max(shared, own, 0.0), _MOST_CORRELATION)
+        for one in change_points(values[measure], alpha, new_programs(runs), correlation):
+            levels = one.before - offsets[measure], one.after - offsets[measure]
+            yield Change(measure, runs[one.at - 1], runs[one.at], runs[one.earliest : one.latest + 1], *levels)

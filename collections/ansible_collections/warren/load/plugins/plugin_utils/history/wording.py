@@ -82,7 +82,7 @@ def levels(change: Change) -> str:
 def size(change: Change) -> str:
     """Format the size of a change, such as ``+49 %, worse``."""
     meaning = {"fail": "worse", "pass": "better", "": "in the load generator"}[change.style]
-    return f"{change.percent:+.0f} %, {meaning}"
+    return meaning if change.percent is None else f"{change.percent:+.0f} %, {meaning}"
 
 
 def leeway(change: Change) -> str:

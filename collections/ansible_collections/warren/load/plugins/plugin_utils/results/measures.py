@@ -17,10 +17,12 @@ class Measure:
     unit: str
     higher_is_better: bool = dataclasses.field(default=False, compare=False)
     primary: bool = dataclasses.field(default=False, compare=False)
-    """Whether the verdict "no change" depends on this measure."""
-    gauged: bool = dataclasses.field(default=False, compare=False)
-    """Whether the value is corrected for the speed of the host."""
+    """Whether the verdicts "no change" and "faster" need evidence on this measure."""
     paths: tuple[str, ...] = dataclasses.field(default=(), compare=False)
     """The paths to try in the measurements. The first path with a value is used."""
     row: int = dataclasses.field(default=1000, compare=False)
     """Tables are sorted by this number."""
+    limit: float = dataclasses.field(default=0.0, compare=False)
+    """The size of the objective's limit, if known. It gives a scale to changes of values near zero."""
+    signed: bool = dataclasses.field(default=False, compare=False)
+    """Whether the value scatters around zero, as a slope does. Ratios of such values are meaningless."""

@@ -5,7 +5,10 @@
 
 from __future__ import annotations
 
+import contextlib
+import datetime
 import os
+import re
 from collections.abc import Mapping
 from pathlib import Path
 
@@ -13,6 +16,9 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
 from .errors import ResultsError
+from .loader import load, moment
+
+RUN_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 
 
 def run_id(run: Mapping[str, object]) -> str:
@@ -41,9 +47,11 @@ def find_run(results_dir: str, wanted: str) -> Path:
         newest = runs[-1] if runs else ""
         name = newest if wanted == "latest" else ""
     if wanted == "previous" and not name:
-        target = (home / "latest").resolve().name
-        before = [run for run in runs if run < target] if target in runs else runs[:-1]
+        ids, target = [stored_id(home / run) for run in runs], stored_id((home / "latest").resolve())
+        before = runs[: ids.index(target)] if (home / "latest").is_symlink() and target in ids else runs[:-1]
         name = before[-1] if before else ""
+    elif name and not (home / name).exists():
+        name = next((run for run in runs if stored_id(home / run) == wanted), name)
     typed = Path(os.path.abspath(os.path.expanduser(wanted)))
     candidates = [home / name / "results.json"] if name else []
     if "/" in wanted or wanted.endswith(".json"):
@@ -60,15 +68,36 @@ def find_run(results_dir: str, wanted: str) -> Path:
 
 
 def runs_in(home: Path) -> list[str]:
-    """Return the ids of the runs with results in a folder. Ids start with a timestamp, so the oldest comes first."""
+    """Return the names of the folders in ``home`` that hold a run's results, oldest run first.
+
+    Users rename and copy these folders, so each run is listed once, in the order of its own start time.
+    """
     try:
-        return sorted(
-            entry.name
-            for entry in home.iterdir()
-            if not entry.is_symlink() and state_folder.NAME.fullmatch(entry.name) and (entry / "results.json").is_file()
-        )
+        folders = [one for one in home.iterdir() if not one.is_symlink() and (one / "results.json").is_file()]
     except OSError:
         return []
+    found: dict[str, str] = {}
+    keyed = ((*_time_and_id(one), one.name) for one in folders if not one.name.startswith("."))
+    for _time, own, name in sorted(keyed, key=lambda key: (key[0], key[1], key[1] != key[2], key[2])):
+        found.setdefault(own, name)
+    return list(found.values())
+
+
+def stored_id(folder: Path) -> str:
+    """Return the id of the run in a folder. If its results cannot be read, return the folder's name."""
+    return _time_and_id(folder)[1]
+
+
+def _time_and_id(folder: Path) -> tuple[str, str]:
+    """Return a run's start time, as it begins a generated id, and the run's id."""
+    own, started = folder.name, None
+    if not RUN_ID.fullmatch(own):  # trust a generated name: a results folder can hold thousands of runs
+        with contextlib.suppress(ResultsError, RecursionError):
+            run = load(folder / "results.json", masked=False)["run"]
+            own, started = run_id(run), moment(run.get("started"))
+    if started and not RUN_ID.fullmatch(own):
+        return f"{started.astimezone(datetime.UTC):%Y%m%d-%H%M%S}", own
+    return own[:15], own
 
 
 def prepare(folder: Path) -> None:

@@ -23,6 +23,7 @@ from .values import EMPTY, closest
 ARGUMENTS = {
     "report": ("run",),
     "compare": ("base", "new", "threshold"),
+    "history": ("gate",),
     "ab": SERIES_ARGUMENTS,
     "repeat": ("runs", "playbook"),
     "profile-view": ("file", "view", "function", "base", "diff_base", "sample_type", "rows"),

@@ -18,6 +18,7 @@ from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.action import _series, compare, history
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_sets import HOLLOW
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch
 from ansible_collections.warren.load.tests.support.stored_runs import store
 
@@ -76,7 +77,9 @@ def table_cells(path):
 
 
 def assert_same_comparison(folder, original):
-    assert read_json(folder / "summary.json") == read_json(original / "summary.json")
+    summary = read_json(folder / "summary.json")
+    summary["notes"].remove(HOLLOW)  # added since
+    assert summary == read_json(original / "summary.json")
     assert outcomes(folder) == outcomes(original)
     assert table_cells(folder / "report.md") == table_cells(original / "report.md")
     for name in EXPORTS:

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes impo
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
 from ansible_collections.warren.load.tests.support import decisions, stored_runs
-from ansible_collections.warren.load.tests.support.decisions import known_fault, objective, recorded_runs
+from ansible_collections.warren.load.tests.support.decisions import objective, recorded_runs
 from ansible_collections.warren.load.tests.support.memory_warren import Warren, load_test
 
 SPLITS = 200
@@ -50,7 +50,6 @@ def test_an_unchanged_program_is_green(compare):
     assert (report.verdict, report.green) == ("no change", True)
 
 
-@known_fault("runs that broke off are dropped")
 def test_crashes_in_3_of_8_runs(compare, tmp_path, monkeypatch):
     class Crashing(Warren):
         def answer(self, method):
@@ -87,7 +86,6 @@ def test_a_delete_that_deletes_nothing(compare, tmp_path):
     assert not compare(base, new).green
 
 
-@known_fault("a large undecided loss does not prevent `no change`")
 def test_a_stall_in_half_of_the_runs(compare):
     base, new = recorded_runs()
     for run in new[::2]:
@@ -95,7 +93,6 @@ def test_a_stall_in_half_of_the_runs(compare):
     assert not compare(base, new).green
 
 
-@known_fault("capacity is not compared")
 def test_less_capacity_with_less_memory(compare):
     failure = {"cause": "heartbeats", "of": "warren", "evidence": "heartbeats failed"}
     sides = []
@@ -110,7 +107,6 @@ def test_less_capacity_with_less_memory(compare):
     assert not compare(*sides).green
 
 
-@known_fault("missing evidence on the new side passes")
 def test_new_runs_that_are_not_judged(compare):
     base, new = recorded_runs()
     for run in new:
@@ -120,7 +116,6 @@ def test_new_runs_that_are_not_judged(compare):
     assert not compare(base, new).green
 
 
-@known_fault("values of zero are dropped")
 def test_a_count_that_rises_from_zero(compare):
     base, new = recorded_runs()
     for number, run in enumerate(base + new):
@@ -129,14 +124,12 @@ def test_a_count_that_rises_from_zero(compare):
     assert not compare(base, new).green
 
 
-@known_fault("`not enough runs` passes a regression, and fewer allocations make it `faster`")
 def test_a_slowdown_of_10_percent_with_five_runs():
     verdicts = list(random_splits({"api-latency-p50": 1.1, "allocated-per-call": 0.98}, runs=5))
     assert "faster" not in dict(verdicts)
     assert sum(green for _verdict, green in verdicts) <= 0.1 * SPLITS
 
 
-@known_fault("the correction by send lag absorbs a regression")
 def test_a_slowdown_that_also_delays_the_generator():
     verdicts = random_splits({"api-latency-p50": 1.1, "cpu-per-call": 1.1, "send-lag-p50": 1.08}, runs=8)
     assert sum(green for _verdict, green in verdicts) <= 0.1 * SPLITS

@@ -17,13 +17,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.history.folder import 
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import groups
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.tests.support import stored_runs
-from ansible_collections.warren.load.tests.support.decisions import known_fault, recorded_runs
+from ansible_collections.warren.load.tests.support.decisions import recorded_runs
 
 HISTORIES = 200
 CORRELATION = 0.3
 
 
-@known_fault("the newest runs are not mentioned")
 def test_three_failed_nights_that_are_100_times_as_slow(tmp_path):
     recorded = [run for side in recorded_runs() for run in side]
     for night in range(23):
@@ -39,7 +38,6 @@ def test_three_failed_nights_that_are_100_times_as_slow(tmp_path):
     assert found[0].changes or "fail" in text
 
 
-@known_fault("the search for change points assumes independent runs")
 def test_weakly_correlated_noise_is_no_change_point():
     chance, template, alarms = random.Random(1), record(stored_runs.run(0)), 0
     fresh = math.sqrt(1 - CORRELATION**2)

@@ -83,14 +83,15 @@ def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
     """Return the positions of each run's dot and each side's mean, in percent of an axis from ``low`` to ``high``."""
     values = [value for side in sides.values() for value in side]
     middle = (min(values) + max(values)) / 2
-    span = max(max(values) - min(values), _MIN_SPAN * middle)
+    span = max(max(values) - min(values), _MIN_SPAN * abs(middle)) or 1
+    mean = statistics.geometric_mean if min(values) > 0 else statistics.fmean
     low = middle - span / 2
 
     def x(value: float) -> str:
         return f"{100 * (value - low) / span:.1f}%"
 
     rows = [
-        {"side": name, "mean": x(statistics.geometric_mean(side)), "dots": [(x(one), number(one)) for one in side]}
+        {"side": name, "mean": x(mean(side)), "dots": [(x(one), number(one)) for one in side]}
         for name, side in sides.items()
         if side
     ]

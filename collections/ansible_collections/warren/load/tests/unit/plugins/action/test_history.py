@@ -19,8 +19,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.html import plo
 from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, RELEASED, objective, run, store
 
 
-def act(home, *, check=False):
-    task = Mock(args={"results_dir": str(home)}, check_mode=check, async_val=0, no_log=False)
+def act(home, *, check=False, **args):
+    task = Mock(args={"results_dir": str(home), **args}, check_mode=check, async_val=0, no_log=False)
     return history.ActionModule(task, Mock(), Mock(), Mock(), Mock(), Mock()).run(task_vars={})
 
 
@@ -202,3 +202,82 @@ def test_a_folder_without_runs_gets_a_sentence(tmp_path):
     assert act(tmp_path)["msg"].startswith(f"There is no usable run in {tmp_path}: run a load test first, or set")
     store(tmp_path, run(0, incomplete="killed"))
     assert "(1 run that errored, was killed or has not ended)" in act(tmp_path)["msg"]
+
+
+def nights(*levels):
+    """Runs with 1 % of noise around each (count, latency)."""
+    pick = random.Random(1)
+    return [
+        run(n, value * pick.gauss(1, 0.01)) for n, value in enumerate(v for count, v in levels for _n in range(count))
+    ]
+
+
+@pytest.mark.parametrize(
+    ("levels", "said"),
+    [
+        ([(1, 2)], "passed. Finding a regression needs 5 earlier"),
+        ([(12, 2)], "passed, and shows no regression"),
+        ([(6, 2), (1, 4)], "in the newest run, and was"),
+        ([(12, 2), (3, 200)], "in the newest 3 runs, and was"),
+        ([(12, 2), (2, 200), (1, 2)], "shows no regression"),
+        ([(12, 2), (3, 1)], "shows no regression"),
+        ([(12, 2), (12, 2.2)], "API latency p50 since run 20261113-020000-000c"),
+        ([(12, 2), (12, 2.2), (2, 2)], "shows no regression"),
+        ([(12, 2), (31, 2.2)], "shows no regression"),
+    ],
+)
+def test_the_gate_follows_the_newest_runs(shown, tmp_path, levels, said):
+    store(tmp_path, *nights(*levels))
+    result = act(tmp_path, gate=True)
+    assert said in result["summary"]
+    assert result["green"] == (not result.get("failed")) == ("passed" in result["summary"])
+    assert printed(shown).index(said) < printed(shown).index("(group ")
+    assert said in page(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("change", "said"),
+    [
+        (
+            lambda d: d["judgement"].update(verdict="fail", green=False),
+            "The newest 2 runs, from 20261107-020000-0006 on",
+        ),
+        (lambda d: d["run"].update(incomplete="it was killed", services=None), "broke off: it was killed"),
+        (lambda d: d["measurements"]["latency"].update(response_time={}, service_time={}), "lacks values"),
+        (lambda d: d["judgement"]["objectives"][-1].update(value=40), "errors is 40 in the newest 2 runs, and was 0"),
+        (lambda d: d.pop("judgement"), "Run 20261108-020000-0007 has no usable results"),
+    ],
+)
+def test_bad_newest_runs_close_the_gate_until_a_good_one_follows(shown, tmp_path, change, said):
+    *runs, good = (objective(one, "errors", 0, "1") for one in nights((9, 2)))
+    for document in runs[-2:]:
+        change(document)
+    store(tmp_path, *runs)
+    assert said in act(tmp_path, gate=True)["msg"]
+    assert not act(tmp_path).get("failed")
+    store(tmp_path, good)
+    assert act(tmp_path, gate=True)["green"]
+
+
+def test_each_load_test_of_the_newest_night_counts(shown, tmp_path):
+    failed = run(0, scenario="soak", id="20261101-010000-0001", started="2026-11-01T01:00:00+00:00")
+    failed["judgement"]["green"] = False
+    store(tmp_path, failed, run(0))
+    assert act(tmp_path)["summary"].startswith("soak (group ")
+    store(tmp_path, run(1))
+    assert act(tmp_path)["green"]
+
+
+def test_a_few_megabytes_do_not_split_a_history(shown, tmp_path):
+    runs = regression()
+    for number, document in enumerate(runs):
+        document["environment"]["hosts"][0] |= {"memory": 15990 + number % 3, "os": f"Ubuntu 24.04.{number} LTS"}
+    store(tmp_path, *runs)
+    result = act(tmp_path)
+    assert (len(result["groups"]), len(result["changes"])) == (1, 1)
+
+
+def test_a_change_from_zero_has_no_percentage(shown, tmp_path):
+    store(tmp_path, *(objective(run(n), "errors", 7 * (n >= 10), "1") for n in range(20)))
+    (change,) = act(tmp_path)["changes"]
+    assert [change[name] for name in ("before", "after", "percent", "worse")] == [0, 7, None, True]

@@ -8,10 +8,9 @@ import itertools
 import random
 
 import pytest
-from scipy import linalg, stats
+from scipy import stats
 
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import (
-    adjusted,
     fisher,
     mean,
     student_reach,
@@ -36,19 +35,6 @@ def test_welch_and_the_mean(seed):
     assert welch(base, new).p == pytest.approx(theirs.pvalue)
     assert welch(base, new).interval(0.01) == pytest.approx(tuple(theirs.confidence_interval(0.99)), rel=1e-4)
     assert mean(base).interval(0.05) == pytest.approx(tuple(stats.ttest_1samp(base, 0).confidence_interval()), rel=1e-4)
-
-
-@pytest.mark.parametrize("seed", range(5))
-def test_the_adjusted_shift_is_that_of_a_linear_model(seed):
-    chance = random.Random(seed)
-    xs = [chance.random() for _each in range(16)]
-    ys = [2 * x + index // 8 + chance.gauss(0, 0.1) for index, x in enumerate(xs)]
-    design = [[1, index // 8, x] for index, x in enumerate(xs)]
-    inverse = linalg.pinv(design)
-    fitted = inverse @ ys
-    squares = sum((design @ fitted - ys) ** 2)
-    found = adjusted(ys[:8], ys[8:], [xs[:8], xs[8:]])
-    assert found[:2] == pytest.approx((fitted[1], (squares / 13 * (inverse @ inverse.T)[1, 1]) ** 0.5))
 
 
 def test_equal_values_are_certain_only_without_a_least_spread():

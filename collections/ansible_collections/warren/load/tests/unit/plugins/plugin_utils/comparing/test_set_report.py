@@ -6,6 +6,7 @@
 
 import json
 import random
+import shutil
 import xml.etree.ElementTree as ET
 from pathlib import Path
 from unittest.mock import Mock
@@ -19,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions i
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, threshold_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import Gains
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, find_set, read_set
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, find_set, read_set, with_broken
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
@@ -69,21 +70,16 @@ def test_verdicts(measure, values, factor, threshold, verdict, green):
 
 @pytest.mark.parametrize(
     ("noisy", "factor", "expected"),
-    [(TAIL, 1.2, ("no change", True)), (RATE, 1, ("not enough runs", True)), (RATE, 0.8, ("not enough runs", False))],
+    [
+        (TAIL, 1.2, ("no change", True)),
+        (RATE, 1.4, ("not enough runs", True)),
+        (RATE, 1, ("not enough runs", False)),
+        (RATE, 0.8, ("not enough runs", False)),
+    ],
 )
 def test_an_undecided_measurement_beside_a_decided_one(noisy, factor, expected):
     found = changes({LATENCY: STEADY, noisy: NOISY}, {LATENCY: STEADY, noisy: times(NOISY, factor)}, 5)
     assert conclude(found, 5)[:2] == expected
-
-
-def test_the_hosts_speed_is_corrected_for_unless_the_program_changes_it():
-    gauged = Measure("latency", "Latency", "ms", gauged=True)
-    host = NOISY[::-1]
-    base = {gauged: [one * two for one, two in zip(NOISY, STEADY, strict=True)], GAUGE: NOISY}
-    (change,) = changes(base, {gauged: times(host, 1.1), GAUGE: host}, 5)
-    assert (change.verdict, round(change.percent)) == ("slower", 10)
-    (change,) = changes(base, {gauged: times(host, 3), GAUGE: times(host, 3)}, 5)
-    assert (change.verdict, round(change.percent)) == ("slower", 200)
 
 
 def test_nothing_to_compare_is_no_pass():
@@ -119,6 +115,9 @@ def test_the_suggested_runs_mostly_decide():
     [
         ("failed-creations", 0, 1, "fails"),
         ("failed-creations", 1, 1, "faster"),
+        ("failed-creations", 1, 2, "not enough runs"),
+        ("process-stability", 2, 1, "fails"),
+        ("api-latency-p99", 0, 3, "not enough runs"),
         ("api-latency-p99", 0, 1, "faster"),
         ("api-latency-p99", 0, 5, "fails"),
         ("api-latency-p99", 5, 5, "faster"),
@@ -133,7 +132,7 @@ def test_a_faster_program_fails_if_only_it_misses_an_objective(name, in_base, in
     assert any(note.startswith("Objectives that failed in new runs") for note in report.summary["notes"])
 
 
-@pytest.mark.parametrize(("errors", "verdict"), [(1, "no change"), (8, "fails")])
+@pytest.mark.parametrize(("errors", "verdict"), [(1, "not enough runs"), (8, "fails")])
 def test_errors_of_the_new_program(errors, verdict):
     base, new = sides()
     new.errors = ["the manager died"] * errors
@@ -334,3 +333,128 @@ def test_functions_that_gained_are_in_every_report_and_the_page_links_their_grap
 def test_an_undecided_series_says_how_to_add_runs():
     assert "-e resume=ab-1 " in two_sets.report(*sides(count=1), 5, series="ab-1").summary["notes"][-1]
     assert "resume" not in " ".join(two_sets.report(*sides(), 5, series="ab-1").summary["notes"])
+
+
+def entry(document, name):
+    return next(one for one in document["judgement"]["objectives"] if one["id"] == name)
+
+
+def compared(name, before, after, **fields):
+    """Compare five runs a side, in which an objective has these values."""
+    base, new = sides()
+    for document, value in zip(base.documents + new.documents, before + after, strict=True):
+        objective(document, name, value, "1", **{"verdict": "pass", "limits": {}, "limit": 100} | fields)
+    return two_sets.report(base, new, 5)
+
+
+def test_a_change_follows_from_the_values_beside_it():
+    base, new = {LATENCY: NOISY, GAUGE: NOISY}, {LATENCY: times(NOISY, 0.78), GAUGE: times(NOISY, 0.7)}
+    assert [one.percent for one in changes(base, new, 5)] == [pytest.approx(-22)]
+
+
+SLOPES = [0.5, -0.4, 0.1, -0.2, 0.3]
+
+
+@pytest.mark.parametrize(
+    ("name", "before", "after", "fields", "verdict"),
+    [
+        ("write-latency-p50", STEADY, times(STEADY, 1.2), {}, "slower"),
+        ("delete-p99", STEADY, times(STEADY, 1.2), {"advisory": "pass"}, "no change"),
+        ("cluster-size-of-mine", STEADY, times(STEADY, 1.2), {}, "slower"),
+        ("own", [0] * 5, [0] * 5, {}, "no change"),
+        ("own", [0] * 5, [3] * 5, {}, "slower"),
+        ("own", [0] * 5, [0, 0, 1, 0, 0], {}, "no change"),
+        ("own", [0] * 5, [0, 0, 90, 0, 0], {}, "not enough runs"),
+        ("own", STEADY, [0] * 5, {"direction": "above"}, "slower"),
+        ("own", STEADY, [1, 1, 1, 1, 40], {}, "not enough runs"),
+        ("own", STEADY, [None] * 5, {}, "not enough runs"),
+        ("own", STEADY, [1, 1, None, None, None], {}, "not enough runs"),
+        ("own", [None] * 5, STEADY, {}, "no change"),
+        ("own", [None] * 5, [None] * 5, {"required": True, "verdict": "not judged"}, "not enough runs"),
+        ("leaked-heap", SLOPES, [one + 0.3 for one in SLOPES], {"statistic": "slope"}, "no change"),
+        ("leaked-heap", SLOPES, [one + 30 for one in SLOPES], {"statistic": "slope"}, "slower"),
+        ("wrong-replies", [2] * 5, [2] * 5, {"direction": "equal", "limit": 0, "verdict": "fail"}, "no change"),
+        ("wrong-replies", [2] * 5, [900] * 5, {"direction": "equal", "limit": 0, "verdict": "fail"}, "slower"),
+        ("writes-applied", [2] * 5, [2] * 5, {"direction": "equal", "limit": 0, "verdict": "fail"}, "fails"),
+    ],
+)
+def test_whatever_a_run_judges_is_compared(tmp_path, name, before, after, fields, verdict):
+    report = compared(name, before, after, **fields)
+    assert (report.verdict, report.green) == (verdict, verdict == "no change")
+    set_report.write_all(report, tmp_path)
+
+
+def test_a_rise_from_zero_is_shown_as_a_difference():
+    report = compared("errors", [0] * 5, [500] * 5)
+    assert report.sections[0].tables[0].rows[-1][:4] == ("errors", "0", "500", "up by 500")
+    assert [report.summary["changes"][-1][name] for name in ("percent", "difference")] == [None, 500]
+
+
+def test_repeated_runs_show_zeros():
+    runs, _new = sides()
+    for document, value in zip(runs.documents, [0, 0, 0, 0, 5], strict=True):
+        entry(document, "list-average")["value"] = value
+    assert one_set.report(runs).sections[0].tables[0].rows[-1][:2] == ("List average", "1 ms")
+
+
+def test_new_runs_that_are_all_invalid_do_not_pass():
+    base, new = sides()
+    for document in new.documents:
+        document["judgement"] |= {"verdict": "invalid", "green": False}
+    assert two_sets.report(base, new, 5).sentence.startswith("The load test did not pass in 5 of 5 new runs")
+
+
+def test_a_run_that_broke_off_names_its_cause_and_keeps_its_verdicts(tmp_path):
+    crashed = run(20, phases=[{"name": "cluster", "status": "failed", "error": "it is not\na Warren program"}])
+    fail([crashed], "process-stability")
+    store(tmp_path, crashed)
+    (error,) = read_set(tmp_path.glob("*/results.json")).errors
+    assert error.endswith("the phase cluster failed: it is not a Warren program")
+    base, new = sides()
+    base.errors = new.errors = [error]
+    assert two_sets.report(base, with_broken(new, [*tmp_path.iterdir(), tmp_path / "gone"]), 5).verdict == "fails"
+
+
+def test_a_green_verdict_says_that_hollow_workers_ran_no_worker_code():
+    base, new = sides()
+    assert two_sets.report(base, new, 5).sentence.endswith(two_sets.HOLLOW)
+    for document in (*base.documents, *new.documents):
+        document["run"]["marks"] = []
+    assert "hollow" not in str(two_sets.report(base, new, 5).summary)
+
+
+@pytest.mark.parametrize(
+    ("host", "differs"),
+    [
+        ({"memory": 24099}, False),
+        ({"kernel": "7.3.4-1021-azure"}, False),
+        ({"memory": 12000}, True),
+        ({"kernel": "7.4.0"}, True),
+        ({"cpu_model": "Xeon"}, True),
+    ],
+)
+def test_only_differences_that_change_a_hosts_speed_count(host, differs):
+    other = run(2)
+    other["environment"]["hosts"][0] |= host
+    assert bool(differences(run(1), other)) == differs
+
+
+def test_runs_are_known_by_their_id(tmp_path):
+    store(tmp_path, *(run(number) for number in range(3)))
+    first, second, third = sorted(tmp_path.iterdir())
+    kept = first.rename(tmp_path / "the baseline")
+    copy = shutil.copytree(third, tmp_path / "latest")
+
+    def named(wanted):
+        return [path.parent for path in find_set(str(tmp_path), wanted)]
+
+    assert named(str(tmp_path)) == [kept, second, third]
+    assert named(f"{first.name},previous,{third.name},{copy}") == [kept, second, third]
+
+
+@pytest.mark.parametrize(("factor", "verdict"), [(0.97, "no change"), (0.8, "faster")])
+def test_a_gain_must_outweigh_the_losses_that_are_not_ruled_out(factor, verdict):
+    loose = [1, 1.04, 0.96, 1.02, 0.98]
+    found = changes({LATENCY: loose, TAIL: STEADY}, {LATENCY: loose, TAIL: times(STEADY, factor)}, 5)
+    assert [one.verdict for one in found] == ["no change", "faster"]
+    assert conclude(found, 5)[:2] == (verdict, True)

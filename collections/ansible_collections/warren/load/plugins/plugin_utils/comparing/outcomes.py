@@ -1,0 +1,132 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare how two sets of runs ended: errors, missed objectives and missing evidence. PRIVATE to the collection.
+
+Timings alone would miss these, because a program that crashes or answers wrongly can look fast.
+"""
+
+from __future__ import annotations
+
+import collections
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+
+from .changes import FEWEST
+from .measures import GAUGE, derives_from, misses
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from .sets import RunSet
+
+# With three runs per side, this p-value is reached only if all new runs fail and no base run does.
+_SIGNIFICANCE = 0.05
+_SUSPICION = 0.1  # reached by 3 of 8 new runs against 0 of 8
+# Crashes and lost writes fail a comparison even if the base has them too.
+_NEVER_ACCEPTED = ("process-stability", "writes-applied", "lost-writes")
+
+
+class Objective(t.NamedTuple):
+    """An objective. ``exact`` says that it requires an exact value, such as no wrong reply."""
+
+    id: str
+    label: str
+    exact: bool
+
+
+def failures(base: RunSet, new: RunSet) -> Iterator[str]:
+    """Yield a sentence for each way in which the new program fails."""
+    if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _SIGNIFICANCE:
+        yield _errors_text(base, new)
+    before, after = failed_objectives(base), failed_objectives(new)
+    for one, count in after.items():
+        chance = fisher(before[one], _judged(base), count, _judged(new))
+        first_miss = one.exact and not before[one] and _judged(base)
+        if first_miss or derives_from(one.id, _NEVER_ACCEPTED) or chance <= _SIGNIFICANCE / len({*before, *after}):
+            yield _how_often(f"{one.label} failed", before[one], count, new)
+
+
+def doubts(base: RunSet, new: RunSet) -> Iterator[str]:
+    """Yield a sentence for each reason why the new program cannot pass, although it is not shown to fail."""
+    if new.errors:
+        yield _errors_text(base, new)
+
+    def more_often(earlier: int, count: int) -> bool:
+        return count * _judged(base) > earlier * _judged(new)
+
+    before = failed_objectives(base)
+    for one, count in failed_objectives(new).items():
+        chance = fisher(before[one], _judged(base), count, _judged(new))
+        if chance <= _SUSPICION or (one.exact and more_often(before[one], count)):
+            yield _how_often(f"{one.label} failed", before[one], count, new)
+    before = _count(base, _lacks_evidence)
+    for one, count in _count(new, _lacks_evidence).items():
+        if count == _judged(new) or more_often(before[one], count):
+            yield _how_often(f"{one.label} was not judged", before[one], count, new)
+    if missing := [one.label for one in missing_measures(base, new)]:
+        yield f"New runs lack values that the base runs have: {some(missing)}."
+    red = [sum(not one["judgement"]["green"] for one in runs.documents) for runs in (base, new)]
+    if fisher(red[0], len(base.documents), red[1], len(new.documents)) <= _SIGNIFICANCE:
+        yield _how_often("The load test did not pass", red[0], red[1], new)
+
+
+def missing_measures(base: RunSet, new: RunSet) -> Iterator[Measure]:
+    """Yield the measures that the new runs lack more often than chance explains."""
+    after, runs = new.values(), (len(base.documents), len(new.documents))
+    for measure, values in base.values().items() if min(runs) >= FEWEST else ():
+        have = len(after.get(measure, ()))
+        chance = fisher(runs[0] - len(values), runs[0], runs[1] - have, runs[1])
+        if measure != GAUGE and (chance <= _SUSPICION or (have < FEWEST and len(values) == runs[0])):
+            yield measure
+
+
+def compared_values(base: RunSet, new: RunSet) -> list[dict[Measure, list[float]]]:
+    """Return the values of both sides, with the size of the misses of each exact objective that a base run missed."""
+    sides: list[dict[Measure, list[float]]] = [collections.defaultdict(list), collections.defaultdict(list)]
+    for side, runs in zip(sides, (base, new), strict=True):
+        for measure, value in (pair for document in runs.documents for pair in misses(document)):
+            side[measure].append(value)
+    missed = [measure for measure, values in sides[0].items() if any(values)]
+    return [runs.values() | {one: side[one] for one in missed} for side, runs in zip(sides, (base, new), strict=True)]
+
+
+def failed_objectives(runs: RunSet) -> collections.Counter[Objective]:
+    """Count the runs in which each objective failed, including the runs that broke off."""
+    return _count(runs, lambda entry: entry["verdict"] == "fail")
+
+
+def _lacks_evidence(entry: Judgement) -> bool:
+    return bool(entry.get("required")) and entry["verdict"] == "not judged"
+
+
+def _count(runs: RunSet, wanted: Callable[[Judgement], bool]) -> collections.Counter[Objective]:
+    entries = (entry for one in (*runs.documents, *runs.broken) for entry in one["judgement"]["objectives"])
+    return collections.Counter(
+        Objective(entry["id"], _label(entry), entry["direction"] == "equal") for entry in entries if wanted(entry)
+    )
+
+
+def _judged(runs: RunSet) -> int:
+    return len(runs.documents) + len(runs.broken)
+
+
+def _how_often(what: str, earlier: int, count: int, new: RunSet) -> str:
+    return f"{what} in {count} of {many(_judged(new), 'new run')}, and in {earlier} of the base runs."
+
+
+def _errors_text(base: RunSet, new: RunSet) -> str:
+    return (
+        f"{len(new.errors)} of {many(new.attempts, 'new run')} ended with an error, and {len(base.errors)} of the base."
+    )
+
+
+def _label(entry: Judgement) -> str:
+    """Return an objective's label with its own percentile, even if a run with few samples judged the maximum."""
+    percentile = re.search(r"-(p\d+)\b", entry["id"])
+    return re.sub(r"\bmax\b", percentile[1], entry["label"]) if percentile else entry["label"]

@@ -1,0 +1,140 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The state of the newest runs, which decides the gate of a history. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime
+import itertools
+import math
+import statistics
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+
+from . import wording
+from .groups import Change, Group, offset
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from .folder import Runs
+
+SAME_NIGHT = datetime.timedelta(hours=12)  # a group is current if it has a run this close to the newest run
+ACCEPTED_AFTER = 30  # a regression that has lasted for more runs is the new normal
+FEWEST_EARLIER, MOST_EARLIER = 5, 20  # the number of earlier runs that the newest runs are compared with
+# A value is far off if it is this many standard deviations from the earlier median, and this much worse than the worst
+# earlier value. For several values in a row, the second worst counts.
+_FAR_DEVIATIONS, _FAR_FACTOR = 5, 1.25
+_ALWAYS_UNUSUAL = 3  # times the earlier median; without this cap, one bad week would hide the next
+
+
+@dataclasses.dataclass(frozen=True)
+class State:
+    """``problems`` has a sentence for each reason why the gate is closed. ``sentence`` sums up the state."""
+
+    problems: list[str]
+    sentence: str
+
+    @property
+    def green(self) -> bool:
+        return not self.problems
+
+
+def state(runs: Runs, groups: Sequence[Group]) -> State:
+    """Return the state of the newest runs. There must be at least one finished run."""
+    newest = max((*runs.records, *runs.broken), key=lambda one: (one.started, one.id))
+    current = [group for group in groups if newest.started - group.runs[-1].started < SAME_NIGHT]
+    problems = list(_unfinished(runs, newest))
+    for group in current:
+        load = f"{group.runs[-1].scenario} (group {group.id}): " if len(current) > 1 else ""
+        problems += [load + text for text in (*_failed(group.runs), *_regressions(group))]
+    if problems:
+        return State(problems, " ".join(problems[:3]))
+    if any(len(group.runs) <= FEWEST_EARLIER for group in current):
+        return State(
+            [], f"Run {newest.id} passed. Finding a regression needs {FEWEST_EARLIER} earlier comparable runs."
+        )
+    return State([], f"Run {newest.id} passed, and shows no regression.")
+
+
+def _unfinished(runs: Runs, newest: Record) -> Iterator[str]:
+    """Report the runs that broke off, unless the same load test has finished since."""
+    finished = {(one.scenario, one.scale): one.started for one in runs.records}
+    for one in sorted(runs.broken, key=lambda run: run.started, reverse=True):
+        last = finished.get((one.scenario, one.scale))
+        if newest.started - one.started < SAME_NIGHT and (last is None or last <= one.started):
+            yield f"Run {one.id} broke off: {one.summary.rstrip('.')}."
+    if lost := [name for name in runs.lost if name[:15] > f"{newest.started:%Y%m%d-%H%M%S}"]:
+        yield f"Run {lost[-1]} has no usable results."
+
+
+def _failed(runs: Sequence[Record]) -> Iterator[str]:
+    if failed := list(itertools.takewhile(lambda one: not one.green, reversed(runs))):
+        which = f"The newest {len(failed)} runs, from {failed[-1].id} on," if failed[1:] else f"Run {failed[0].id}"
+        yield f"{which} failed ({failed[0].summary.rstrip('.')})."
+
+
+def _regressions(group: Group) -> Iterator[str]:
+    lacking = []
+    for measure in measures_of(group.runs):
+        if measure == GAUGE:
+            continue
+        if measure not in group.runs[-1].readings:
+            lacking += [measure.label] * _vanished(measure, group.runs)
+            continue
+        runs = [run for run in group.runs if measure in run.readings]
+        changes = (one for one in group.changes if one.measure == measure and _persists(one, runs))
+        if change := next(changes, None):
+            yield f"{measure.label} since run {change.run.id}: {wording.levels(change)}, {wording.size(change)}."
+        elif text := _far_off(measure, [run.readings[measure] for run in runs]):
+            yield text
+    if lacking:
+        yield f"Run {group.runs[-1].id} lacks values that earlier runs have: {some(lacking)}."
+
+
+def _enough(measure: Measure, count: int) -> bool:
+    """Return whether ``count`` bad runs in a row are a problem. Tail latencies, for example, have single outliers."""
+    return count >= (1 if measure.primary else 2)
+
+
+def _vanished(measure: Measure, runs: Sequence[Record]) -> bool:
+    has = [measure in run.readings for run in reversed(runs)]
+    count = has.index(True)
+    earlier = has[count : count + MOST_EARLIER]
+    return _enough(measure, count) and count <= ACCEPTED_AFTER and len(earlier) >= FEWEST_EARLIER and all(earlier)
+
+
+def _persists(change: Change, runs: Sequence[Record]) -> bool:
+    """Return whether a change point is a recent regression, of which the newest three runs still show half."""
+    recent = runs[-ACCEPTED_AFTER:]
+    if not change.worse or all(run is not change.run for run in recent):
+        return False
+    shift = change.after - change.before
+    scale = max(abs(change.before), change.measure.limit * change.measure.signed)
+    now = statistics.median(run.readings[change.measure] for run in recent[-3:])
+    return abs(shift) >= scale * THRESHOLD / 100 and (now - change.before) / shift >= 0.5
+
+
+def _far_off(measure: Measure, values: Sequence[float]) -> str:
+    """Describe the newest values if they are all far worse than those before. A change point needs more runs."""
+    added, sign = offset(measure, values), -1 if measure.higher_is_better else 1
+    badness = [sign * math.log(value + added) for value in values]
+    for count in range(min(ACCEPTED_AFTER, len(values) - FEWEST_EARLIER), 0, -1):
+        earlier = sorted(badness[:-count][-MOST_EARLIER:])
+        middle = statistics.median(earlier)
+        deviation = 1.48 * statistics.median(abs(one - middle) for one in earlier)
+        unusual = min(earlier[-1 if count == 1 else -2] + math.log(_FAR_FACTOR), middle + math.log(_ALWAYS_UNUSUAL))
+        edge = max(middle + _FAR_DEVIATIONS * deviation, unusual)
+        if _enough(measure, count) and min(badness[-count:]) > edge:
+            parts = values[:-count][-MOST_EARLIER:], values[-count:]
+            before, now = (quantity(statistics.median(part), measure.unit) for part in parts)
+            newest = many(count, "run") if count > 1 else "run"
+            return f"{measure.label} is {now} in the newest {newest}, and was {before} before."
+    return ""
