@@ -39,7 +39,7 @@ options:
     choices: [top, cum, packages, list, peek, stacks]
     default: top
   function:
-    description: A regular expression for the functions that V(list) and V(peek) show.
+    description: A regular expression for the functions that V(list) and V(peek) show, or whose V(stacks) to show.
     type: str
     default: ""
   base:

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import re
@@ -42,3 +43,13 @@ def collection_version() -> str:
     except OSError:
         return ""
     return found[1] if found else ""
+
+
+def make_private(file: Path) -> None:
+    """Let only the user read a file. Under sudo, give it and its folder to the user who called sudo."""
+    file.chmod(0o600)
+    caller = os.environ.get("SUDO_UID", "")
+    if caller.isdigit() and os.geteuid() == 0:
+        for path in (file, file.parent):
+            with contextlib.suppress(OSError):  # such as on NFS, or for a uid that the container does not map
+                os.chown(path, int(caller), -1, follow_symlinks=False)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shlex
 from collections.abc import Iterator
 
@@ -23,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from .evidence import Evidence, Finding
 
 SLOW_SYNC = 10.0  # ms; etcd, which also commits through Raft and bbolt, sets this limit for its disks
-SLOW_APPLY = 20.0  # ms; applying an entry takes two syncs
+SLOW_APPLY = 30.0  # ms; applying an entry takes two syncs
 SLOW_ROUND_TRIP = 10.0  # ms; a commit waits for one round trip, and Warren commits one record at a time
 FULL = 64.0  # MB
 BUSY = 0.5  # cores; the CPU use of a process that needs less does not explain a miss
@@ -37,7 +38,7 @@ _STATES = {
     "disk": "waiting for the disk",
     "blocked": "waiting for a channel, timer or socket",
 }
-_RPCS = {"reads": "ListServices", "creates": "CreateService"}
+_RPCS = {"reads": "ListServices", "creates": "CreateService", "cleanup": "DeleteService"}
 
 
 def disk(evidence: Evidence) -> Iterator[Finding]:
@@ -78,7 +79,8 @@ def _commit_time(manager: Measurements) -> str:
 def sites(evidence: Evidence) -> Iterator[Finding]:
     """Report the places in Warren's code that explain a miss, the best supported first.
 
-    The id is ``cause-<families>-<kind>``, with the families of objectives that the site explains joined by ``+``.
+    The id is ``cause-<families>-<kind>-<state>``, with the families of objectives that the site explains joined by
+    ``+``. Only goroutine dumps have a state, which is that of the holder if there is one.
     """
     missed = {causes.family({"id": name}) for name in evidence.missed}
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
@@ -98,7 +100,8 @@ def sites(evidence: Evidence) -> Iterator[Finding]:
         if site.get("state") == "running" and ("cpu", site["function"], None) in best:
             continue
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
-        name = f"cause-{'+'.join(sorted(families))}-{site['kind']}"
+        state = text_at(site, "holder.state") or text_at(site, "state")
+        name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
         yield Finding(name, severity, _sentence(site), _command(site))
     for error in texts_at(evidence.measurements, "capture_errors")[:MOST_CAUSES] if missed else ():
         yield Finding("capture-failed", "note", error)
@@ -120,15 +123,24 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
         # A scheduler that is mostly idle explains only its own latency: its timer is too slow.
         idle = 0.3 * share if "scheduler-latency" in evidence.missed and share > 0.8 else 0.0
         return idle if state == "blocked" else share * (0.2 if state == "running" else 1.0)
+    if kind == "worker" and family == "containers":
+        return share * min(1.0, total) * (0.1 if state == "running" else 1.0)
     if kind != "calls":
         return 0.0
     timed = {*tree_at(evidence.measurements, "latency.mix"), *tree_at(evidence.measurements, "throughput.mix")}
     if family == "containers":  # the workers' calls count if one is in progress nearly all the time
-        return 0.9 * share if total >= 0.8 and site.get("rpc") not in timed and state != "running" else 0.0
+        constant = total >= 0.8 and site.get("rpc") not in timed and state != "running"
+        return 0.9 * share if constant and _is_held_up(evidence) else 0.0
     if site.get("rpc") not in (timed if family == "calls" else {_RPCS.get(family)}):
         return 0.0
     # For calls that are running, a CPU profile is the better evidence.
     return share * (0.1 if state == "running" else 1.1)
+
+
+def _is_held_up(evidence: Evidence) -> bool:
+    """Return whether containers did not start, or the scheduler had to wait for commits or locks."""
+    states = {site.get("state") for site in evidence.table("sites") if site["kind"] == "scheduler"}
+    return "containers-running" in evidence.missed or bool(states & {"raft", "lock"})
 
 
 def _sentence(site: Measurements) -> str:
@@ -143,9 +155,12 @@ def _sentence(site: Measurements) -> str:
     sentence = f"{share} of the {site.get('rpc')} calls in progress on {process} were {state} in {where}"
     if site["kind"] == "scheduler":
         sentence = f"In {share} of the samples, the scheduler of {process} was {state} in {where}"
+    elif site["kind"] == "worker":
+        sentence = f"{share} of the active goroutines of {process} were {state} in {where}"
     if holder := tree_at(site, "holder"):
         doing = _STATES.get(text_at(holder, "state"), "")
-        sentence += f". The likely holder is {texts_at(holder, 'frames')[0]}, which was {doing}"
+        role = "Commits wait for" if site.get("state") == "raft" else "The likely holder is"
+        sentence += f". {role} {texts_at(holder, 'frames')[0]}, which was {doing}"
         sentence += "".join(f", called by {frame}" for frame in texts_at(holder, "frames")[1:2])
     return sentence
 
@@ -157,10 +172,18 @@ def _where(site: Measurements) -> str:
 
 def _command(site: Measurements) -> str:
     """Return the next step: our command that shows the site's lines or stacks."""
-    options = {"file": text_at(site, "profile"), "view": "stacks"}
-    if site["kind"] in ("cpu", "heap"):
-        options |= {"view": "list", "function": text_at(site, "function").rpartition(".")[2].partition("[")[0]}
+    frame = (texts_at(site, "holder.frames") or texts_at(site, "frames"))[0]
+    function = _pattern(frame.rpartition(" (")[0])
+    view = "list" if site["kind"] in ("cpu", "heap") else "stacks"
+    options = {"file": text_at(site, "profile"), "view": view, "function": function}
     words = ["ansible-playbook", "warren.load.profile_view"]
     for name, value in options.items():
         words += ["-e", f"{name}={value}" if shlex.quote(value) == value else json.dumps({name: value})]
     return f"See the {'stacks' if options['view'] == 'stacks' else 'lines'}: {shlex.join(words)}"
+
+
+def _pattern(function: str) -> str:
+    """Return a regular expression for a function that needs no quotes, such as ``Server..List`` for a method."""
+    if "[" in function:  # it has type parameters
+        return re.sub(r"\[.*\]", "", function).rpartition(".")[2]
+    return re.sub(r"\W", ".", function.rpartition("(*")[2])

@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import LARGEST, LEAKS
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
@@ -43,7 +44,7 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
                 if site["function"]:
                     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
                     write_whole(path, content)
-                    path.chmod(0o600)
+                    make_private(path)
                 profile = shown(path.absolute()) if site["function"] else ""
                 rows.append(
                     untrusted.clean({**site, "process": process, "families": reason.split("+"), "profile": profile})

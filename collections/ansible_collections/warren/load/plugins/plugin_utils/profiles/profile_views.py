@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
     ProfileError,
     ValueType,
     difference,
+    matching,
     pruned,
 )
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import read
@@ -223,6 +224,9 @@ def _peek_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
 def _stacks_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
     stacks = _Intervals(bars, views.whole)
     groups = views.by_stack(profile, question.sample_type)
+    if question.function:
+        wanted = matching(question.function, {frame.function for group in groups for frame in group.stack})
+        groups = [group for group in groups if any(frame.function in wanted for frame in group.stack)]
     rows: list[Measurements] = [
         {
             "value": group.value,

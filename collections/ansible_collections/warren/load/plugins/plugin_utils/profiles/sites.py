@@ -19,6 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import F
 
 OWN = re.compile(r"[\w./-]+/warren/(cmd|pkg|internal)/|main\.")
 HANDLER = re.compile(r"\._\w+API_(\w+)_Handler")  # gRPC's generated entry point of an RPC
+APPLIER = re.compile(r"raft\.\(\*Raft\)\.runFSM")  # the goroutine that applies commits to the database
 FORWARDING = ("storage", "manager")  # packages that mostly pass calls on, so that their caller says more
 CLOSURE = re.compile(r"(\.(func|gowrap|deferwrap)?\d+|-range\d+)+$")
 RUNNING, SLEEPING, LOCK, RAFT, DISK, IDLE = "running", "sleeping", "lock", "raft", "disk", "blocked"
@@ -39,7 +40,7 @@ MOST_RPCS = 6
 
 
 class Holder(t.TypedDict):
-    """The goroutine that was active whenever calls waited for a lock."""
+    """The goroutine that others waited for: the holder of a lock, or the one that applies Raft's commits."""
 
     frames: list[str]
     state: str
@@ -49,7 +50,7 @@ class Holder(t.TypedDict):
 class Site(t.TypedDict):
     """A function that accounts for ``share`` percent of a profile, or of an RPC's calls in progress."""
 
-    kind: str  # cpu, heap, goroutines, calls, scheduler or disk
+    kind: str  # cpu, heap, goroutines, calls, scheduler, worker or disk
     function: str
     frames: list[str]  # the function and up to two callers, as "name (file:line)"
     share: float
@@ -64,6 +65,7 @@ class _Stack(t.NamedTuple):
     own: tuple[Frame, ...]  # Warren's frames, innermost first, up to the RPC's handler
     rpc: str
     state: str
+    applies: bool
 
     @property
     def function(self) -> str:
@@ -94,7 +96,7 @@ def of_leak(dump: Profile) -> list[Site]:
 
 
 def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
-    """Yield where each RPC's calls were, where the scheduler was, and how often a goroutine was syncing the disk."""
+    """Yield where each RPC's calls were, where the scheduler or a worker was, and how often the disk was syncing."""
     dumps = [_stacks(profile) for profile in profiles]
     calls = Counter[str]()
     for dump in dumps:
@@ -106,6 +108,7 @@ def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
             site["rpc"] = rpc
             yield site
     yield from _usual_place("scheduler", dumps, lambda stack: not stack.rpc and _in_package(stack, "scheduler"))
+    yield from _usual_place("worker", dumps, lambda stack: stack.state != IDLE and _in_package(stack, "worker"))
     syncing = sum(any(stack.state == DISK for stack in dump) for dump in dumps)
     if syncing >= LEAST_GOROUTINES:
         yield {"kind": DISK, "function": "", "frames": [], "share": _percent(syncing, len(dumps)), "total": len(dumps)}
@@ -123,12 +126,26 @@ def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable
     counts = [sum(dump[stack] for stack in top) for dump in dumps]
     site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
     site["state"], site["dump"] = next(iter(top)).state, counts.index(max(counts))
-    if site["state"] == LOCK and (holder := _holder(dumps, counts)):
+    holder = None
+    if site["state"] == RAFT:
+        holder = _applier([dump for dump, count in zip(dumps, counts, strict=True) if count])
+    elif site["state"] == LOCK or (site["state"], kind) == (IDLE, "calls"):  # a channel can serve as a lock
+        holder = _holder(dumps, counts, next(iter(top)).key)
+    if holder:
         site["holder"] = holder
     yield site
 
 
-def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int]) -> Holder | None:
+def _applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
+    """Return where the goroutine that applies commits mostly was, unless it was syncing the disk, as it should."""
+    stacks = Counter(stack for dump in dumps for stack in dump if stack.applies and stack.own and stack.state != DISK)
+    group = next(iter(_grouped(stacks, lambda stack: stack.key)), None)
+    if group is None or group.total() < len(dumps) / 2:
+        return None
+    return {"frames": _frames(group), "state": next(iter(group)).state, "share": _percent(group.total(), len(dumps))}
+
+
+def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: tuple[str, str]) -> Holder | None:
     """Return the likely holder of a lock: the goroutine that is there when others wait for it, and not otherwise."""
     locked = [dump for dump, count in zip(dumps, waiting, strict=True) if count]
     free = [dump for dump, count in zip(dumps, waiting, strict=True) if not count]
@@ -142,7 +159,7 @@ def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int]) -> Holder 
     for dump in locked:
         candidates.update({stack: count for stack, count in dump.items() if stack.own and stack.state not in passive})
     groups = {next(iter(group)).key: group for group in _grouped(candidates, lambda stack: stack.key)}
-    contrast = {key: presence(key, locked) - presence(key, free) for key in groups}
+    contrast = {key: presence(key, locked) - presence(key, free) for key in groups if key != waiters}
     best = max(contrast, key=contrast.__getitem__, default=None)
     if best is None or contrast[best] < 0.5:
         return None
@@ -192,8 +209,9 @@ def _stacks(profile: Profile, sample_type: str = "") -> Counter[_Stack]:
 def _stack(frames: Iterable[Frame]) -> _Stack:
     own: list[Frame] = []
     inside: list[str] = []
-    rpc = ""
+    rpc, applies = "", False
     for frame in frames:
+        applies = applies or bool(APPLIER.search(frame.function))
         if handler := HANDLER.search(frame.function):
             rpc = handler[1]
             break
@@ -202,7 +220,7 @@ def _stack(frames: Iterable[Frame]) -> _Stack:
         elif not own:
             inside.append(frame.function)
     state = next((state for state, pattern in STATES if any(map(pattern.match, inside))), RUNNING)
-    return _Stack(tuple(own), rpc, state)
+    return _Stack(tuple(own), rpc, state, applies)
 
 
 def _name(frame: Frame) -> str:

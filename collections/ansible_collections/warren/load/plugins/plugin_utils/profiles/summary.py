@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof import flame, re
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, without
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line, clean, wrapped
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -102,7 +103,7 @@ def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], lis
                 if row["profile"] in ("mutex", "block") and not profile.samples:
                     continue
                 write_whole(folder / member.name, content)
-                (folder / member.name).chmod(0o600)
+                make_private(folder / member.name)
                 kept.append({**row, "top": top})
     except tarfile.TarError as error:
         raise OSError(f"the archive of the profiles is damaged ({error})") from error

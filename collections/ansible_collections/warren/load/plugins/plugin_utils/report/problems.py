@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import shlex
 import typing as t
 from collections import Counter
 
@@ -56,6 +57,9 @@ _WAIT_FOR_COMMITS = {
     "rollout",
     "cleanup",
 }  # the families that slow hardware explains
+# The ends of the ids of sites that slow hardware explains, and of sites that a busy host does not explain.
+_WAITS_FOR_HARDWARE, _WAITS_IN_CODE = ("-raft", "-disk"), ("-sleeping",)
+_CLEANUP = "ansible-playbook warren.load.cleanup"
 _NEXT_STEPS = {
     "invalid": "Run again on an idle host, or give the generator a host of its own.",
     "inconclusive": (
@@ -71,7 +75,14 @@ def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem,
     # Each problem keeps its first step before any problem keeps its second.
     steps = sorted((place, index) for index, one in enumerate(found) for place in range(len(one.next_steps)))
     kept = Counter(index for _place, index in steps[:MOST_STEPS])
-    return tuple(dataclasses.replace(one, next_steps=one.next_steps[: kept[index]]) for index, one in enumerate(found))
+    inventories = document["run"]["command"]["inventory"] if "command" in document["run"] else ()
+    cleanup = " ".join([_CLEANUP, *(f"-i {shlex.quote(name)}" for name in inventories)])
+    return tuple(
+        dataclasses.replace(
+            one, next_steps=tuple(step.replace(_CLEANUP, cleanup) for step in one.next_steps[: kept[index]])
+        )
+        for index, one in enumerate(found)
+    )
 
 
 def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
@@ -143,7 +154,7 @@ def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> l
     commits = families & _WAIT_FOR_COMMITS or any(entry["id"].startswith("write-latency") for entry in group)
     hardware = [one for one in findings if one.id in SLOW_HARDWARE and commits]
     sites = [one for one in findings if one.id.startswith("cause-") and families & set(one.id.split("-")[1].split("+"))]
-    return hardware + sites
+    return hardware + sites if all(one.id.endswith(_WAITS_FOR_HARDWARE) for one in sites[:1]) else sites + hardware
 
 
 def _merged(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
@@ -172,12 +183,13 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
     named = _causes_of(group, findings)
     sentences = [one.sentence for one in named]
     # A busy host leads only if it is the reason for the verdict.
-    evidence = [*evidence, *sentences] if verdict == "invalid" else [*sentences, *evidence]
+    in_code = bool(named) and named[0].id.endswith(_WAITS_IN_CODE)
+    evidence = [*evidence, *sentences] if verdict == "invalid" and not in_code else [*sentences, *evidence]
     if not evidence and cause.get("shown"):
         evidence.append(f"Measured {cause['shown']}.")
     if verdict != "fail":
         advice = (PHASES[name].undecided_advice for name in families if name in PHASES)
-        steps = [next(filter(None, advice), _NEXT_STEPS[verdict])]
+        steps = [*(one.because for one in named[:1] if in_code), next(filter(None, advice), _NEXT_STEPS[verdict])]
     else:
         steps = [one.because for one in named[:1] if one.id in SLOW_HARDWARE] or [one.because for one in named[:2]]
         steps = list(dict.fromkeys(steps or cause["advice"]))

@@ -937,7 +937,7 @@
   timed: false
   if_missing: the run was not cleaned up
   advice: &leftovers
-    - "If the cluster still runs, remove the leftovers with this run's inventory: ansible-playbook warren.load.cleanup"
+    - "If the cluster still runs, remove the leftovers: ansible-playbook warren.load.cleanup"
 
 - id: left-on-hosts
   label: Left on hosts

@@ -92,7 +92,7 @@ def test_the_command_keeps_a_path_with_spaces_whole(small):
     miss(small, "api-latency-p50")
     (problem,) = report(small, [site("api.(*Server).Slow", kind="cpu", profile="my results/a.pb.gz")]).problems
     assert shlex.split(problem.next_steps[0].partition(": ")[2])[2:] == [
-        *("-e", '{"file": "my results/a.pb.gz"}', "-e", "view=list", "-e", "function=Slow")
+        *("-e", '{"file": "my results/a.pb.gz"}', "-e", "view=list", "-e", "function=Server..Slow")
     ]
 
 
@@ -153,3 +153,35 @@ def test_a_busy_function_is_named_once(small):
     running = site(**SLEEP | {"state": "running"}, families=["calls", "reads"])
     (problem,) = report(small, [site(kind="cpu"), running]).problems
     assert sum("api.slow" in text for text in problem.evidence) == 1
+
+
+def test_a_slow_disk_does_not_hide_a_sleep(small):
+    miss(small, "scheduler-latency")
+    sleeping = site(kind="scheduler", state="sleeping", families=["containers"])
+    (problem,) = report(small, [sleeping], disk={"sync_p50": 11.0}).problems
+    assert "api.slow" in problem.evidence[0]
+    assert problem.next_steps[0].endswith("-e view=stacks -e function=api.slow")
+
+
+def test_ordinary_heartbeats_do_not_displace_a_slow_timer(small):
+    miss(small, "scheduler-latency")
+    idle = site("scheduler.run", ["containers"], kind="scheduler", state="blocked")
+    beating = site(families=["containers"], kind="calls", rpc="Heartbeat", state="raft")
+    assert "scheduler.run" in top(report(small, [idle, beating]))
+
+
+def test_a_sleep_leads_even_on_a_busy_host(small):
+    miss(small, "api-latency-p50", "invalid")
+    next(row for row in small["judgement"]["judgements"] if row["id"] == "api-latency-p50")["note"] = "a busy host"
+    (problem,) = report(small, [site("api.Pad[go.shape.[]uint8]", **SLEEP)]).problems
+    assert "were sleeping in api.Pad" in problem.evidence[0]
+    assert problem.next_steps[0].endswith("function=Pad")
+
+
+def test_the_cleanup_command_has_the_run_s_inventory(small):
+    miss(small, "no-leftover")
+    next(row for row in small["judgement"]["judgements"] if row["id"] == "no-leftover")["advice"] = [
+        "Remove them: ansible-playbook warren.load.cleanup"
+    ]
+    small["run"]["command"] = {"inventory": ["my hosts.yml"], "playbooks": ["load.yml"], "settings": {}}
+    assert report(small).problems[0].next_steps[0].endswith("warren.load.cleanup -i 'my hosts.yml'")

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import gzip
 import io
+import os
 import tarfile
 
 import pytest
@@ -20,6 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
     totals,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured, sites
+from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_views import Question, answer
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 
 MB = 1 << 20
@@ -140,3 +142,39 @@ def test_a_damaged_archive_is_an_os_error(tmp_path):
     (tmp_path / "captures.tar").write_bytes(b"not an archive")
     with pytest.raises(OSError, match="damaged"):
         captured.analyze(tmp_path / "captures.tar", tmp_path)
+
+
+@pytest.mark.parametrize(("inside", "named"), [((PARKED, "time.Sleep"), True), (("syscall.Fdatasync",), False)])
+def test_a_slow_state_machine_is_named_unless_it_syncs(inside, named):
+    committing = (PARKED, "github.com/hashicorp/raft.(*deferError).Error", *LIST)
+    applying = (*inside, f"{PKG}manager.(*FSM).Apply", "github.com/hashicorp/raft.(*Raft).runFSM")
+    site = next(sites.of_dumps([dump(committing, applying)] * 3))
+    assert site.get("holder", {}).get("frames") == (["manager.(*FSM).Apply (file.go:12)"] if named else None)
+
+
+def test_the_holder_of_a_channel_is_named():
+    waiting = (PARKED, "runtime.chansend", *LIST)
+    site = next(sites.of_dumps([dump(TICKING), *[dump(waiting, HOLDING)] * 3]))
+    assert site["holder"]["frames"][0].startswith("scheduler.(*Scheduler).pass")
+
+
+def test_a_worker_s_active_goroutines_have_a_site():
+    starting, idle = (PARKED, "time.Sleep", f"{PKG}worker.(*Worker).start"), (PARKED, f"{PKG}worker.(*Worker).monitor")
+    (site,) = sites.of_dumps([dump(starting, idle, idle)] * 3)
+    assert (site["kind"], site["function"], site["share"]) == ("worker", "worker.(*Worker).start", 100.0)
+
+
+def test_the_stacks_of_one_function_are_shown(tmp_path):
+    (tmp_path / "dump.pb.gz").write_bytes(made.encoded(dump(TICKING, TICKING, LOCKED)))
+    _lines, (row,) = answer(Question(str(tmp_path / "dump.pb.gz"), "stacks", "List"))
+    assert row["stack"][1]["function"] == "sync.(*Mutex).Lock"
+
+
+def test_under_sudo_the_caller_can_read_the_profiles(tmp_path, monkeypatch):
+    owners = {}
+    monkeypatch.setenv("SUDO_UID", "1234")
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(os, "chown", lambda path, uid, *_group, **_options: owners.update({path.name: uid}))
+    members = {"captures/m/memory-1/heap.pb.gz": made.encoded(heap({LIST: MB}))}
+    captured.analyze(archive(tmp_path, members), tmp_path / "profiles")
+    assert owners == {"profiles": 1234, "m-memory-1-heap.pb.gz": 1234}
