@@ -14,7 +14,7 @@ DOCUMENTATION:
       required: true
     probe:
       description: >-
-        RV(warren.load.probe#module:measurements). This is the result of the outage probes. If it is omitted, outages
+        RV(warren.load.probe#module:measurements). This is the result of the outage polls. If it is omitted, outages
         are not reported.
       type: dict
     hosts:
@@ -37,14 +37,14 @@ DOCUMENTATION:
 EXAMPLES: |
   - name: How long was there no leader
     ansible.builtin.debug:
-      msg: "{{ (undone.faults | warren.load.failover(probed.measurements)).failover.election }}"
+      msg: "{{ (undone.faults | warren.load.failover(polled.measurements)).failover.election }}"
 
 RETURN:
   _value:
     description:
       - C(faults.faults) lists the faults with C(start) and C(end) as Unix times of the generator, and their
         C(uncertainty) in seconds.
-      - C(failover) is present if a manager was hit and probed. C(was) is the old leader, and C(leader) the new one.
+      - C(failover) is present if a manager was hit and polled. C(was) is the old leader, and C(leader) the new one.
         C(election) is the time until another manager named a new leader, and C(first_write) the time until the new
         leader acknowledged a write.
       - In C(failover), C(write_outage) is the outage that the fault caused, and C(later_outage) the longest one after

@@ -45,7 +45,7 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description:
-    - The result of the audit.
+    - The result of the write check.
     - C(broken) is the number of violations. It is the sum of C(lost), C(doubled), C(resurrected) and C(unasked).
       C(lost) counts acknowledged services whose id the leader does not list, and C(doubled) counts services that exist
       more than once. C(resurrected) counts services that exist although their create was refused. C(unasked) counts

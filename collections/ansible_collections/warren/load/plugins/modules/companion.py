@@ -44,9 +44,9 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Add a host for the probes
+- name: Add a host for the outage polls
   warren.load.companion:
-    name: probes
+    name: polls
     groups: [generators]
   no_log: true
 """
@@ -56,5 +56,5 @@ add_host:
   description: The name, groups and variables of the new host.
   returned: success
   type: dict
-  sample: {host_name: probes, groups: [generators], host_vars: {ansible_host: 10.0.0.9}}
+  sample: {host_name: polls, groups: [generators], host_vars: {ansible_host: 10.0.0.9}}
 """

@@ -27,16 +27,16 @@ extends_documentation_fragment:
   - warren.load.run
 options:
   seconds:
-    description: How long to probe, in seconds.
+    description: How long to poll, in seconds.
     type: float
     required: true
   rate:
     description: >-
-      How many probes of each kind (write, read and leader lookup) each manager receives per second. The minimum is 10.
+      How many polls of each kind (write, read and leader lookup) each manager receives per second. The minimum is 10.
     type: float
     default: 20.0
   timeout:
-    description: Timeout of a probe in seconds.
+    description: Timeout of a poll in seconds.
     type: float
     default: 1.0
   least_outage:
@@ -68,8 +68,8 @@ RETURN = r"""
 measurements:
   description:
     - Times are Unix times by the generator's clock.
-    - C(resolution) is the longest gap between two probes of one kind to one manager. Each outage has the key C(within),
-      which is its precision in seconds. The precision is the longest gap between probes around the outage.
+    - C(resolution) is the longest gap between two polls of one kind to one manager. Each outage has the key C(within),
+      which is its precision in seconds. The precision is the longest gap between polls around the outage.
     - C(longest_outage) runs from the last answer before the outage to the first answer after it. The lower bound of
       C(longest_outage) is that duration minus twice the precision.
     - Periods in which the generator sent nothing are not outages. If an outage was still going on when the phase ended,

@@ -3,13 +3,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Scale the services of a run, and time how long they take to converge."""
+"""Resize the services of a run, and time how long they take to converge."""
 
 from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: scale
-short_description: Scale the services of a run and time their convergence
+short_description: Resize the services of a run and time their convergence
 version_added: 0.2.0
 author: warren.load contributors (@warren-load)
 description:
@@ -42,7 +42,7 @@ options:
 """
 
 EXAMPLES = r"""
-- name: Scale every service to 10 replicas
+- name: Resize every service to 10 replicas
   warren.load.scale:
     managers:
       - {name: manager-1, api_address: 10.0.0.1:8080, raft_address: 10.0.0.1:7946}

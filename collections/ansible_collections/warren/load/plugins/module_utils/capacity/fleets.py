@@ -67,7 +67,7 @@ class Fleets:
         return any(node_id in one.node_ids for one in self._added)
 
     async def resize(self, count: int, manager: str) -> None:
-        """Scale the added workers to ``count``. The newest stop first, and new workers register with ``manager``."""
+        """Run ``count`` added workers. The newest stop first, and new workers register with ``manager``."""
         while self.added > count:
             await self._stop(self._added.pop())
         while self.added < count:

@@ -67,8 +67,8 @@ class Load:
 
     async def resize(self, shape: Shape, reporter: Reporter) -> str:
         """Change the load to ``shape`` without waiting for containers. Return an error message if creates failed."""
-        # To change the replica count, recreate the services instead of scaling them.
-        # Warren puts added replicas on other nodes, so scaling would make placement depend on the sizes tried before.
+        # To change the replica count, recreate the services instead of resizing them.
+        # Warren puts added replicas on other nodes, so resizing would make placement depend on the sizes tried before.
         kept = list(self.replicas)[: shape.services if shape.replicas == self._replicas_per_service else 0]
         if len(kept) < len(self.replicas):
             self.replicas = {name: self.replicas[name] for name in kept}

@@ -52,7 +52,7 @@ class Write:
 
 @dataclasses.dataclass(frozen=True)
 class WriteAudit:
-    """The result of a write audit: counts by outcome, and the names of the affected services by kind of defect."""
+    """The result of a write check: counts by outcome, and the names of the affected services by kind of defect."""
 
     acknowledged: int
     refused: int
@@ -67,7 +67,7 @@ class WriteAudit:
 
     @property
     def kept(self) -> bool:
-        """Whether the audit found no lost, duplicated, resurrected or unrequested service."""
+        """Whether the check found no lost, duplicated, resurrected or unrequested service."""
         return not (self.lost or self.doubled or self.resurrected or self.unasked)
 
 
@@ -124,7 +124,7 @@ def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: 
 
 
 def measurements(found: WriteAudit) -> dict[str, t.Any]:
-    """Format the audit as ``measurements.audit_writes``: counts, and example service names for each kind of defect."""
+    """Format the check as ``measurements.audit_writes``: counts, and example service names for each kind of defect."""
     defects = {name: getattr(found, name) for name in ("lost", "doubled", "resurrected", "unasked")}
     named = {**defects, "resent_doubled": found.resent_doubled}
     return {

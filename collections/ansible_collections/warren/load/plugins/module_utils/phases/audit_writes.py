@@ -40,7 +40,7 @@ SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``run_id`` selects the run whose creates are audited. Its journal is in the phase's run directory."""
+    """``run_id`` selects the run whose creates are checked. Its journal is in the phase's run directory."""
 
     run_id: str
 

@@ -232,7 +232,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     for service in services:
         if options.owns(service.name):
             wanted.setdefault(service.name, _ExpectedService(service.replicas))
-            # A service that was scaled or updated has containers that cannot be timed from its creation.
+            # A service that was resized or updated has containers that cannot be timed from its creation.
             if service.id in rolled_out:
                 wanted[service.name] = _ExpectedService(rolled_out[service.id])
             stamps[service.name] = nanoseconds(service.created_at)

@@ -68,7 +68,7 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
 
     A row has the service's ``id`` and ``replicas``, its container ``ids``, the times at which its create was ``sent``
     and it was ``deleted``, and ``running``: a (time, count) pair for each change in the number of running containers. A
-    scaled or updated service also has ``rollouts``, as [began, converged, replicas], and may have ``retired``, the
+    resized or updated service also has ``rollouts``, as [began, converged, replicas], and may have ``retired``, the
     containers that the rollouts stopped. A probe service has ``probe``. Times are Unix times, or None if unknown.
     """
     sent: dict[str, ServiceRow] = {}  # the services whose create was sent, by name

@@ -42,9 +42,9 @@ class Target:
     original: frozenset[str] = frozenset()  # the containers that were available before the request
     available: frozenset[str] = frozenset()
     starting: frozenset[str] = frozenset()
-    retired: set[str] = dataclasses.field(default_factory=set)  # containers stopped by the scale or update
+    retired: set[str] = dataclasses.field(default_factory=set)  # containers stopped by the resize or update
     died: set[str] = dataclasses.field(default_factory=set)
-    updated: int = 0  # available replicas that already match the scale or update request
+    updated: int = 0  # available replicas that already match the resize or update request
     stopping: int = 0  # replicas marked for shutdown but still reported as running
     fewest: int = 0
     fewest_bound: int = 0
@@ -53,7 +53,7 @@ class Target:
     converged: tuple[float, float] | None = None  # the times of the two polls between which the service converged
 
     def start(self, records: Iterable[ContainerRecord]) -> None:
-        """Record the service's state before the scale or update request is sent."""
+        """Record the service's state before the resize or update request is sent."""
         self.original = self.available = frozenset(one.id for one in records if is_running(one))
         self.fewest = self.fewest_bound = len(self.original)
 

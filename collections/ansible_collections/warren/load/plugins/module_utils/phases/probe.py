@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Probe every manager many times per second, to find when writes and reads worked and which manager was leader.
+"""Poll every manager many times per second, to find when writes and reads worked and which manager was leader.
 
 Each manager gets three streams of scheduled calls: a no-op write (one Raft commit, which only the leader accepts), a
 local read, and a query for the current leader. An unresponsive connection is dropped and reopened ten times per second,
@@ -48,7 +48,7 @@ if t.TYPE_CHECKING:
 
 WRITE, READ, VIEW = "DeleteSecret", "ListNodes", "GetClusterInfo"
 STREAMS = (WRITE, READ, VIEW)
-COARSEST = 10.0  # minimum probes per second, for a resolution of 100 ms or better
+COARSEST = 10.0  # minimum polls per second, for a resolution of 100 ms or better
 ATTEMPT_EVERY = 0.1  # seconds between connection attempts
 ATTEMPT_LIFE = 1.0  # timeout of a connection attempt, in seconds
 END = "probe-end"  # creating a file with this name in work_dir ends the phase
@@ -58,7 +58,7 @@ COLUMNS = (*engine.COLUMNS, "manager", "method")
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Send ``rate`` probes per second per stream for ``seconds``. ``timeout`` and ``least_outage`` are in seconds."""
+    """Send ``rate`` polls per second per stream for ``seconds``. ``timeout`` and ``least_outage`` are in seconds."""
 
     run_id: str
     seconds: float
@@ -72,13 +72,13 @@ class Options:
         check_positive(seconds=self.seconds, timeout=self.timeout, least_outage=self.least_outage)
         if self.rate < COARSEST:
             raise ValueError(
-                f"rate: {self.rate:g} probes a second cannot detect outages shorter than "
+                f"rate: {self.rate:g} polls a second cannot detect outages shorter than "
                 f"{1000 / max(self.rate, 0.001):.0f} ms; use at least {COARSEST:g} (warren_load_probe_rate)"
             )
         if self.least_outage < 2 / self.rate:
             raise ValueError(
-                f"least_outage: {self.least_outage:g} s is shorter than two probe intervals at {self.rate:g}/s; raise "
-                "least_outage or the probe rate"
+                f"least_outage: {self.least_outage:g} s is shorter than two poll intervals at {self.rate:g}/s; raise "
+                "least_outage or the rate"
             )
 
 
@@ -96,7 +96,7 @@ class Line:
 
     async def __aenter__(self) -> Line:
         self._opening = asyncio.create_task(self._open())
-        with contextlib.suppress(TimeoutError):  # a manager that is already down is still probed
+        with contextlib.suppress(TimeoutError):  # a manager that is already down is still polled
             async with asyncio_compat.timeout(ATTEMPT_LIFE):
                 await asyncio.shield(self._opening)
         return self
@@ -171,9 +171,9 @@ class Views:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Probe the managers until the phase ends, and return the ``probe`` module's measurements."""
+    """Poll the managers until the phase ends, and return the ``probe`` module's measurements."""
     for name in await _unreachable_managers(cluster, reporter):
-        reporter.problems.append(f"{name} did not answer when the probes began, so it was not probed")
+        reporter.problems.append(f"{name} did not answer when the polls began, so it was not polled")
     managers = [manager for name, manager in cluster.managers.items() if name in cluster.resolved]
     views = Views({one.raft_address: one.name for one in cluster.managers.values() if one.raft_address})
     encoded = requests(options.run_id, [])
@@ -198,12 +198,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         figures = LiveFigures()
 
         def progress(done: int) -> None:
-            # Report a total of 0 (unknown), because a concurrent step decides when probing stops.
+            # Report a total of 0 (unknown), because a concurrent step decides when polling stops.
             # The progress text says "refused or failed" because followers refuse every write, which is not an error.
-            text = f"{done} probes of {many(len(managers), 'manager')}{figures.percentiles()}"
-            reporter.progress(done, 0, "probes", f"{text}, {figures.errors} refused or failed")
+            text = f"{done} polls of {many(len(managers), 'manager')}{figures.percentiles()}"
+            reporter.progress(done, 0, "polls", f"{text}, {figures.errors} refused or failed")
 
-        # Stagger the streams evenly, so that no two probes are sent at the same time.
+        # Stagger the streams evenly, so that no two polls are sent at the same time.
         offsets = [index / (options.rate * width) for index in range(rounds * width)]
         table = stack.enter_context(reporter.table(COLUMNS))
         with collected(), Audit() as audit:
@@ -244,15 +244,15 @@ def _measurements(
     parts = {stream: recording.only(lambda index, n=n: index % width == n) for n, stream in enumerate(streams)}  # type: ignore[misc]
     for (_name, method), part in parts.items():
         tally(method, part)
-    probe_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
+    poll_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
     acknowledged = [
         (done, name) for (name, method), part in parts.items() if method == WRITE for done in _success_times(part)
     ]
 
     def summarize_outages(answers: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
-        """Summarize the outages, ignoring any during which the generator was mostly stalled and sent no probes.
+        """Summarize the outages, ignoring any during which the generator was mostly stalled and sent no polls.
 
-        An outage that never ended is kept if it was probed for more than ``least_outage`` seconds. Dropping it would
+        An outage that never ended is kept if it was polled for more than ``least_outage`` seconds. Dropping it would
         make the cluster appear to have recovered.
         """
         known = [
@@ -265,7 +265,7 @@ def _measurements(
             if within < one.seconds(until) / 2
             or (one.end is None and one.seconds(until) - within > options.least_outage)
         ]
-        longest, within = max(found, key=lambda entry: entry[0].seconds(until), default=(None, probe_resolution))
+        longest, within = max(found, key=lambda entry: entry[0].seconds(until), default=(None, poll_resolution))
         seconds = longest.seconds(until) if longest else 0.0
         return {
             "outages": [
@@ -308,7 +308,7 @@ def _measurements(
         "duration": round(until, 3),
         "rate": options.rate,
         "least_outage": options.least_outage,
-        "resolution": number(probe_resolution * 1e3, "ms", len(recording)),
+        "resolution": number(poll_resolution * 1e3, "ms", len(recording)),
         "unsent": recording.unsent,
         "writes": {
             "probes": sum(len(part) for (_name, method), part in parts.items() if method == WRITE),

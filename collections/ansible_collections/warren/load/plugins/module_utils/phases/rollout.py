@@ -37,7 +37,7 @@ REQUEST_TIMEOUT = 30.0
 
 
 class Rollout:
-    """Scales or updates a run's services. Call ``services()``, then ``run()`` with a Target for each service."""
+    """Resizes or updates a run's services. Call ``services()``, then ``run()`` with a Target for each service."""
 
     def __init__(self, cluster: Cluster, run_id: str, interval: float, reporter: Reporter) -> None:
         self._cluster, self._run_id, self._interval, self._reporter = cluster, run_id, interval, reporter

@@ -24,7 +24,7 @@ DOUBLE, INITIAL = "double", "initial"
 MOST = 100_000  # maximum replicas per service
 
 
-def scaled(to: str, current: int, initial: int) -> int:
+def resized(to: str, current: int, initial: int) -> int:
     """Return the replica count that the ``to`` option asks for. Raise ValueError with the allowed values if invalid."""
     if to in (DOUBLE, INITIAL):
         return 2 * current if to == DOUBLE else initial
@@ -47,23 +47,23 @@ class Options:
         check_run_id(self.run_id)
         check_positive(interval=self.interval, stop_timeout=self.stop_timeout)
         try:
-            scaled(self.to, 1, 1)
+            resized(self.to, 1, 1)
         except ValueError as error:
             raise ValueError(f"to: {self.to!r} is invalid; {error}") from None
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Scale every service, and return the ``scale`` module's measurements."""
+    """Resize every service, and return the ``scale`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
     initial = {event.get("service"): event.get("replicas") for event in creates}
     targets = [
-        Target(one.id, one.replicas, scaled(options.to, one.replicas, initial.get(one.name) or one.replicas))
+        Target(one.id, one.replicas, resized(options.to, one.replicas, initial.get(one.name) or one.replicas))
         for one in await rollout.services()
     ]
     if all(one.replicas == one.before for one in targets):
         raise ValueError(
-            f"to: scaling to {options.to} changes no service's number of replicas, so there is nothing to measure"
+            f"to: resizing to {options.to} changes no service's number of replicas, so there is nothing to measure"
         )
     request = message("UpdateServiceRequest")
     return await rollout.run(

@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds outages from probe calls, which are sent at regular intervals whether or not they are answered.
+"""Finds outages from polls: calls that are sent at regular intervals whether or not they are answered.
 
-An outage is a gap between two replies that is longer than ``least``. Its precision is limited by the probe interval:
+An outage is a gap between two replies that is longer than ``least``. Its precision is limited by the poll interval:
 the true length is between the observed length minus two intervals and the observed length.
 """
 
@@ -46,14 +46,14 @@ def outages(answers: Iterable[float], begin: float, until: float, least: float) 
 
 
 def blindness(sent: Sequence[float], outage: Outage, until: float) -> float:
-    """Return the longest gap between probes during and around an outage, in seconds: the outage's time resolution."""
+    """Return the longest gap between polls during and around an outage, in seconds: the outage's time resolution."""
     end = until if outage.end is None else outage.end
     pairs = [(before, after) for before, after in pairwise(sorted(sent)) if after >= outage.start and before <= end]
     return max((after - before for before, after in pairs), default=end - outage.start)
 
 
 def resolution(sent: Sequence[float]) -> float | None:
-    """Return the longest gap between consecutive probes, in seconds, or None for fewer than two probes."""
+    """Return the longest gap between consecutive polls, in seconds, or None for fewer than two polls."""
     ordered = sorted(sent)
     return max((after - before for before, after in pairwise(ordered)), default=None)
 

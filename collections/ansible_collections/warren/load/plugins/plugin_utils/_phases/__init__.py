@@ -12,7 +12,7 @@ from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
-from .audit_writes import AuditWrites
+from .audit_writes import WriteCheck
 from .await_containers import Await
 from .base import Phase, StepOutline
 from .capacity import Capacity
@@ -21,10 +21,10 @@ from .faults import Faults
 from .footprint import Footprint
 from .hold import Hold
 from .latency import Latency
-from .probe import Probe
+from .probe import OutagePolls
 from .recovery import Recovery
 from .rolling_update import RollingUpdate
-from .scale import Scale
+from .scale import Resize
 from .settle import Settle
 from .throughput import Throughput
 from .user_tasks import UserTasks
@@ -38,15 +38,15 @@ PHASES: dict[str, Phase] = {
         Latency(),
         Throughput(),
         Capacity(),
-        Scale(),
+        Resize(),
         RollingUpdate(),
         Hold(),
         Settle(),
         Footprint(),
-        Probe(),
+        OutagePolls(),
         Faults(),
         Recovery(),
-        AuditWrites(),
+        WriteCheck(),
     )
 }
 PHASE_OF_MODULE = {phase.module: name for name, phase in PHASES.items() if phase.module}

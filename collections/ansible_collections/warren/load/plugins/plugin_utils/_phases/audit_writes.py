@@ -8,7 +8,7 @@ from __future__ import annotations
 from .base import Phase
 
 
-class AuditWrites(Phase):
+class WriteCheck(Phase):
     name = module = "audit_writes"
     title = "Compare acknowledged creates with the cluster"
     beside = "never"

@@ -49,12 +49,12 @@ def _section(document: Results) -> Iterator[Entry]:
         yield fact(f"{one['target']}", f"{one['kind']}, {when}, {lasted}")
     yield from _failover(measured)
     yield from _loss(measured)
-    if audit := tree_at(measured, "audit_writes"):
-        counts = f"{audit['acknowledged']} acknowledged, {audit['refused']} refused, {audit['ambiguous']} ambiguous"
-        unexpected = require(audit, "resurrected") + require(audit, "unasked")
-        found = f"{audit['lost']} lost, {audit['doubled']} duplicated, {number(unexpected)} unexpected"
-        if audit.get("resent_doubled"):
-            found += f", {audit['resent_doubled']} duplicated by a retry"
+    if check := tree_at(measured, "audit_writes"):
+        counts = f"{check['acknowledged']} acknowledged, {check['refused']} refused, {check['ambiguous']} ambiguous"
+        unexpected = require(check, "resurrected") + require(check, "unasked")
+        found = f"{check['lost']} lost, {check['doubled']} duplicated, {number(unexpected)} unexpected"
+        if check.get("resent_doubled"):
+            found += f", {check['resent_doubled']} duplicated by a retry"
         yield fact("Creates", f"{counts}: {found}")
 
 
@@ -137,8 +137,8 @@ class Faults(PartOfFault):
         if not run.seen.fault_target:
             return {}
         rows = [row for one in run.of_phase(self.name) for row in rows_at(one, "rows")]
-        probe, recovery, seen = tree_at(run.measurements, "probe"), tree_at(run.measurements, "recovery"), run.seen
-        found = fault_figures.measured(rows, probe, seen.hosts, seen.generator, recovery, seen.fault_target)
+        polls, recovery, seen = tree_at(run.measurements, "probe"), tree_at(run.measurements, "recovery"), run.seen
+        found = fault_figures.measured(rows, polls, seen.hosts, seen.generator, recovery, seen.fault_target)
         resources = tree_at(run.measurements, "resources")
         if ended := tree_at(resources, "ended"):
             killed = {one["target"] for one in rows_at(found, "faults.faults") if one["kind"] in FATAL}

@@ -73,7 +73,7 @@ class Demand:
     services: int = 0
     containers: int = 0
     created: int = 0  # container records, including those of deleted services, which stay until they are purged
-    scaled_up: int = 0  # the most containers that scaling adds
+    added_by_resizing: int = 0  # the most containers that resizing adds
     calls: int = 0  # the number of calls that are stored as samples
     hold: float = 0.0  # the total seconds for which the load is held
     concurrent_creates: int = 1
@@ -82,7 +82,7 @@ class Demand:
     @property
     def records(self) -> int:
         """The number of container records before the cleanup."""
-        return self.created + self.scaled_up
+        return self.created + self.added_by_resizing
 
     def add(self, services: int, containers: int) -> None:
         self.services += services

@@ -12,7 +12,7 @@ from .faults import PartOfFault
 from .recovery import Recovery
 
 
-class Probe(PartOfFault):
+class OutagePolls(PartOfFault):
     name = module = "probe"
     title = "Probe reads and writes"
     run_settings = ("probe_rate",)

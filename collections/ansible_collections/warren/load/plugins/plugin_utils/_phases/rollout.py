@@ -32,7 +32,7 @@ LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02  # lower limits in seconds, for when 
 
 
 class RolloutOptions(Options):  # pylint: disable=duplicate-bases
-    """The options of a scale or rolling update step. Rollout.apply() adds these keys to the step's settings."""
+    """The options of a resize or rolling update step. Rollout.apply() adds these keys to the step's settings."""
 
     containers_before: int
     containers_created: int
@@ -47,7 +47,7 @@ def rollout_options(options: Options) -> RolloutOptions:
 def _section(document: Results) -> Iterator[Entry]:
     facts = list(rollouts.facts(document["measurements"]))
     if facts:
-        yield "Scaling and Updates"
+        yield "Resizing and Updates"
     for name, text in facts:
         yield fact(name, text)
 
@@ -77,7 +77,7 @@ class Rollout(Phase):
         return {"interval": max(LEAST_POLL, POLL / timing.speed_up(options)), "stop_timeout": _stop_timeout(options)}
 
     def deadline(self, options: Options) -> float:
-        """Return the step's deadline: ``await_deadline``, multiplied by the factor by which scaling grew the load."""
+        """Return the step's deadline: ``await_deadline``, multiplied by the factor by which resizing grew the load."""
         own = rollout_options(options)
         most = max(own["containers"], own["containers_before"])
         return own["await_deadline"] * max(1.0, most / own["containers_created"])

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
-from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, MOST, scaled
+from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, MOST, resized
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
@@ -17,7 +17,7 @@ from .load import Demand, Load, StepError
 from .rollout import Rollout, rollout_options, stopping
 
 
-class Scale(Rollout):
+class Resize(Rollout):
     name = module = "scale"
     title = "Scale the services"
     settings = ("scale_to", "await_deadline")
@@ -30,7 +30,7 @@ class Scale(Rollout):
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
         to = str(settings.get("scale_to", DOUBLE))
         try:
-            counts = [scaled(to, one.replicas, one.initial_replicas) for one in load.groups]
+            counts = [resized(to, one.replicas, one.initial_replicas) for one in load.groups]
         except ValueError as error:
             raise StepError(f"scale_to is {to!r}: {error}.", "scale_to") from None
         if counts == [one.replicas for one in load.groups]:
@@ -47,7 +47,9 @@ class Scale(Rollout):
 
     def add_demand(self, demand: Demand, options: Options) -> None:
         demand.containers = options["containers"]
-        demand.scaled_up = max(demand.scaled_up, options["containers"] - rollout_options(options)["containers_created"])
+        demand.added_by_resizing = max(
+            demand.added_by_resizing, options["containers"] - rollout_options(options)["containers_created"]
+        )
 
     def estimate(self, options: Options) -> Span:
         added = options["containers"] - rollout_options(options)["containers_before"]
@@ -57,4 +59,4 @@ class Scale(Rollout):
     def describe(self, options: Options) -> Lines:
         change = f"from {rollout_options(options)['containers_before']} to {many(options['containers'], 'container')}"
         when = " in the first round" if options["step"]["rounds"] > 1 else ""
-        yield "Scales", f"all services at once, {change}{when}"
+        yield "Resizes", f"all services at once, {change}{when}"

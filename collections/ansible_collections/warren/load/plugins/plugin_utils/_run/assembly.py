@@ -144,11 +144,11 @@ def _secrets_in(secrets: Secrets, value: object) -> Secrets:
 
 
 def _timeline(measurements: Measurements, started: datetime.datetime | None) -> dict[str, Timeline]:
-    """Return the ``timeline`` key of the results, or nothing if the run had neither faults nor probes."""
-    faults, probe = rows_at(measurements, "faults.faults"), tree_at(measurements, "probe")
-    if not (faults or probe):
+    """Return the ``timeline`` key of the results, or nothing if the run had neither faults nor outage polls."""
+    faults, polls = rows_at(measurements, "faults.faults"), tree_at(measurements, "probe")
+    if not (faults or polls):
         return {}
-    zero = started.timestamp() if started else require(probe, "started") if probe else require(faults[0], "start")
+    zero = started.timestamp() if started else require(polls, "started") if polls else require(faults[0], "start")
     return {"timeline": timeline(zero, faults, measurements)}
 
 

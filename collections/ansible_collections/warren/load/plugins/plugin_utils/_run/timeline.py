@@ -11,8 +11,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_records import (
     NodeChange,
+    OutagePolls,
     Period,
-    Probe,
     Recovery,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, text_at, tree_at, value_at
@@ -35,14 +35,14 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
         if of_phase.get(start) is not None:
             row = {"start": of_phase[start], "end": of_phase.get(end)}
             intervals.append(_interval(zero, "phase", phase, None, row))
-    if probe := t.cast(Probe | None, measured.get("probe")):
-        intervals += [_interval(zero, "outage", "writes", None, one) for one in probe["writes"]["outages"]]
+    if polls := t.cast(OutagePolls | None, measured.get("probe")):
+        intervals += [_interval(zero, "outage", "writes", None, one) for one in polls["writes"]["outages"]]
         intervals += [
             _interval(zero, "outage", "reads", manager["name"], one)
-            for manager in probe["managers"]
+            for manager in polls["managers"]
             for one in manager["outages"]
         ]
-        intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in probe["terms"]]
+        intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in polls["terms"]]
     if recovery := t.cast(Recovery | None, measured.get("recovery")):
         intervals += [_interval(zero, "node", "down", name, row) for name, row in _down(recovery["changes"])]
         if faults and recovery["touched"]:

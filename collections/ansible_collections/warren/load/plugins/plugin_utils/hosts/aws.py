@@ -47,7 +47,7 @@ class _Quota(t.TypedDict, total=False):
     error: str
 
 
-class _Capacity(t.TypedDict, total=False):
+class _Limits(t.TypedDict, total=False):
     types: dict[str, _InstanceType]
     images: list[_Image]
     zones: list[str]
@@ -102,10 +102,10 @@ class Aws(Provider):
             "region": str(machine.get("region") or ""),  # empty for a host in the inventory's own region
         }
 
-    def machine_types(self, capacity: t.Mapping[str, object]) -> dict[str, MachineType]:
+    def machine_types(self, limits: t.Mapping[str, object]) -> dict[str, MachineType]:
         return {
             name: MachineType(info["memory"], "arm64" if "arm64" in info["architectures"] else "amd64")
-            for name, info in _typed(capacity).get("types", {}).items()
+            for name, info in _typed(limits).get("types", {}).items()
         }
 
     def surcharge(self, facts: Facts) -> float:
@@ -117,25 +117,25 @@ class Aws(Provider):
         spot = "; spot costs less" if facts["spot"] else ""
         return f"on-demand prices in us-east-1, up to twice as much elsewhere; excludes {excluded}{spot}"
 
-    def capacity_remedy(self, facts: Facts) -> str:
+    def shortage_remedy(self, facts: Facts) -> str:
         return "choose another warren_load_zone or warren_load_machine_types"
 
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
         found = Findings(values={"user_data": user_data(facts["expires"])})
-        capacity = _typed(facts["capacity"])
-        if not capacity:
+        limits = _typed(facts["capacity"])
+        if not limits:
             return found
         new = [facts["types"][role] for role in ROLES for _host in range(missing[role])]
-        unavailable = sorted({name for name in new if not capacity["types"].get(name, {}).get("zones")})
+        unavailable = sorted({name for name in new if not limits["types"].get(name, {}).get("zones")})
         if unavailable:
             found.errors.append(
                 f"warren_load_machine_types: {facts['place']} does not offer {', '.join(unavailable)}: choose "
                 "another type."
             )
             return found
-        if capacity.get("images"):
+        if limits.get("images"):
             needed = {role: facts["types"][role] for role in ROLES if missing[role]}
-            _choose_images(facts, needed, self.machine_types(capacity), found)
+            _choose_images(facts, needed, self.machine_types(limits), found)
         _check_quota(facts, new + [row["type"] for row in mine if row["state"] in ASLEEP], found)
         zone = _choose_zone(facts, mine, set(new), found)
         if zone:
@@ -160,8 +160,8 @@ def user_data(expires: str) -> str:
     return f"#cloud-config\nwrite_files: {json.dumps(files)}\n"
 
 
-def _typed(capacity: t.Mapping[str, object]) -> _Capacity:
-    return t.cast("_Capacity", capacity)
+def _typed(limits: t.Mapping[str, object]) -> _Limits:
+    return t.cast("_Limits", limits)
 
 
 def _choose_images(
@@ -182,12 +182,12 @@ def _choose_images(
 
 
 def _check_quota(facts: Facts, starting: t.Sequence[str], found: Findings) -> None:
-    capacity = _typed(facts["capacity"])
+    limits = _typed(facts["capacity"])
 
     def vcpus(types: t.Iterable[str]) -> int:
-        return sum(capacity["types"].get(name, {}).get("vcpus", 0) for name in types if STANDARD.match(name))
+        return sum(limits["types"].get(name, {}).get("vcpus", 0) for name in types if STANDARD.match(name))
 
-    needed, used, quota = vcpus(starting), vcpus(capacity["running"]), capacity["quota"]
+    needed, used, quota = vcpus(starting), vcpus(limits["running"]), limits["quota"]
     if "error" in quota:
         found.lines.append(("quota", f"not checked ({quota['error']}); the new hosts need {needed} vCPUs"))
     elif needed and used + needed > quota["vcpus"]:
@@ -206,10 +206,10 @@ def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], 
 
     Prefer the zone of the newest host, and then a zone that already has a subnet.
     """
-    capacity = _typed(facts["capacity"])
-    usable = [zone for zone in capacity["zones"] if all(zone in capacity["types"][name]["zones"] for name in types)]
+    limits = _typed(facts["capacity"])
+    usable = [zone for zone in limits["zones"] if all(zone in limits["types"][name]["zones"] for name in types)]
     in_use = [row["place"] for row in sorted(mine, key=lambda row: row["made"], reverse=True)]
-    preferred = [facts["zone"]] if facts["zone"] else [*in_use, *(net["zone"] for net in capacity["subnets"]), *usable]
+    preferred = [facts["zone"]] if facts["zone"] else [*in_use, *(net["zone"] for net in limits["subnets"]), *usable]
     zone = next((zone for zone in preferred if zone in usable), "")
     names = " and ".join(sorted(types)) or "hosts"
     if not usable:

@@ -25,7 +25,7 @@ CREATION_ORDER = ("manager", "generator", "worker")
 def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
     """Return which hosts hosts-up must create, given the hosts ``there`` that already exist.
 
-    ``facts`` is the result of cloud_hosts.derive(), with the prices, image, network and capacity that the role read.
+    ``facts`` is the result of cloud_hosts.derive(), with the prices, image, network and limits that the role read.
     """
     mine = [row for row in there if row["run"] == facts["name"]]
     asleep = [row for row in mine if row["state"] in ASLEEP]

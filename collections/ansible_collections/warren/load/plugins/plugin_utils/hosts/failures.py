@@ -53,8 +53,8 @@ REFUSALS = (
     ),
     (
         r"InsufficientInstanceCapacity|InsufficientFreeAddresses|Unsupported\b|resource_unavailable|placement_error",
-        "the location has no capacity for that machine type",
-        "{capacity}",
+        "the location cannot supply that machine type",
+        "{shortage}",
     ),
     (
         r"Could not connect|EndpointConnectionError|Connection refused|Max retries|Name or service not known|timed out",
@@ -100,7 +100,7 @@ def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row]
     known = next(((why, remedy) for pattern, why, remedy in REFUSALS if re.search(pattern, message)), None)
     if known:
         named = f" ({code[1]})" if code and re.search(r"LimitExceeded|Insufficient|_", code[1]) else ""
-        why, remedy = f"{known[0]}{named}", known[1].format(capacity=provider.capacity_remedy(facts))
+        why, remedy = f"{known[0]}{named}", known[1].format(shortage=provider.shortage_remedy(facts))
     else:
         why, remedy = f"the API returned {message[:300].rstrip('.')!r}", "fix that error"
     if there is None:

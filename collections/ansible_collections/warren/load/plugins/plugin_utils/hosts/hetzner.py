@@ -34,7 +34,7 @@ class _Network(t.TypedDict, total=False):
     subnetworks: list[dict[str, str]]
 
 
-class _Capacity(t.TypedDict, total=False):
+class _Limits(t.TypedDict, total=False):
     types: list[_ServerType]
     networks: list[_Network]
     zone: str
@@ -83,16 +83,16 @@ class Hetzner(Provider):
             "made": str(machine.get("created") or ""),
         }
 
-    def machine_types(self, capacity: t.Mapping[str, object]) -> dict[str, MachineType]:
+    def machine_types(self, limits: t.Mapping[str, object]) -> dict[str, MachineType]:
         return {
             each["name"]: MachineType(each["memory"] * 1024, "arm64" if each["architecture"] == "arm" else "amd64")
-            for each in _typed(capacity).get("types", [])
+            for each in _typed(limits).get("types", [])
         }
 
     def cost_note(self, facts: Facts) -> str:
         return "hourly prices including tax; excludes traffic"
 
-    def capacity_remedy(self, facts: Facts) -> str:
+    def shortage_remedy(self, facts: Facts) -> str:
         return f"choose other warren_load_machine_types or (after hosts-down) other locations in {self.file}"
 
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
@@ -112,14 +112,14 @@ class Hetzner(Provider):
         return found
 
 
-def _typed(capacity: t.Mapping[str, object]) -> _Capacity:
-    return t.cast("_Capacity", capacity)
+def _typed(limits: t.Mapping[str, object]) -> _Limits:
+    return t.cast("_Limits", limits)
 
 
 def _check_location(facts: Facts, mine: t.Sequence[Row], found: Findings) -> None:
     """Refuse a location that would split the cluster: the inventory hides the servers of all other locations."""
-    place, capacity = facts["place"], _typed(facts["capacity"])
-    zones = {subnet["network_zone"] for network in capacity.get("networks", []) for subnet in network["subnetworks"]}
+    place, limits = facts["place"], _typed(facts["capacity"])
+    zones = {subnet["network_zone"] for network in limits.get("networks", []) for subnet in network["subnetworks"]}
     if hidden := [row["place"] for row in mine if row["place"] != place]:
         counts = " and ".join(f"{many(hidden.count(name), 'server')} in {name}" for name in sorted(set(hidden)))
         go_back = (
@@ -129,9 +129,9 @@ def _check_location(facts: Facts, mine: t.Sequence[Row], found: Findings) -> Non
             f"{facts['name']} already has {counts}, which you still pay for, but the inventory shows only {place}: "
             f"{go_back}run hosts-down first, which removes the servers in every location."
         )
-    elif zones and capacity["zone"] not in zones:
+    elif zones and limits["zone"] not in zones:
         found.errors.append(
-            f"The network of {facts['name']} is in {min(zones)}, but {place} is in {capacity['zone']}: run hosts-down "
+            f"The network of {facts['name']} is in {min(zones)}, but {place} is in {limits['zone']}: run hosts-down "
             "first."
         )
 

@@ -123,7 +123,7 @@ class Findings:
 class Provider(abc.ABC):
     """The behaviour that differs between clouds.
 
-    A ``capacity`` argument holds the machine types and limits that the provider's role read from the account.
+    A ``limits`` argument holds the machine types and limits that the provider's role read from the account.
     """
 
     title: str
@@ -152,8 +152,8 @@ class Provider(abc.ABC):
         """Convert one machine from the provider's info module to a row of strings."""
 
     @abc.abstractmethod
-    def machine_types(self, capacity: t.Mapping[str, object]) -> dict[str, MachineType]:
-        """Return the machine types in ``capacity``, by name."""
+    def machine_types(self, limits: t.Mapping[str, object]) -> dict[str, MachineType]:
+        """Return the machine types in ``limits``, by name."""
 
     @abc.abstractmethod
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
@@ -167,7 +167,7 @@ class Provider(abc.ABC):
         """Return a host's hourly cost on top of the price of its machine type."""
         return 0.0
 
-    def capacity_remedy(self, facts: Facts) -> str:
+    def shortage_remedy(self, facts: Facts) -> str:
         """Return the advice to give if the provider has run out of machines."""
         return "choose another warren_load_machine_types"
 

@@ -6,7 +6,7 @@
 
 If no host was watched, only Warren's records are used, and each number is labelled accordingly.
 
-A container has died if it ends before its service is deleted, unless a fault, a scale step or a rolling update of the
+A container has died if it ends before its service is deleted, unless a fault, a resize or a rolling update of the
 run ended it. The containers of probe services count only if they are left on a host after the cleanup.
 """
 

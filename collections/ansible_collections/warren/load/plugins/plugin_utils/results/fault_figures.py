@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import elected
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
-from .fault_records import Fault, Outage, Probe, Recovery
+from .fault_records import Fault, Outage, OutagePolls, Recovery
 from .measurement import (
     Value,
     read,
@@ -67,7 +67,7 @@ def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]
     return sorted(rows, key=lambda row: row["start"])
 
 
-def failover(fault: Fault, probe: Probe, role: str = "") -> Measurements:
+def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
     """Return ``measurements.failover``: the effects of losing a manager. ``fault`` is a row from on_one_clock().
 
     ``election`` is the time until another manager named a new leader, and ``first_write`` the time until that leader
@@ -120,7 +120,7 @@ def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tu
     return [one for one in after if one["start"] <= last], [one for one in after if one["start"] > last]
 
 
-def _leader_at(probe: Probe, moment: float) -> str:
+def _leader_at(probe: OutagePolls, moment: float) -> str:
     """Return the leader at a given time, or "" if it is unknown.
 
     The latest evidence counts: either a manager acknowledged a write, or a manager named the leader.
@@ -140,17 +140,17 @@ def measured(
     recovery: Row | None = None,
     role: str = "",
 ) -> Measurements:
-    """Return ``faults``, plus ``failover`` if a probed manager was hit, plus ``loss`` if ``recovery`` is given."""
+    """Return ``faults``, plus ``failover`` if a polled manager was hit, plus ``loss`` if ``recovery`` is given."""
     rows = on_one_clock(faults, offsets(hosts, generator))
     found: Measurements = {"faults": {"count": len(rows), "faults": rows}}
-    probed = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
-    if hit := next((row for row in rows if row["target"] in probed), None):
-        polls = t.cast("Probe", probe)
+    polled = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
+    if hit := next((row for row in rows if row["target"] in polled), None):
+        polls = t.cast("OutagePolls", probe)
         if refined := _refined_start(hit, polls):
             hit["start"], hit["uncertainty"] = refined
         found["failover"] = failover(hit, polls, role)
     if rows and recovery:
-        found["loss"] = loss(rows, t.cast("Recovery", recovery), probed)
+        found["loss"] = loss(rows, t.cast("Recovery", recovery), polled)
     return found
 
 
@@ -202,10 +202,10 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
     }
 
 
-def _refined_start(fault: Fault, probe: Probe) -> tuple[float, float] | None:
-    """Return a more precise (start, uncertainty) for a fault that silences a manager, or None if the probes give none.
+def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | None:
+    """Return a more precise (start, uncertainty) for a fault that silences a manager, or None if the polls give none.
 
-    The fault must have started between the manager's last answer and the first probe that it did not answer.
+    The fault must have started between the manager's last answer and the first poll that it did not answer.
     """
     within = fault["uncertainty"]
     if fault["kind"] not in SILENCING or within == 0.0:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types of what the fault, probe and recovery steps measure. PRIVATE to the collection."""
+"""The types of the measurements of a fault, its outages and the recovery. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -49,23 +49,23 @@ class LeaderView(t.TypedDict):
     leader: str
 
 
-class ProbedManager(t.TypedDict):
+class PolledManager(t.TypedDict):
     name: str
     outages: list[Outage]
     outage_count: int
     longest_outage: MeasuredValue
 
 
-class ProbedWrites(t.TypedDict):
+class PolledWrites(t.TypedDict):
     outages: list[Outage]
 
 
-class Probe(t.TypedDict):
-    """The measurements of the probe step."""
+class OutagePolls(t.TypedDict):
+    """The measurements of the phase ``probe``."""
 
     resolution: MeasuredValue  # in milliseconds
-    writes: ProbedWrites
-    managers: list[ProbedManager]
+    writes: PolledWrites
+    managers: list[PolledManager]
     terms: list[Term]
     views: list[LeaderView]
 

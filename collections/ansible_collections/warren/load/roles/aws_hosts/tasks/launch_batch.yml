@@ -1,5 +1,5 @@
 ---
-# Launches one batch of hosts. The module backs off and retries while AWS throttles requests or lacks capacity.
+# Launches one batch of hosts. The module backs off and retries while AWS throttles requests or has no free instances.
 - name: Launch a batch of {{ aws_hosts_batch.role ~ 's' }}
   amazon.aws.ec2_instance:
     count: "{{ aws_hosts_batch.count }}"

@@ -398,7 +398,7 @@ argument_specs:
           Integer, 0 or more.
         type: raw
         default: 0
-      # Scaling and rolling updates
+      # Resizing and rolling updates
       warren_load_scale_to:
         description: >-
           Replica count of each service after a C(scale) step. Give a number, V(double) for twice the current count, or

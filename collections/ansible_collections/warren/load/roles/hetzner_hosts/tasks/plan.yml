@@ -60,13 +60,13 @@
     hetzner_hosts_plan: "{{ hetzner_hosts_facts.plan }}"
     hetzner_hosts_labels: "{{ hetzner_hosts_facts.tags }}"
   vars:
-    hetzner_hosts_capacity:
+    hetzner_hosts_limits:
       types: "{{ hetzner_hosts_types.hcloud_server_type_info | default([]) }}"
       networks: "{{ hetzner_hosts_networks.hcloud_network_info | default([]) }}"
       zone: "{{ hetzner_hosts_zones[hetzner_hosts_settings.place] | default('eu-central') }}"
     hetzner_hosts_facts: >-
       {{ lookup('warren.load.cloud_hosts', machines=hetzner_hosts_found.hcloud_server_info, pricing=hetzner_hosts_pricing.json.pricing | default({}),
-         _capacity=hetzner_hosts_capacity, _network=hetzner_hosts_network, ssh_from=[hetzner_hosts_own_address ~ '/32']) }}
+         _capacity=hetzner_hosts_limits, _network=hetzner_hosts_network, ssh_from=[hetzner_hosts_own_address ~ '/32']) }}
 
 - name: Check that the hosts belong to you
   ansible.builtin.fail:

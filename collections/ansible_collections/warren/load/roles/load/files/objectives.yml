@@ -853,8 +853,8 @@
   advice: *leaks
 
 - id: scale-converged
-  label: Services not scaled
-  sentence: After scaling, every service has exactly the requested replicas before the deadline.
+  label: Services not resized
+  sentence: After resizing, every service has exactly the requested replicas before the deadline.
   junit_name: After scaling, every service has exactly the requested replicas before the deadline.
   source: "performance benchmarking guide: Service Scaling, which sets no time limit"
   statistic: count
@@ -866,7 +866,7 @@
   marks: [hollow]
   scenarios: &rollouts [load, api-throughput, scheduler-burst, leader-loss, worker-loss, soak, leak-detection]
   promised: scale
-  if_missing: no service was scaled
+  if_missing: no service was resized
   advice: &replicas
     - The step's file in samples/ has the desired and the available replicas at each poll.
 
@@ -971,7 +971,7 @@
   timed: false
   scenarios: &faults [leader-loss, worker-loss]
   promised: audit_writes
-  if_missing: the writes were not audited
+  if_missing: the writes were not checked
   advice:
     - measurements.audit_writes in results.json names the services; samples/journal.jsonl says when each was sent and acknowledged.
 
@@ -1007,8 +1007,8 @@
   timed: false
   scenarios: [leader-loss]
   if_missing: no new leader was seen
-  advice: &probes
-    - samples/probe-samples.csv.gz has the time and the outcome of every probe of each manager.
+  advice: &polls
+    - samples/probe-samples.csv.gz has the time and the outcome of every poll of each manager.
 
 - id: write-outage
   label: Write outage
@@ -1025,8 +1025,8 @@
   exact: true
   timed: false
   scenarios: [leader-loss]
-  if_missing: no manager was hit and probed
-  advice: *probes
+  if_missing: no manager was hit and polled
+  advice: *polls
 
 - id: writes-recovered
   label: Unrecovered outages
@@ -1041,8 +1041,8 @@
   timed: false
   scenarios: *faults
   promised: probe
-  if_missing: the cluster was not probed
-  advice: *probes
+  if_missing: the cluster was not polled
+  advice: *polls
 
 - id: read-outage
   label: Read outage elsewhere
@@ -1059,8 +1059,8 @@
   exact: true
   timed: false
   scenarios: [leader-loss]
-  if_missing: no other manager was probed
-  advice: *probes
+  if_missing: no other manager was polled
+  advice: *polls
 
 - id: worker-undetected
   label: Losses not detected

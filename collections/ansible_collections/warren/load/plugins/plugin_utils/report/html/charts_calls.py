@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 
     from .series import Calls, Points, Row, Run
 
-COLORS = {"reads": base.BLUE, "probes": base.TEAL, "creates": base.GREEN, "deletes": base.PURPLE}
+COLORS = {"reads": base.BLUE, "polls": base.TEAL, "creates": base.GREEN, "deletes": base.PURPLE}
 FASTEST = 0.01  # the shortest time drawn, in ms, because a logarithmic axis has no zero
 HEAT_ROWS = 32
 # Lighter cells hold fewer calls. The color stops are close together at the low end, so that a few slow calls show.
@@ -77,7 +77,7 @@ def percentiles(run: Run) -> Iterator[Chart]:
 
     The maximum takes the place of the percentiles for which a typical bin has too few reads.
     """
-    reads = _answered(run, "reads", "probes")
+    reads = _answered(run, "reads", "polls")
     bins = [sorted(own) for own in run.binned(reads)]
     typical = statistics.median_low([len(own) for own in bins if own] or [0])
     tail, top = ("p99", 0.99) if supports(typical, 0.99) else ("max", 1.0)
@@ -98,7 +98,7 @@ def percentiles(run: Run) -> Iterator[Chart]:
     shapes = [base.limit(f"{name} limit", value) for name, value in limits]
     worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], top))[:5]
     rows = [(at * run.width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], top)) for at in worst]
-    summary = f"Response time of reads and probes per {run.width} s, counted from the planned send time"
+    summary = f"Response time of reads and outage polls per {run.width} s, counted from the planned send time"
     for limited, value in _limits(run):
         name, share = ("p50", 0.5) if limited == "p50" else (tail, top)
         if over := [at for at, own in enumerate(bins) if own and quantile(own, share) > value]:

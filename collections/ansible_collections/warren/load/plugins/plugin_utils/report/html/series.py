@@ -45,7 +45,7 @@ class Calls(t.NamedTuple):
     """The calls in one sample file, as (planned send time, response time in ms). An unknown time is NaN."""
 
     step: str
-    kind: str  # "reads", "creates", "deletes" or "probes"
+    kind: str  # "reads", "creates", "deletes" or "polls"
     answered: Points
     failed: list[tuple[float, float, str]]  # the third item is the error message
 
@@ -152,7 +152,7 @@ class Run:
 
     def _calls(self, name: str, path: Path) -> Calls:
         header = next(_lines(path), "").rstrip().split(",")
-        kinds = {"manager": "probes", "attempts": "creates", "service_id": "deletes"}
+        kinds = {"manager": "polls", "attempts": "creates", "service_id": "deletes"}
         kind = next((kind for column, kind in kinds.items() if column in header), "reads")
         calls = Calls(re.sub(r"-(reads|deletes)$", "", name), kind, [], [])
         if "done_s" not in header:
@@ -170,7 +170,7 @@ class Run:
                 continue
             if not error or status in ("created", "found"):
                 calls.answered.append((at, took))
-            elif kind != "probes" or "not the leader" not in error:  # the probe writes to followers on purpose
+            elif kind != "polls" or "not the leader" not in error:  # outage polls write to followers on purpose
                 calls.failed.append((at, took, error))
         return calls
 

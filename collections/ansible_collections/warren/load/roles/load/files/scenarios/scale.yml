@@ -1,6 +1,6 @@
 ---
 # yaml-language-server: $schema=../../../../docs/scenario.schema.json
-description: Scales all services up and back down, and times how long they take to converge.
+description: Doubles the replicas of all services, restores them, and times how long they take to converge.
 steps:
   - phase: create
   - phase: await

@@ -82,7 +82,7 @@ class Trio:
 
 
 async def heard(trio, tmp_path, names, count=1):
-    """Wait until each of these managers, and the leader, has answered so many probes of each kind from now on."""
+    """Wait until each of these managers, and the leader, has answered so many polls of each kind from now on."""
     since = time.time()
     wanted = {(name, method) for name in names for method in (probe.READ, probe.VIEW)}
     wanted |= {(trio.leader, probe.WRITE)} if trio.leader else set()
@@ -247,12 +247,12 @@ def test_a_manager_that_did_not_answer_before_is_said(tmp_path):
 
     measured, problems = loop.run(main)
     assert [row["name"] for row in measured["managers"]] == ["manager-1", "manager-2"]
-    assert problems == ["manager-3 did not answer when the probes began, so it was not probed"]
+    assert problems == ["manager-3 did not answer when the polls began, so it was not polled"]
 
 
 def test_wrong_use():
     with pytest.raises(
-        ValueError, match=r"rate: 5 probes a second cannot detect outages shorter than 200 ms; use at least 10"
+        ValueError, match=r"rate: 5 polls a second cannot detect outages shorter than 200 ms; use at least 10"
     ):
         probe.Options(RUN_ID, 10, rate=5)
     with pytest.raises(ValueError, match=r"least_outage: 0.05 s is shorter than two probe intervals"):

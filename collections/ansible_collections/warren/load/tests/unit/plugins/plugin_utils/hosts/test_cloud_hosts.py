@@ -230,7 +230,7 @@ def test_the_table_marks_what_has_expired() -> None:
             "a quota is reached (VcpuLimitExceeded): 1 of 6 exist, are tagged and are being billed. Either run "
             "hosts-down to remove",
         ),
-        ("An error occurred (InsufficientInstanceCapacity) when", "the location has no capacity for that machine type"),
+        ("An error occurred (InsufficientInstanceCapacity) when", "the location cannot supply that machine type"),
         ("An error occurred (AuthFailure) when calling", "the credentials were rejected: 1 of 6"),
         ("An error occurred (AuthFailure.ServiceLinkedRoleCreationNotPermitted) when", "iam:CreateServiceLinkedRole"),
         ("An error occurred (AuthFailure.Other) when calling: Because.", "when calling: Because'"),

@@ -8,7 +8,7 @@
 from __future__ import annotations
 
 DOCUMENTATION = r"""
-module: _aws_capacity
+module: _aws_limits
 short_description: Read instance types, zones, subnets and the vCPU quota of an AWS region
 version_added: 0.1.0
 author:
@@ -48,14 +48,14 @@ options:
 
 EXAMPLES = r"""
 - name: Read the limits of the account
-  warren.load._aws_capacity:
+  warren.load._aws_limits:
     region: eu-central-1
     name: cluster-1
     types: [t3.medium]
 """
 
 RETURN = r"""
-capacity:
+limits:
   description: >-
     Has the keys C(types), C(zones), C(subnets), C(quota), and C(running). C(running) lists the instance types that
     count against the quota.
@@ -111,7 +111,7 @@ def read_quota(region: str, spot: bool) -> _Quota:
         return {"error": "Service Quotas cannot be reached"}
 
 
-def read_capacity(region: str, name: str, types: list[str], spot: bool) -> dict[str, t.Any]:
+def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[str, t.Any]:
     """Return the region's instance types, zones, subnets, running instances and quota, as RETURN describes."""
     ec2 = boto3.client("ec2", region, config=Config(retries={"mode": "standard", "max_attempts": 10}))
     alive = {"instance-state-name": ["pending", "running", "stopping", "stopped"]}
@@ -161,7 +161,7 @@ def main() -> None:
     if not HAS_BOTO3:
         module.fail_json(msg=missing_required_lib("boto3"))
     try:
-        module.exit_json(changed=False, capacity=read_capacity(**module.params))
+        module.exit_json(changed=False, limits=read_limits(**module.params))
     except (BotoCoreError, ClientError) as error:
         module.fail_json(msg=str(error))
 
