@@ -1,7 +1,7 @@
 ---
 # Private. Collects the hosts' data, judges the run and writes its results.
 - name: Collect resource usage and profiles
-  ansible.builtin.import_playbook: run_seen.yml
+  ansible.builtin.import_playbook: _collect_samples.yml
 
 - name: Conclude the run
   hosts: generators[0]

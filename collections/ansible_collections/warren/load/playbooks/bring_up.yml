@@ -74,7 +74,7 @@
         - name: Fetch the log of the host
           ansible.builtin.import_role:
             name: warren.load.cluster
-            tasks_from: look
+            tasks_from: hosts/inspect
             rolespec_validate: false
           vars:
             cluster_evidence_dir: "{{ bring_up_cluster.controller_dir }}/logs"
@@ -136,7 +136,7 @@
         - name: Fetch the log of the host
           ansible.builtin.import_role:
             name: warren.load.cluster
-            tasks_from: look
+            tasks_from: hosts/inspect
             rolespec_validate: false
           vars:
             cluster_evidence_dir: "{{ bring_up_cluster.controller_dir }}/logs"

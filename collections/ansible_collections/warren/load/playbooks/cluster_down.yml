@@ -12,7 +12,7 @@
     - name: Check that no load test uses the cluster
       ansible.builtin.import_role:
         name: warren.load.cluster
-        tasks_from: unused
+        tasks_from: stop/confirm_if_in_use
         rolespec_validate: false
 
 - name: Stop the cluster
@@ -32,13 +32,13 @@
     - name: Remove the cluster's folder on the generator
       ansible.builtin.import_role:
         name: warren.load.cluster
-        tasks_from: wiped
+        tasks_from: stop/remove_sandbox_folder
         rolespec_validate: false
 
     - name: Look for a cluster that was started elsewhere
       ansible.builtin.import_role:
         name: warren.load.cluster
-        tasks_from: foreign
+        tasks_from: stop/list_foreign_nodes
         rolespec_validate: false
 
 - name: Report what could not be stopped

@@ -14,7 +14,7 @@
     - name: Inspect the host
       ansible.builtin.import_role:
         name: warren.load.cluster
-        tasks_from: look
+        tasks_from: hosts/inspect
         rolespec_validate: false
 
 - name: Report the status

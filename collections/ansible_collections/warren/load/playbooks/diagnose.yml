@@ -29,7 +29,7 @@
     - name: Collect evidence on the host
       ansible.builtin.import_role:
         name: warren.load.cluster
-        tasks_from: look
+        tasks_from: hosts/inspect
         rolespec_validate: false
       vars:
         cluster_evidence_dir: "{{ hostvars[groups['generators'][0]].cluster_diagnosis_dir }}"

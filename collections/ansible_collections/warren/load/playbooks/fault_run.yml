@@ -7,7 +7,7 @@
   ansible.builtin.import_playbook: _steps.yml
 
 - name: Collect resource usage and profiles
-  ansible.builtin.import_playbook: run_seen.yml
+  ansible.builtin.import_playbook: _collect_samples.yml
 
 - name: Restore lost nodes
   ansible.builtin.import_playbook: fault_restore.yml

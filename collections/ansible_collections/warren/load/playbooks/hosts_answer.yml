@@ -24,6 +24,6 @@
     - name: Check that enough hosts answer
       ansible.builtin.import_role:
         name: warren.load.cluster
-        tasks_from: answered
+        tasks_from: hosts/report_unreachable
         rolespec_validate: false
       run_once: true

@@ -8,5 +8,5 @@
     - name: Check that everything was stopped
       ansible.builtin.import_role:
         name: warren.load.cluster
-        tasks_from: stopped
+        tasks_from: stop/report_failures
         rolespec_validate: false

@@ -12,7 +12,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.warren.load.plugins.module_utils.ownership.claim import Claim
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import find_ended
-from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 
 
 class ActionModule(ReachingAction):

@@ -17,7 +17,7 @@ from ansible.errors import AnsibleError
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import NAME
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
-from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 
 LARGEST = 256 * untrusted.MEGABYTE  # maximum unpacked bytes of an archive, which has the last 8 MB of each log

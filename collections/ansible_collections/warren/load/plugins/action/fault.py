@@ -11,7 +11,7 @@ renewing the fault, so this plugin first checks that ansible-playbook is still r
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 
 
 class ActionModule(ReachingAction):

@@ -13,7 +13,7 @@ import functools
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import find_ended, owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 
 
 class ActionModule(ReachingAction):

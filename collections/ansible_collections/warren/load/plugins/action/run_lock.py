@@ -13,7 +13,7 @@ from ansible.module_utils.parsing.convert_bool import boolean
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.owners import is_dead, owner
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 
 
 class ActionModule(ReachingAction):

@@ -9,7 +9,7 @@ from __future__ import annotations
 import base64
 import zlib
 
-from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive import build
 
 

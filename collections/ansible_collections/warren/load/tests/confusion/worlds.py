@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHE
 from ansible_collections.warren.load.plugins.module_utils.engine import generator_audit, write_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.figures import MEGABYTE
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import MEGABYTE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.process_rows import row_of
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import Series

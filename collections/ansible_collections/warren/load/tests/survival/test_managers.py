@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, retries
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, purge, retries
 from ansible_collections.warren.load.tests.support.engines import Once, Phase, Run
 from ansible_collections.warren.load.tests.support.plays import ENGINES, Place, inventory_of, records_of
 from ansible_collections.warren.load.tests.support.worlds import (
@@ -131,6 +131,7 @@ class Outage:
 def outage(three: World, monkeypatch: pytest.MonkeyPatch) -> Iterator[Outage]:
     """One that has not begun, and is over in any case."""
     monkeypatch.setattr(cleanup, "WRITE_DEADLINE", 1.0)
+    monkeypatch.setattr(purge, "WRITE_DEADLINE", 1.0)
     outage = Outage(three)
     yield outage
     outage.end()

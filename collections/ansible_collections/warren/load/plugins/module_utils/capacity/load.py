@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     service_name,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases import added_nodes, create
-from ansible_collections.warren.load.plugins.module_utils.phases.cleanup import Cleanup, quiet
+from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, quiet
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
 
 if t.TYPE_CHECKING:

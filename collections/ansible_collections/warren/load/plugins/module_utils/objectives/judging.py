@@ -56,6 +56,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_tree
 from ansible_collections.warren.load.plugins.module_utils.units import (
     quantity,
     some,
@@ -77,7 +78,6 @@ from .measured import Measured, as_maximum, format_value, parse_measurement, qua
 from .model import Judged, Judgement
 from .notes import explain, samples_needed, too_few_note
 from .rows import Row, search
-from .trees import Tree, as_tree
 from .validity import audit_reasons, shortfalls, why_invalid
 
 __all__ = [

@@ -12,10 +12,10 @@ from __future__ import annotations
 import difflib
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_tree
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS, convert
 
 from .rows import REQUIRED, ObjectiveError
-from .trees import Tree, as_tree
 
 _MERGED_KEYS = ("limits", "not_judged_with")  # merged key by key; all other keys are replaced
 _KEYS_WITH_UNIT = ("limits", "scales", "timers")

@@ -9,8 +9,9 @@ import dataclasses
 import typing as t
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_tree
+
 from .rows import ObjectiveError, Row
-from .trees import Tree, as_tree
 
 
 class _Step(t.TypedDict):

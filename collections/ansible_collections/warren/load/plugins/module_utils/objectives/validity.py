@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import dataclasses
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_tree
 from ansible_collections.warren.load.plugins.module_utils.units import (
     dimension,
 )
@@ -14,7 +15,6 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
 from .limits import LimitCheck
 from .measured import Measured, as_maximum, format_value, parse_measurement
 from .rows import Row, search
-from .trees import Tree, as_tree
 
 # A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
 _TIMEOUT_EXCUSE_SHARE = 0.5

@@ -18,10 +18,10 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of, service_name
+from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, quiet
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
-from .cleanup import Cleanup, quiet
 from .observing import Observer, check_positive, check_run_id, is_running
 from .record_watch import Changes
 from .retries import Retries

@@ -13,9 +13,9 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
-from .cleanup import Cleanup
 from .final_checks import FinalChecks
 from .observing import Observer, check_positive, check_run_id, is_running
 

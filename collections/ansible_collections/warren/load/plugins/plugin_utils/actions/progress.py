@@ -47,7 +47,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_displ
     Lines,
     StepProgress,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.actions.reaching import ReachingAction, unreached
+
+from .unreachable_hosts import ReachingAction, unreached
 
 # Names that earlier releases defined here, and that have moved to other files, are re-exported.
 __all__ = [

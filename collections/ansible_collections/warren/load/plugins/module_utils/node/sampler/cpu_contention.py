@@ -11,8 +11,9 @@ from __future__ import annotations
 import math
 from typing import TYPE_CHECKING
 
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement
+
 from . import sampling
-from .figures import measurement
 from .series_files import Series, read_metric
 
 if TYPE_CHECKING:

@@ -19,8 +19,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
-
-from .figures import measurement, megabytes
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement, megabytes
 
 if TYPE_CHECKING:
     from .row_types import Figure

@@ -10,9 +10,9 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import MEGABYTE, measurement
 from ansible_collections.warren.load.plugins.module_utils.stats import trends
 
-from .figures import MEGABYTE, measurement
 from .series_files import Series
 
 if TYPE_CHECKING:

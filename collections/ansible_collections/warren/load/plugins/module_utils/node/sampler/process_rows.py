@@ -14,9 +14,10 @@ from typing import TYPE_CHECKING
 from ansible_collections.warren.load.plugins.module_utils.node import (
     process_table,
 )
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, disk_and_network, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import rising_usage as rises
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement, megabytes
 
-from . import counters, disk_and_network, rises, sampling
-from .figures import measurement, megabytes
 from .growth_rates import SHORTEST, SHORTEST_COUNT, count_growth, growth, values_at
 from .series_files import Series, read_metric
 

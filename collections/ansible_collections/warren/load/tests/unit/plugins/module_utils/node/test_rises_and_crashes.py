@@ -12,7 +12,7 @@ import sys
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, step_processes
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import rises
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import rising_usage
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.log_lines import Counts
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import Series
 
@@ -28,7 +28,7 @@ def risen(goroutines=lambda _second: 37, files=lambda _second: 12, memory=lambda
         private=sizes,
         open_files=[files(second) for second in SECONDS],
     )
-    return rises.of_manager(series, [goroutines(second) for second in SECONDS], (10.0, 70.0))
+    return rising_usage.of_manager(series, [goroutines(second) for second in SECONDS], (10.0, 70.0))
 
 
 def test_a_steady_manager_has_no_rise():

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLe
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import status
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, retries
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, purge, retries
 
 from .conftest import OTHER_RUN_ID, RUN_ID, DoubleClient
 
@@ -21,7 +21,7 @@ OPTIONS = cleanup.Options(RUN_ID, interval=0.01)
 
 @pytest.fixture(autouse=True)
 def _no_wait_for_late_records(monkeypatch):
-    monkeypatch.setattr(cleanup, "QUIET", 0.02)
+    monkeypatch.setattr(purge, "QUIET", 0.02)
 
 
 def fill(cluster, run_id=RUN_ID, services=4, replicas=3):
@@ -308,7 +308,7 @@ def test_hollow_workers_are_quiet_while_records_are_driven_out(run_phase, cluste
 
 
 def test_hollow_workers_are_asked_again_as_long_as_it_takes(run_phase, cluster, monkeypatch):
-    monkeypatch.setattr(cleanup, "ASK_AGAIN", 0.02)
+    monkeypatch.setattr(purge, "ASK_AGAIN", 0.02)
     fill(cluster)  # and the reconciler never ticks
     sent = []
     monkeypatch.setattr(supervision, "send", lambda _pid_file, name: sent.append(name))
@@ -366,7 +366,7 @@ def test_slow_deletes_of_a_discarded_cluster_leave_no_leftovers(run_phase, clust
     fill(cluster, services=40)
     deleting(cluster, monkeypatch, delete)
     monkeypatch.setattr(cleanup, "DISCARD_TIMEOUT", 0.3)
-    monkeypatch.setattr(cleanup, "HUNG_TIMEOUT_DISCARDING", 0.01)
+    monkeypatch.setattr(purge, "HUNG_TIMEOUT_DISCARDING", 0.01)
     ran = run_phase(cleanup, DISCARDING)
     measured, left = ran.measurements, len(cluster.services)
     assert (measured["services_left"], measured["services_discarded"]) == (0, left)
@@ -385,7 +385,7 @@ def test_one_delete_that_hangs_does_not_hold_up_the_others(run_phase, cluster, m
     fill(cluster)
     ticking(cluster)
     deleting(cluster, monkeypatch, delete)
-    monkeypatch.setattr(cleanup, "HUNG_TIMEOUT_DISCARDING", 0.2)
+    monkeypatch.setattr(purge, "HUNG_TIMEOUT_DISCARDING", 0.2)
     ran = run_phase(cleanup, DISCARDING)
     assert list(cluster.services) == ["s1"]
     assert (ran.measurements["services_left"], ran.measurements["containers_left_behind"]) == (0, 9)

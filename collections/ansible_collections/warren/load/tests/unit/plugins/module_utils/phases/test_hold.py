@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     cleanup,
     create,
     hold,
+    purge,
     retries,
     settle,
 )
@@ -27,7 +28,7 @@ from .conftest import OTHER_RUN_ID, RUN_ID
 
 @pytest.fixture(autouse=True)
 def _no_wait_for_late_records(monkeypatch):
-    monkeypatch.setattr(cleanup, "QUIET", 0.02)
+    monkeypatch.setattr(purge, "QUIET", 0.02)
     monkeypatch.setattr(cleanup.Cleanup, "_pause", lambda _self: 0.01)
 
 

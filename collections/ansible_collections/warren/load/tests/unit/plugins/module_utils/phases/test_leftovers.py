@@ -9,7 +9,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, hold, leftovers
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, hold, leftovers, purge
 from ansible_collections.warren.load.plugins.module_utils.phases.leftovers import Leftovers
 
 from .conftest import RUN_ID
@@ -19,7 +19,7 @@ from .test_hold import churned, options
 
 @pytest.fixture(autouse=True)
 def _quick(monkeypatch):
-    monkeypatch.setattr(cleanup, "QUIET", 0.02)
+    monkeypatch.setattr(purge, "QUIET", 0.02)
     monkeypatch.setattr(cleanup.Cleanup, "_pause", lambda _self: 0.002)
 
 

@@ -1,0 +1,237 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Store the timestamps and outcomes of the calls that calls.py sends. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import array
+import dataclasses
+import struct
+import typing as t
+from collections import Counter
+
+from .replies import Replies
+
+if t.TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+
+    Call = Callable[[int], Awaitable[object]]
+
+BATCH = 512  # calls that flush() converts at a time; larger batches would allocate new memory each time
+EDGE = 0.1  # seconds of unstalled time that the generator needs to send a request or read a whole reply
+CUT_OFF = "cut off: the phase ended before the reply came"
+WRONG = "wrong reply"  # the prefix of the message for a call that was answered with a wrong reply
+
+
+class Recording:
+    """The timestamps and outcome of every call, in order of completion. Stored in columns to save memory."""
+
+    def __init__(self) -> None:
+        self.index = array.array("l")  # the call's number in the schedule
+        self.intended = array.array("d")
+        self.ready = array.array("d")
+        self.sent = array.array("d")
+        self.done = array.array("d")
+        self.outcome = array.array("l")  # 0 if answered, otherwise the index of the error message in `texts`
+        self.texts = [""]
+        self.failed = 0
+        # The number and planned time of each call that was skipped because the server left earlier calls unanswered.
+        self.unanswered: list[tuple[int, float]] = []
+        self.refused = 0  # calls not sent because of the generator's own limit on outstanding calls
+        self.left_out = 0  # calls not sent because the phase was stopped
+        self.gave_up = False  # whether sending stopped early because the `hopeless` callback returned true
+        self.began = 0.0  # the zero point of all timestamps, in event loop time
+        self.origin = 0.0  # the zero point of all timestamps, in Unix time
+        self.clock_error = 0.0  # maximum error of `origin` relative to the journal's clock, in seconds
+        self.sending = 0.0  # seconds from the start until the last call was sent
+        self.duration = 0.0
+        # Answered closed-loop calls wait in this flat list (index, sent, done, index, ...) until flush() stores them.
+        self.queued: list[float] = []
+        self.replies = Replies()  # replies to answered LeanClient calls, kept for validation
+        self._text_indexes: dict[str, int] = {}
+
+    def add(
+        self,
+        index: int,
+        intended: float,
+        sent: float,
+        done: float,
+        failure: str | None = None,
+        ready: float | None = None,
+    ) -> None:
+        """Record call number ``index``. ``failure`` is None if answered; ``ready`` is None if sent without waiting."""
+        if self.queued:
+            self.flush()
+        position = 0 if failure is None else self._count_failure(failure)
+        self.index.append(index)
+        self.intended.append(intended)
+        self.ready.append(sent if ready is None else ready)
+        self.sent.append(sent)
+        self.done.append(done)
+        self.outcome.append(position)
+
+    def _count_failure(self, failure: str) -> int:
+        self.failed += 1
+        position = self._text_indexes.setdefault(failure, len(self.texts))
+        if position == len(self.texts):
+            self.texts.append(failure)
+        return position
+
+    def reject(self, failures: Mapping[int, str]) -> None:
+        """Mark answered calls as failed. ``failures`` maps row numbers (not call numbers) to error messages."""
+        for row, failure in failures.items():
+            self.outcome[row] = self._count_failure(failure)
+
+    def flush(self) -> None:
+        """Move the queued calls into the columns in bulk, which is much faster than calling add() for each."""
+        count = len(self.queued) // 3
+        index, sent, done = (struct.pack(f"{count}{kind}", *self.queued[at::3]) for at, kind in enumerate("ldd"))
+        self.queued.clear()
+        self.index.frombytes(index)
+        for column in (self.intended, self.ready, self.sent):
+            column.frombytes(sent)
+        self.done.frombytes(done)
+        self.outcome.frombytes(bytes(len(index)))
+
+    def __len__(self) -> int:
+        return len(self.sent)
+
+    @property
+    def unsent(self) -> int:
+        """The number of planned calls that were never sent."""
+        return len(self.unanswered) + self.refused + self.left_out
+
+    @property
+    def unserved(self) -> int:
+        """The number of calls that failed, timed out, or were not sent because the server was not answering."""
+        return self.failed + len(self.unanswered)
+
+    def only(self, wanted: Callable[[int], bool]) -> Recording:
+        """Return a new recording with the calls whose number passes ``wanted``.
+
+        Unsent calls are dropped, except those in ``unanswered``, which were skipped because the server was silent.
+        """
+        part = Recording()
+        part.texts = self.texts
+        part.began, part.sending, part.duration = self.began, self.sending, self.duration
+        part.origin, part.gave_up = self.origin, self.gave_up
+        part.unanswered = [one for one in self.unanswered if wanted(one[0])]
+        columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
+        for index, intended, sent, done, position, ready in columns:
+            if wanted(index):
+                part.add(index, intended, sent, done, ready=ready)
+                part.outcome[-1] = position
+                part.failed += bool(position)
+        return part
+
+    def answered(self) -> Recording:
+        """Return a recording of only the calls that got a reply, right or wrong, all marked as successful."""
+        if not self.unserved:
+            return self
+        part = Recording()
+        part.began, part.origin, part.sending, part.duration = self.began, self.origin, self.sending, self.duration
+        replied = {0, *(position for position, text in enumerate(self.texts) if text.startswith(WRONG))}
+        columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
+        for index, intended, sent, done, position, ready in columns:
+            if position in replied:
+                part.add(index, intended, sent, done, ready=ready)
+        return part
+
+    def errors(self) -> dict[str, int]:
+        """Return the number of failed calls per error message, most frequent first. Wrong replies are included."""
+        counts = Counter(position for position in self.outcome if position)
+        return {self.texts[position]: times for position, times in counts.most_common()}
+
+    def failures(self) -> dict[str, int]:
+        """Return errors() without the wrong replies."""
+        return {text: times for text, times in self.errors().items() if not text.startswith(WRONG)}
+
+    def _latencies_from(self, starts: Sequence[float]) -> list[float]:
+        rows = zip(starts, self.done, self.outcome, strict=True)
+        return [(done - start) * 1e3 for start, done, position in rows if not position]
+
+    def service_time(self) -> list[float]:
+        """Return the service time (done - sent) of every answered call, in ms."""
+        return self._latencies_from(self.sent)
+
+    def response_time(self) -> list[float]:
+        """Return the response time (done - intended) of every answered call, in ms."""
+        return self._latencies_from(self.intended)
+
+    def due(self) -> list[float]:
+        """Return the time in seconds at which each planned call was due, in the same order as waits()."""
+        return sorted([*self.intended, *(intended for _index, intended in self.unanswered)])
+
+    def send_lag(self) -> list[float]:
+        """Return the send lag (sent - intended) of every sent call, in ms."""
+        return [(sent - intended) * 1e3 for intended, sent in zip(self.intended, self.sent, strict=True)]
+
+    def own_lag(self) -> list[float]:
+        """Return the part of each call's send lag that the generator caused (ready - intended), in ms."""
+        return [(ready - intended) * 1e3 for intended, ready in zip(self.intended, self.ready, strict=True)]
+
+    def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
+        """Return how long a user waited for each planned call, in ms, ordered by due time.
+
+        A call that failed, or was not sent because the server was silent, counts as at least ``timeout`` seconds.
+
+        ``stalled(begin, end)`` returns how long the generator was stalled in that period. If it is given, all delay
+        that the generator may have added is subtracted: its send lag, and its stalls at either end of the call. If
+        stalls took up half the timeout or more, a failure is not blamed on the server.
+        """
+        waits = [(intended, timeout) for _index, intended in self.unanswered]
+        columns = zip(self.intended, self.ready, self.done, self.outcome, strict=True)
+        for intended, ready, done, position in columns:
+            paused = 0.0
+            waited = done - intended
+            if stalled is not None:
+                paused = stalled(self.began + ready, self.began + done)
+                waited = max(0.0, done - ready - paused)
+                if paused and not position and waited > 2 * EDGE:
+                    waited += stalled_midway(stalled, self.began + ready, self.began + done)
+            waits.append((intended, max(waited, timeout) if position and paused < timeout / 2 else waited))
+        return [waited * 1e3 for _intended, waited in sorted(waits)]
+
+    def rows(self) -> Iterator[tuple[float, float, float, str]]:
+        """Yield ``(intended, sent, done, failure)`` for every call. ``failure`` is "" if the call was answered."""
+        for intended, sent, done, position in zip(self.intended, self.sent, self.done, self.outcome, strict=True):
+            yield intended, sent, done, self.texts[position]
+
+
+def stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
+    """Return how many seconds the generator was stalled while a call was merely waiting for the server.
+
+    Such stalls cannot have delayed the call. A stall counts if the generator ran for at least EDGE seconds both between
+    the call's start and the stall, and between the stall and the call's end.
+    """
+    start, end = ready, done
+    while start < end and (missing := EDGE - (start - ready - stalled(ready, start))) > 0:
+        start += max(missing, EDGE / 10)
+    while start < end and (missing := EDGE - (done - end - stalled(end, done))) > 0:
+        end -= max(missing, EDGE / 10)
+    return stalled(start, end) if start < end else 0.0
+
+
+def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
+    """Merge the recordings of concurrent callers into one, in order of completion.
+
+    The calls of part i are renumbered to start at ``i * each``.
+    """
+    whole = Recording()
+    whole.sending = whole.duration = duration
+    whole.origin = min((part.origin for part in parts), default=0.0)
+    rows = [
+        (done, first + index, intended, sent, failure)
+        for first, part in zip(range(0, len(parts) * each, each), parts, strict=True)
+        for index, (intended, sent, done, failure) in zip(part.index, part.rows(), strict=True)
+    ]
+    for done, index, intended, sent, failure in sorted(rows):
+        whole.add(index, intended, sent, done, failure or None)
+    for first, part in zip(range(0, len(parts) * each, each), parts, strict=True):
+        for reply in part.replies.kept:
+            whole.replies.add(dataclasses.replace(reply, calls=array.array("l", (first + at for at in reply.calls))))
+    whole.unanswered = [one for part in parts for one in part.unanswered]
+    whole.refused = sum(part.refused for part in parts)
+    whole.left_out = sum(part.left_out for part in parts)
+    return whole

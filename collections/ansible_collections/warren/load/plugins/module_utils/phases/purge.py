@@ -1,0 +1,453 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Delete services, and purge their container records. PRIVATE to the collection.
+
+Warren has no call that deletes a container record, and in v1.6.0 DeleteService leaves the records forever. The
+reconciler, however, marks a failed record for shutdown, and deletes a record that is marked for shutdown and complete.
+A purge therefore takes two reconciler passes: report every record as failed, then report it as complete as soon as it
+is marked for shutdown. One pass before the purge shows whether it is needed (see leftovers.py). A cluster that is about
+to be discarded needs no purge.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import math
+import random
+import time
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    NotFound,
+    WarrenError,
+    is_transient,
+    outcome_is_unknown,
+)
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
+    claiming_run,
+    probing_run,
+)
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.node import supervision
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+from . import lost_writes
+from .container_ids import Roll
+from .leftovers import Leftovers
+from .observing import Observer
+from .retries import Retries
+from .timed_deletes import TimedDeletes
+
+if t.TYPE_CHECKING:
+    from collections.abc import AsyncIterator, Iterable
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+
+    from .messages import ContainerRecord, ServiceRecord
+
+WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
+HURRY = 0.1  # seconds between polls while workers keep resetting records to "running"
+LOOK_SHARE = 10  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
+# Seconds between the signals that tell hollow workers to leave container states out of their heartbeats.
+# Hollow workers obey a signal for only 60 s, so that they return to normal if the cleanup is killed.
+ASK_AGAIN = 20.0
+# The steps of purging a record, numbered in order to measure progress.
+# A purged record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
+REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
+DELETE_ATTEMPTS = 5  # give up on a service after this many deletes that were acknowledged or refused
+# Records that appear this many seconds after the last delete do not count as progress, because they may never stop.
+LATE_RECORDS = 30.0
+# Give up once deletes have had neither an answer nor an effect for this many seconds, although lists are answered.
+HUNG_TIMEOUT, HUNG_TIMEOUT_DISCARDING = 90.0, 25.0
+QUIET = 1.0  # seconds after the last delete before an empty list is trusted: a scheduler tick may still be writing
+
+
+class Known(t.NamedTuple):
+    """The fields of a container record that cleanup needs. A protobuf record would keep its whole reply in memory."""
+
+    id: str
+    service_id: str
+    service_name: str
+
+
+class Owner(t.Protocol):
+    """The options that a Cleanup needs."""
+
+    @property
+    def outstanding(self) -> int: ...
+
+    @property
+    def interval(self) -> float: ...
+
+    def owns(self, name: str) -> bool: ...
+
+
+@contextlib.asynccontextmanager
+async def quiet(pid_file: str | None) -> AsyncIterator[None]:
+    """Make the hollow workers leave container states out of their heartbeats during the block.
+
+    Otherwise each heartbeat would set the records back to "running", and so undo the purge.
+    """
+    if pid_file is None:
+        yield
+        return
+
+    async def ask() -> None:
+        while True:
+            supervision.send(pid_file, "USR1")
+            await asyncio.sleep(ASK_AGAIN)
+
+    asking = asyncio.create_task(ask())
+    await asyncio.sleep(0)  # let the task signal the workers before the first write
+    try:
+        yield
+    finally:
+        asking.cancel()
+        supervision.send(pid_file, "USR2")
+
+
+class Cleanup:
+    """Deletes the services that ``options.owns()`` selects, and purges their container records.
+
+    run() continues until nothing is left or the phase must stop. Use ``silent`` inside another phase, to suppress
+    progress reports.
+    """
+
+    def __init__(self, cluster: Cluster, options: Owner, reporter: Reporter, *, silent: bool = False) -> None:
+        self._cluster = cluster
+        self._options = options
+        self._reporter = reporter
+        self._silent = silent
+        self._observer = Observer(cluster, time_left=reporter.time_left)
+        self._leader = Observer(cluster, leader_only=True, time_left=reporter.time_left)
+        self.retries = Retries(reporter)
+        self._steps: dict[str, int] = {}  # the furthest purge step that each service and record has reached, by id
+        self._steps_taken = 0
+        self._ids, self._deleted = _journaled_ids(journal.read(reporter.journal.path), options)
+        self._never_listed = self._ids - self._deleted.keys()
+        self._attempts: Counter[str] = Counter()  # the deletes of each service that got an answer
+        self._acknowledged: set[str] = set()
+        self.undeleted: set[str] = set()  # the services that the last poll listed after their delete was acknowledged
+        self._unanswered: Counter[str] = Counter()  # the errors of unanswered deletes since a service last went away
+        self._unanswered_since = math.inf
+        self._last_unanswered: dict[str, float] = {}  # by service id
+        self.hung = False  # whether the deletes were given up
+        self.until = math.inf  # the monotonic time after which no write is sent
+        self._late: set[str] = set()
+        self._roll = Roll(reporter)
+        self.deletes = TimedDeletes(cluster, reporter)
+        self.leftovers = Leftovers(self._deleted)
+        self.services: dict[str, ServiceRecord] = {}  # every owned service seen so far, by id
+        self.containers: dict[str, Known] = {}  # every owned container record seen so far, by id
+        self.services_left: set[str] = set()
+        self.claims: set[str] = set()  # services that only mark the cluster as reserved by a run
+        self.containers_left: dict[str, ContainerRecord] = {}
+        self.claim_records = 0  # the containers of claims, which ask for none
+        self.orphans = 0
+        self.failed_once: set[str] = set()
+        self.forced: set[str] = set()
+        self.stuck: set[str] = set()
+        self.failures: Counter[str] = Counter()
+        self.writes = 0
+        self.first_delete: float | None = None
+        self.last_delete = 0.0
+        self.last_gone: float | None = None
+
+    async def look(self, *, leader: bool = False) -> None:
+        """Poll the remaining services and records. Confirm an empty result with the leader, as a follower may lag."""
+        before = self.services_left
+        try:
+            await self._read(self._leader if leader else self._observer)
+            if not (self.left or leader):
+                await self._read(self._leader)
+        except WarrenError:
+            self._unanswered.clear()  # an outage is not the fault of DeleteService
+            raise
+        if before - self.services_left:
+            self._unanswered.clear()
+        timeout = HUNG_TIMEOUT_DISCARDING if self.leftovers.discarding else HUNG_TIMEOUT
+        if self._unanswered and time.monotonic() - self._unanswered_since >= timeout and not self.hung:
+            self.hung = True
+            call_times.current().add_hung("DeleteService", self._unanswered)
+            self._reporter.problems.append(
+                f"the deletes were given up with {many(len(self.services_left), 'service')} to go, because "
+                f"DeleteService had neither answered nor deleted anything for {timeout:g} s"
+            )
+        self.undeleted = self._acknowledged & self.services_left
+        if self.undeleted:
+            await lost_writes.find(self._cluster, self._reporter, self.services_left, time.time())
+
+    async def first_look(self) -> None:
+        """Poll like look(), but retry through an outage. Raise the last error if the retries give up."""
+        await self.retries(self.look)
+
+    def failed(self, error: WarrenError) -> None:
+        """Record a failed call."""
+        self.failures[str(error)] += 1
+        self.retries.failed(error)
+
+    def _record_step(self, item_id: str, step: int) -> None:
+        """Record that a service or record has reached a purge step, and extend the deadline if that is progress.
+
+        The deadline only guards against a stall. Workers can reset a record's state, so each step counts only once.
+        """
+        if step > self._steps.get(item_id, 0):
+            self._steps_taken += step - self._steps.get(item_id, 0)
+            self._steps[item_id] = step
+            if not self._silent and item_id not in self._late:
+                self._reporter.extend()
+                self.progress()
+
+    async def _read(self, observer: Observer) -> None:
+        services = [service for service in await observer.services() if self._options.owns(service.name)]
+        services += await self._find_unlisted({service.id for service in services})
+        self.retries.answered()
+        self.claims = {service.id for service in services if claiming_run(service.name)}
+        services = [service for service in services if service.id not in self.claims]
+        self.services.update((service.id, service) for service in services)
+        self.services_left = {service.id for service in services}
+        ours = self._ids | self.services.keys()
+        records = [
+            one for one in await observer.containers() if self._options.owns(one.service_name) or one.service_id in ours
+        ]
+        # Warren would replace the containers of a claim, so they can be purged only once the claim is released.
+        self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
+        self.claim_records = len(records) - len(self.containers_left)
+        for new in self.containers_left.keys() - self.containers.keys():
+            if self.last_delete and time.monotonic() - self.last_delete > LATE_RECORDS:
+                self._late.add(new)
+            self.containers[new] = Known(
+                new, self.containers_left[new].service_id, self.containers_left[new].service_name
+            )
+        self.leftovers.observe(self.containers_left, self.services_left)
+        for record_id in self.containers.keys() - self.containers_left.keys():
+            self._record_step(record_id, GONE)
+        for one in self.containers_left.values():
+            self._record_step(one.id, STOPPING if one.desired_state != "running" else 0)
+        self._roll.take(self.containers_left.values())
+
+    async def _find_unlisted(self, listed: set[str]) -> list[ServiceRecord]:
+        """Return the acknowledged services that no list has included, but that GetService finds by id."""
+        self._never_listed -= listed
+        found = []
+        for service_id in sorted(self._never_listed):
+            try:
+                reply = await self._cluster.read("GetService", message("GetServiceRequest")(id=service_id))
+            except NotFound:
+                reply = None
+            except WarrenError as error:  # carry on, because the other services can still be deleted
+                self.failures[str(error)] += 1
+                break
+            if reply is not None and reply.service.id == service_id and self._options.owns(reply.service.name):
+                found.append(reply.service)
+            else:
+                self._never_listed.discard(service_id)
+        return found
+
+    @property
+    def vanished(self) -> int:
+        """The number of services that this run created and did not delete, but that no longer exist."""
+        return len(self._ids - self._deleted.keys() - self.services.keys())
+
+    @property
+    def purged(self) -> int:
+        """The number of container records that this cleanup has purged."""
+        return len(self.containers) - len(self.containers_left) - len(self.leftovers.removed_by_warren)
+
+    @property
+    def probes(self) -> set[str]:
+        """The ids of all probe services seen so far, and of their container records."""
+        services = {one.id for one in self.services.values() if probing_run(one.name)}
+        return services | {one.id for one in self.containers.values() if probing_run(one.service_name)}
+
+    @property
+    def undeletable(self) -> set[str]:
+        """The ids of the services that still exist after DELETE_ATTEMPTS deletes, or all of them if deletes hang."""
+        return {one for one in self.services_left if self.hung or self._attempts[one] >= DELETE_ATTEMPTS}
+
+    @property
+    def left(self) -> int:
+        return len(self.services_left) + len(self.containers_left)
+
+    def progress(self, *, now: bool = False) -> None:
+        if self._silent:
+            return
+        gone = len(self.containers) - len(self.containers_left)
+        services = len(self.services) - len(self.services_left)
+        text = f"{services} of {len(self.services)} services deleted, {gone} of {len(self.containers)} records gone"
+        # Measure progress in purge steps, because on a slow manager minutes pass before the first record is gone.
+        if self.leftovers.discarding:
+            deleted = f"{services} of {len(self.services)} services deleted"
+            self._reporter.progress(services, len(self.services), "deletes", deleted, now=now)
+        elif self.left and self._steps_taken:
+            steps = GONE * (len(self.services) + len(self.containers))
+            self._reporter.progress(self._steps_taken, steps, "steps", text, now=now)
+        else:
+            self._reporter.progress(gone, len(self.containers), "records", text, now=now)
+
+    async def write(self, method: str, requests: Iterable[t.Any]) -> None:
+        """Send idempotent requests concurrently. Stop at the first failure; the next poll finds what to resend."""
+        waiting = iter(list(requests))
+        broken = False
+
+        async def sender() -> None:
+            nonlocal broken
+            for request in waiting:
+                if broken or self._reporter.stopped() or time.monotonic() >= self.until:
+                    return
+                self.writes += 1
+                sent = time.monotonic()
+                deadline = max(0.1, min(WRITE_DEADLINE, self._reporter.time_left()))
+                timed = self.deletes.one(request.id) if method == "DeleteService" else contextlib.nullcontext()
+                try:
+                    with contextlib.suppress(NotFound), timed:
+                        await self._cluster.write(method, request, deadline)
+                except WarrenError as error:
+                    self.failed(error)
+                    if method == "DeleteService":
+                        self._delete_failed(request.id, error, sent)
+                    broken = True  # probably no leader: poll again rather than let the other writes time out
+                else:
+                    self.retries.answered()
+                    if method == "DeleteService":
+                        self._attempts[request.id] += 1
+                        self._acknowledged.add(request.id)
+                        self._unanswered.clear()
+                        self._reporter.event("deleted", ids=[request.id])
+                        self._record_step(request.id, GONE)
+                    else:
+                        self._record_step(request.container_id, REPORTED[request.actual_state])
+
+        self.first_delete = self.first_delete or time.time()
+        await asyncio.gather(*(sender() for _sender in range(self._options.outstanding)))
+
+    def _delete_failed(self, service_id: str, error: WarrenError, sent: float) -> None:
+        self._attempts[service_id] += not is_transient(error)
+        if outcome_is_unknown(error):
+            if not self._unanswered:
+                self._unanswered_since = sent
+            self._unanswered[str(error)] += 1
+            self._last_unanswered[service_id] = sent
+
+    async def delete_services(self) -> None:
+        request = message("DeleteServiceRequest")
+        # Send unanswered deletes last: Warren may still be working on them, or they may hang again.
+        service_ids = sorted(
+            self.services_left - self.undeletable, key=lambda one: (self._last_unanswered.get(one, 0), one)
+        )
+        self._reporter.event("delete", ids=service_ids)
+        self.leftovers.deleting()
+        async with self.deletes.batch():
+            await self.write("DeleteService", [request(id=service_id) for service_id in service_ids])
+        self.last_delete = time.monotonic()
+
+    async def push_containers(self) -> bool:
+        """Report each record as failed or complete, whichever makes Warren's reconciler take the next purge step.
+
+        Return whether there was anything to report.
+        """
+        updates = []
+        for one in self.leftovers.to_purge():
+            if one.desired_state == "running" and one.actual_state != "failed":
+                if one.id in self.failed_once:
+                    self.forced.add(one.id)
+                self.failed_once.add(one.id)
+                state = "failed"
+            elif one.desired_state != "running" and one.actual_state != "complete":
+                state = "complete"
+            else:
+                continue  # the reconciler must act on this record first
+            updates.append(
+                message("UpdateContainerStatusRequest")(
+                    container_id=one.id,
+                    node_id=one.node_id,
+                    actual_state=state,
+                    runtime_container_id=one.runtime_container_id,
+                )
+            )
+        if updates:
+            await self.write("UpdateContainerStatus", updates)
+        return bool(updates)
+
+    async def find_stuck(self) -> None:
+        """Find the records whose node is no longer registered. The reconciler never deletes these."""
+        nodes = {node.id for node in await self._leader.nodes()}
+        self.stuck = {
+            one.id
+            for one in self.containers_left.values()
+            if one.node_id not in nodes and one.desired_state != "running" and one.actual_state == "complete"
+        }
+
+    async def step(self) -> bool:
+        """Poll once, then delete services or advance the purge. Return False when nothing more can be done."""
+        await self.look()
+        self.progress()
+        if self.services_left - self.undeletable:
+            await self.delete_services()
+            return True
+        purgeable = sum(one.service_id not in self.services_left for one in self.containers_left.values())
+        if not purgeable or (self.leftovers.discarding and not self.leftovers.waiting):
+            self.last_gone = self.last_gone or time.time()
+            return time.monotonic() - self.last_delete < QUIET and not self.leftovers.discarding
+        self.last_gone = None
+        if not await self.push_containers():
+            await self.find_stuck()
+        return len(self.stuck) < purgeable
+
+    async def run(self) -> None:
+        while True:
+            more = True
+            started = time.monotonic()
+            try:
+                more = await self.step()
+            except WarrenError as error:
+                self.failed(error)
+            if not more or time.monotonic() >= self.until:
+                return
+            if self._reporter.stopped() or self.retries.gone():
+                self._reporter.end_early(self.retries.gone() or "")
+                return
+            if not self.services_left - self.undeletable or self.failures:
+                await self._reporter.pause(self._pause() - (time.monotonic() - started))
+
+    def _pause(self) -> float:
+        """Return the seconds until the next poll: randomized, and short while workers keep resetting record states.
+
+        The jitter keeps the polls from running in step with the heartbeats and the reconciler. Without it, a heartbeat
+        could reset the same record to "running" just before every reconciler pass.
+        """
+        interval = min(self._options.interval, HURRY) if self.forced else self._options.interval
+        return max(interval * random.uniform(0.5, 1.5), LOOK_SHARE * self._observer.last_time)
+
+
+def why_left(records: Iterable[ContainerRecord]) -> list[str]:
+    """Explain why container records remain, with one message per combination of desired and actual state."""
+    states: Counter[tuple[bool, str]] = Counter()
+    for one in records:
+        wanted = one.desired_state == "running"
+        states[wanted, one.actual_state if one.actual_state == ("failed" if wanted else "complete") else ""] += 1
+    reasons = {
+        (True, "failed"): "reported failed, but not yet processed by Warren's reconciler",
+        (True, ""): "reported running again by the worker, each time before Warren's reconciler saw the failure",
+        (False, "complete"): "complete, but not deleted by Warren's reconciler",
+        (False, ""): "marked for shutdown, but still reported by the worker",
+    }
+    return [f"{many(count, 'leftover container record')}: {reasons[state]}" for state, count in states.most_common()]
+
+
+def _journaled_ids(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[set[str], dict[str, float]]:
+    """Return the ids of the services that a run created, and the Unix time of each delete by service id."""
+    created: set[str] = set()
+    deleted: dict[str, float] = {}
+    for event in events:
+        if event.get("id") and options.owns(str(event.get("service", ""))):
+            created.add(str(event["id"]))
+        elif event.get("event") == "delete":
+            deleted.update(dict.fromkeys(map(str, event.get("ids") or []), event.get("t") or time.time()))
+    return created, deleted

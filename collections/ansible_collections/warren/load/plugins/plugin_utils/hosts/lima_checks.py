@@ -1,0 +1,178 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check the requested Lima VMs against the existing ones and this machine's resources. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import os
+import platform
+import re
+import shutil
+import typing as t
+
+from . import lima_records as records
+from .limactl import LimactlError
+
+OWNER = records.OWNER
+
+
+@dataclasses.dataclass(frozen=True)
+class Wanted:
+    """The specification of a VM that should exist. ``definition`` is its lima.yaml, before owner and role are added."""
+
+    name: str
+    role: str
+    definition: dict[str, object]
+
+    @property
+    def sizes(self) -> tuple[int, int, int]:
+        """The VM's CPU count, memory in bytes and disk size in bytes."""
+        cpus = str(self.definition["cpus"])
+        if not cpus.isdecimal() or cpus == "0":
+            raise LimactlError(f"lima_hosts_cpus is {cpus!r}: it must be a whole number, 1 or more.")
+        return int(cpus), size(self.definition["memory"]), size(self.definition["disk"])
+
+
+class Machine(t.NamedTuple):
+    """This machine's capabilities for running VMs. ``memory`` and ``disk`` are free bytes, or None if unknown."""
+
+    system: str
+    arch: str
+    kvm: bool
+    programs: frozenset[str]
+    memory: int | None
+    disk: int | None
+
+
+def size(text: object) -> int:
+    """Convert a size such as 2GiB or 512MiB to bytes. Raises LimactlError if the size cannot be parsed."""
+    found = re.fullmatch(r"(\d+(?:\.\d+)?)\s*([KMGT])(i?)B", str(text).strip())
+    if not found:
+        raise LimactlError(
+            f"The size {str(text)!r} in lima_hosts_memory or lima_hosts_disk cannot be parsed: write it like 2GiB or "
+            "512MiB."
+        )
+    number, unit, binary = found.groups()
+    return int(float(number) * (1024 if binary else 1000) ** ("KMGT".index(unit) + 1))
+
+
+def gib(count: int) -> str:
+    """Format a number of bytes in GiB, such as `1.5 GiB`."""
+    return f"{count / 2**30:.1f}".removesuffix(".0") + " GiB"
+
+
+def owner_of(instance: records.Instance) -> str:
+    """Return the path or cluster name that identifies the inventory that created the VM, or "" if no inventory did."""
+    return instance["env"].get(OWNER, "")
+
+
+def foreign(
+    wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance], mark: str, half: t.Collection[str]
+) -> str:
+    """Return an error message if a wanted name belongs to a VM that this inventory does not own, or else "".
+
+    ``half`` lists the names of the VMs whose creation was interrupted.
+    """
+    for name in (each.name for each in wanted):
+        instance = there.get(name)
+        if instance is None:
+            continue
+        if not instance["config"]:
+            if name in half:
+                continue
+            return (
+                f"{instance['dir']} exists but has no readable lima.yaml, so its owner is unknown: remove that folder "
+                "if it is unused, or set lima_hosts_prefix to give the VMs other names."
+            )
+        if owner_of(instance) != mark:
+            owner = f"inventory {owner_of(instance)}" if owner_of(instance) else "somebody else"
+            return (
+                f"VM {name} in {instance['home']} was created by {owner}, and is left alone: set lima_hosts_prefix to "
+                "give the VMs other names, or set lima_hosts_home to use another LIMA_HOME."
+            )
+    return ""
+
+
+def misfits(wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance]) -> list[str]:
+    """Return a warning about existing VMs whose CPUs, memory or disk differ from the requested sizes."""
+    mismatched = [
+        each.name
+        for each in wanted
+        if each.name in there
+        and there[each.name]["config"]
+        and each.sizes != (there[each.name]["cpus"], there[each.name]["memory"], there[each.name]["disk"])
+    ]
+    if not mismatched:
+        return []
+    return [
+        f"{', '.join(mismatched)}: created with sizes that differ from lima_hosts_cpus, lima_hosts_memory and "
+        "lima_hosts_disk, and left unchanged. To recreate the VMs with the new sizes, run hosts-down, then hosts-up."
+    ]
+
+
+def shortages(
+    new: t.Sequence[Wanted], starting: t.Sequence[Wanted], machine: Machine, vm_type: str, emulate: bool, disk_each: int
+) -> list[str]:
+    """Return an error message for each program, feature or resource that this machine lacks to run the VMs.
+
+    ``new`` lists the VMs to create, and ``starting`` the VMs to start.
+    """
+    found: list[str] = []
+    if not starting:
+        return found
+    arch = str(starting[0].definition.get("arch") or machine.arch)
+    if (vm_type or ("vz" if machine.system == "Darwin" else "qemu")) == "qemu":
+        for program, package in ((f"qemu-system-{arch}", "QEMU"), ("qemu-img", "qemu-utils")):
+            if program not in machine.programs:
+                found.append(f"Lima needs {program} to run VMs, but it is not on PATH: install {package}.")
+        if machine.system == "Linux" and not emulate and (arch != machine.arch or not machine.kvm):
+            why = (
+                "This user may not use /dev/kvm"
+                if arch == machine.arch
+                else f"This machine is {machine.arch}, not {arch}"
+            )
+            found.append(
+                f"{why}, so VMs would be emulated, which is about 20 times slower and makes the measurements "
+                "meaningless: load the kernel's kvm module and join group kvm, or accept emulation with -e "
+                "lima_hosts_emulation=true."
+            )
+    memory = sum(each.sizes[1] for each in starting)
+    if machine.memory is not None and memory > machine.memory:
+        found.append(
+            f"The {len(starting)} VMs to start need {gib(memory)} of memory, but only {gib(machine.memory)} are free: "
+            "ask for fewer (-e managers=… -e workers=…) or for smaller ones (lima_hosts_memory)."
+        )
+    disk = disk_each * len(new)
+    if machine.disk is not None and disk > machine.disk:
+        found.append(
+            f"The {len(new)} VMs to create need about {gib(disk)} of disk, but only {gib(machine.disk)} are free in "
+            "Lima's folder: ask for fewer (-e managers=… -e workers=…), or set lima_hosts_home to a folder on a "
+            "larger disk."
+        )
+    return found
+
+
+def this_machine(home: str) -> Machine:
+    """Detect this machine's OS, architecture, KVM access, QEMU programs, free memory, and free disk in ``home``."""
+    arch = {"arm64": "aarch64", "amd64": "x86_64"}.get(platform.machine().lower(), platform.machine().lower())
+    memory = None
+    with contextlib.suppress(OSError, ValueError):
+        memory = os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES")
+    with contextlib.suppress(OSError), open("/proc/meminfo", encoding="utf-8") as stream:
+        match = re.search(r"^MemAvailable:\s+(\d+) kB", stream.read(), re.MULTILINE)
+        memory = int(match[1]) * 1024 if match else memory
+    directory = home
+    while not os.path.isdir(directory):
+        directory = os.path.dirname(directory) or "/"
+    programs = (f"qemu-system-{each}" for each in ("x86_64", "aarch64", "riscv64", "armv7l", "ppc64le", "s390x"))
+    return Machine(
+        platform.system(),
+        arch,
+        os.access("/dev/kvm", os.R_OK | os.W_OK),
+        frozenset(each for each in (*programs, "qemu-img") if shutil.which(each)),
+        memory,
+        shutil.disk_usage(directory).free,
+    )

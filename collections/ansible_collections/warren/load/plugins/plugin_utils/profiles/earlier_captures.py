@@ -1,0 +1,85 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Find an earlier capture of the same processes, to compare heaps with. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+)
+
+from .model import Capture
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable
+    from pathlib import Path
+
+
+Row = Capture
+EARLIER = 50  # maximum number of earlier profile folders to search for the same process
+FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._-]*\.pb\.gz")
+COMPARABLE = ("baseline", "settled", "after", "now")  # capture moments preceded by a garbage collection
+
+
+class Earlier(t.NamedTuple):
+    """An earlier capture of the same processes: its folder, and the matching ``captures`` rows of its index."""
+
+    folder: Path
+    rows: list[Row]
+
+
+def earlier_of(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
+    """Return the latest earlier capture in ``folders`` with a post-GC heap profile of one of the same processes."""
+    pids = {(row["process"], row["host"]): row["pid"] for row in rows if row.get("pid")}
+    began = min((row["began"] for row in rows), default=0.0)
+    found: list[tuple[float, Earlier]] = []
+    for folder in sorted(folders, key=lambda each: each.stat().st_mtime if each.is_dir() else 0.0, reverse=True)[
+        :EARLIER
+    ]:
+        try:
+            captures = untrusted.load_json(untrusted.read_file(folder / "index.json"))["captures"]
+            same = [
+                row
+                for row in captures
+                if row["moment"] in COMPARABLE
+                and row["began"] < began
+                and row.get("pid")
+                and pids.get((row["process"], row["host"])) == row["pid"]
+                and FILE.fullmatch(row["file"])
+            ]
+        except (OSError, ValueError, KeyError, TypeError):
+            continue
+        if any(row["profile"] == "heap" for row in same):
+            found.append((max(row["began"] for row in same), Earlier(folder, same)))
+    return max(found, key=lambda each: each[0])[1] if found else None
+
+
+def since(rows: list[Row], earlier: Earlier) -> str:
+    """Return a sentence that says which earlier heaps are compared, and at what load; "" if ``rows`` has no heap."""
+    now = [row for row in rows if row["profile"] == "heap"]
+    old = [row for row in earlier.rows if row["profile"] == "heap"]
+    if not now:
+        return ""
+    minutes = (min(row["began"] for row in now) - max(row["began"] for row in old)) / 60
+    ago = f"{number(round(minutes))} min" if minutes >= 1 else f"{number(round(60 * minutes))} s"
+    then, here = (_describe_load(of) for of in (old, now))
+    loads = f" ({then} then, {here} now)" if then and here else ""
+    return f"Heaps are compared with those captured {ago} earlier in {shown(earlier.folder.absolute())}{loads}."
+
+
+def _describe_load(rows: list[Row]) -> str:
+    for row in reversed(rows):
+        if (services := count_at(row, "load.services")) is not None:
+            # Warren's container gauge keeps its last value when no containers are left.
+            # The container count is therefore shown only if the cluster has services.
+            containers = count_at(row, "load.containers")
+            running = f", {many(containers, 'running container')}" if services and containers else ""
+            return many(services, "service") + running
+    return ""

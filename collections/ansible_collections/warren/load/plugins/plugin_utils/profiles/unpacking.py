@@ -1,0 +1,123 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Unpack the profiles that hosts sent, and merge their rows. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import tarfile
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.pprof import reading, remarks, views
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    texts_at,
+)
+
+from .analysis import (
+    WARREN,
+)
+from .earlier_captures import FILE, Row
+from .model import Capture, Top
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping
+    from pathlib import Path
+
+    from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Profile
+
+
+def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], list[str]]:
+    """Extract an archive's profiles into ``folder`` with mode 0600. Return their rows, with ``top`` added, and notes.
+
+    Unreadable profiles and empty mutex or block profiles are discarded. Raises OSError.
+    """
+    kept: list[Row] = []
+    notes: list[str] = []
+    known = {row["file"]: row for row in rows}
+    try:
+        with tarfile.open(archive, mode="r:") as packed:
+            for member in packed:
+                row = known.pop(member.name, None)
+                if (
+                    row is None
+                    or not FILE.fullmatch(member.name)
+                    or not member.isreg()
+                    or member.size > untrusted.PROFILE
+                ):
+                    continue
+                stream = packed.extractfile(member)
+                content = stream.read() if stream is not None else b""
+                try:
+                    profile = reading.parse(content, member.name)
+                    top = top_of(profile, row["profile"])
+                except ProfileError as error:
+                    notes.append(str(error))
+                    continue
+                if row["profile"] in ("mutex", "block") and not profile.samples:
+                    continue
+                write_whole(folder / member.name, content)
+                make_private(folder / member.name)
+                kept.append({**row, "top": top})
+    except tarfile.TarError as error:
+        raise OSError(f"the archive of the profiles is damaged ({error})") from error
+    return kept, notes + [f"{name} is missing from the files that its host sent: capture it again." for name in known]
+
+
+def top_of(profile: Profile, kind: str) -> Top | None:
+    """Return ``{function, share, total}`` for the profile's top function, or None if the profile is empty.
+
+    ``share`` is the function's percentage, and ``total`` is the formatted total of the whole profile.
+    """
+    column = profile.column("samples" if kind == "cpu" else "")
+    counts: dict[str, int] = {}
+    for sample in profile.samples:
+        where = remarks.place(views.frames(sample), WARREN)
+        counts[where] = counts.get(where, 0) + sample.values[column]
+    total = sum(counts.values())
+    if total <= 0:
+        return None
+    where = max(sorted(counts), key=lambda name: counts[name])
+    total_text = profile.types[profile.column()].text(
+        sum(sample.values[profile.column()] for sample in profile.samples)
+    )
+    return {
+        "function": views.shortened(where),
+        "share": round(100 * counts[where] / total, 1),
+        "total": many(total, "goroutine") if kind == "goroutine" else total_text,
+    }
+
+
+def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[str]]:
+    """Merge the looped ``profile`` module results of all hosts into profile rows, and notes on missing profiles."""
+    rows: list[Row] = []
+    notes: list[str] = []
+    for result in results:
+        if result.get("skipped"):
+            continue
+        item = result.get("item")
+        host = str(item["host"]) if isinstance(item, dict) and "host" in item else "a host"
+        if "rows" in result:
+            rows += [{**row, "host": host} for row in t.cast("list[Capture]", result["rows"])]
+            notes += texts_at(result, "unavailable")
+            continue
+        reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")
+        if result.get("unreachable"):
+            reason = "Ansible cannot log in to the host"
+        notes.append(f"There are no profiles of {host}: {reason}.")
+    rows.sort(key=lambda row: (row["kind"], row["process"], row["began"]))
+    return _add_worker_load(rows), list(dict.fromkeys(notes))
+
+
+def _add_worker_load(rows: list[Row]) -> list[Row]:
+    """Give each worker's row the cluster load from the nearest manager capture, because workers do not report it."""
+    with_load = [row for row in rows if (row.get("load") or {}).get("services") is not None]
+    for row in rows:
+        if with_load and row["kind"] == "worker":
+            apart = [abs(other["began"] - row["began"]) for other in with_load]
+            row["load"] = with_load[apart.index(min(apart))]["load"]
+    return rows
