@@ -1,6 +1,6 @@
 ---
 minor_changes:
-  - A run that misses an objective, or whose wait for containers stalls, captures CPU, heap and goroutine profiles, and the summary names Warren's function and line. See ``measurements.sites``.
+  - A run that misses an objective, or whose deletes or wait for containers stall, captures CPU, heap and goroutine profiles, and the summary names Warren's function and line. See ``measurements.sites``.
   - Runs measure each manager's disk and the round trips between managers, and name a slow disk or network as a cause.
   - The summary leads with the best-supported cause, lists its consequences in one line, and gives at most three next steps.
   - Scheduler latency is judged on the probe services. The load's burst is reported as containers placed per second, and ``scheduler-burst.yml`` still judges it.

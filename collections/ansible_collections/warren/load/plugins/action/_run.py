@@ -85,10 +85,12 @@ class ActionModule(ProgressAction):
     def polled(self, status: Result) -> None:
         self._polled(status)
 
-    def append(self, path: str, text: str) -> None:
+    def append(self, path: str, text: str) -> bool:
         folder, file, content = (shlex.quote(str(word)) for word in (PurePosixPath(path).parent, path, text))
         with contextlib.suppress(AnsibleError):
-            self._low_level_execute_command(f"umask 077; mkdir -p {folder} && printf %s {content} >>{file}")
+            done = self._low_level_execute_command(f"umask 077; mkdir -p {folder} && printf %s {content} >>{file}")
+            return not done.get("rc")
+        return False
 
     def files(self) -> TaskHost:
         return TaskHost(self, self._run.settings["python"])

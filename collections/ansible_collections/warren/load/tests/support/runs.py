@@ -89,6 +89,7 @@ class FakeHost:
 
     def append(self, path, text):
         self.written[path] = self.written.get(path, "") + text
+        return True
 
     write = append
 

@@ -122,7 +122,7 @@ class Reporter:
             self._status.asks = {}
 
     def request_capture(self, *families: str, seconds: float = CAPTURE_SECONDS) -> None:
-        """Ask for profiles of the managers, to explain these families of objectives. They start a little later."""
+        """Ask for profiles, to explain these families of objectives. They start a little later."""
         if not self.limits:
             return
         now = time.monotonic()

@@ -28,6 +28,7 @@ from .observing import Observer, check_positive, check_run_id, is_running, nanos
 from .probe_services import ProbeServices, check_probes
 from .record_watch import ENDED, Changes
 from .retries import Retries
+from .slow_calls import profile_probes_if_slow
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -338,7 +339,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "poll_cpu_estimate": sightings.records_read * DECODE,
         "last_running": max(sightings.running_at.values(), default=None),
     }
-    found["probes"] = await ProbeServices(cluster, options, reporter).finish() if settled and not lost else None
+    probes = ProbeServices(cluster, options, reporter)
+    found["probes"] = probed = await probes.finish() if settled and not lost else None
+    await profile_probes_if_slow(probes, probed, reporter)
     return found | _clock_caveats(found, times.impossible)
 
 

@@ -162,7 +162,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         **sender.measurements,
     }
     if planned:
-        await profile_if_slow(client, calls, recording, rate, probed, options, reporter)
+        await profile_if_slow(client, calls, recording, rate, probes, probed, options, reporter)
     return with_ticks(found)
 
 

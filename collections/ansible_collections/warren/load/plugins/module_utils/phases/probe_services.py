@@ -16,6 +16,7 @@ import contextlib
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, probing_run
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
@@ -45,6 +46,8 @@ POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, on War
 FINAL_POLL_INTERVAL = 0.2
 POLL_PAUSE = 20  # pause for this multiple of the last polls' duration, so that polling adds little load
 LONGEST_POLL_PAUSE = 5.0  # maximum seconds of the pause that follows slow polls
+MOST_REPEATED = 40  # maximum number of unmeasured probes per capture
+BACKLOG = 2  # unplaced probes that keep the scheduler busy during a capture; more would delay the next step
 
 
 def check_probes(count: int, image: str) -> None:
@@ -128,9 +131,7 @@ class ProbeServices:
         await asyncio.gather(*self._tasks)
         if len(self._probes) < ENOUGH and not self._managers_gone:
             await self._create_after_tick()
-        await self._wait(0)
-        if not self._managers_gone:
-            await asyncio.gather(*map(self._delete, self._pending))
+        await self._remove()
         if self._failed_deletes:
             self._reporter.problems.append(
                 f"{many(self._failed_deletes, 'probe service')} could not be deleted, so the cleanup will try again"
@@ -139,6 +140,34 @@ class ProbeServices:
             if stalls:
                 one.stalled = stalls.within(one.sent, one.done) - stalled_midway(stalls.within, one.sent, one.done)
         return measurements(self._probes)
+
+    async def repeat(self, end: float, slow_create: float | None) -> None:
+        """After finish(), create and delete unmeasured probes until the monotonic time ``end``, for a capture.
+
+        If ``slow_create`` is given, a create that takes that many seconds is followed by the next without a pause.
+        Otherwise probes are created only to keep the scheduler busy.
+        """
+        self._closing.clear()
+        self._pending.clear()
+        most = len(self._probes) + MOST_REPEATED
+        with call_times.recording():  # keep these calls out of the run's RPC figures
+            polling = asyncio.create_task(self._poll_during_window())
+            try:
+                while (began := time.monotonic()) < end and len(self._probes) < most and not self._reporter.stopped():
+                    if slow_create is not None or len(self._pending) < BACKLOG:
+                        await self._create()
+                    if slow_create is None or time.monotonic() - began < slow_create:
+                        await self._pause(min(end, began + POLL_INTERVAL / self._clock_factor) - time.monotonic())
+            finally:
+                self._closing.set()
+                await polling
+            await self._remove()
+
+    async def _remove(self) -> None:
+        """Wait for the pending probes to be placed, and delete them even if they are not."""
+        await self._wait(0)
+        if not self._managers_gone:
+            await asyncio.gather(*map(self._delete, self._pending))
 
     async def _create_after_tick(self) -> None:
         """Create a probe right after a scheduler tick, to sample the longest wait, which random probes may miss."""

@@ -172,7 +172,10 @@ class Cleanup:
         if before - self.services_left:
             self._unanswered.clear()
         timeout = HUNG_TIMEOUT_DISCARDING if self.leftovers.discarding else HUNG_TIMEOUT
-        if self._unanswered and time.monotonic() - self._unanswered_since >= timeout and not self.hung:
+        hanging = time.monotonic() - self._unanswered_since if self._unanswered else -math.inf
+        if hanging >= timeout / 2:  # early enough for deletes to be in flight during the capture
+            self.deletes.report_hanging()
+        if hanging >= timeout and not self.hung:
             self.hung = True
             call_times.current().add_hung("DeleteService", self._unanswered)
             self._reporter.problems.append(

@@ -4,11 +4,13 @@
 """Ask for profiles when calls miss their limits. PRIVATE to the collection.
 
 Profiling costs the server time, so the calls of a latency measurement are not profiled. They are sent again afterwards.
-Creates and deletes cannot be repeated, so they are profiled as soon as the calls so far clearly miss a limit.
+So are probe services. The load's creates and deletes cannot be repeated, so they are profiled as soon as the calls so
+far clearly miss a limit.
 """
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import math
 import statistics
@@ -17,6 +19,7 @@ import typing as t
 from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
@@ -33,6 +36,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
     from .calling import CallOptions, Calls
+    from .probe_services import ProbeServices
 
 MOST_ROUNDS = 3  # a stall that recurs every 30 s falls into one of this many captures
 LEAST_SLOW = 3  # fewer slow calls than this are not worth a capture
@@ -89,15 +93,17 @@ async def profile_if_slow(
     calls: Calls,
     timed: Recording,
     rate: float,
-    probes: Mapping[str, t.Any] | None,
+    probes: ProbeServices,
+    probed: Mapping[str, t.Any] | None,
     options: CallOptions,
     reporter: Reporter,
 ) -> None:
-    """If the ``timed`` calls or the probe services missed a limit, repeat the calls while the managers are profiled."""
+    """If the ``timed`` calls or the probe services missed a limit, repeat them while Warren is profiled."""
     if not reporter.limits or options.arrivals in RISING or not timed:
         return
     limit = _missed_limit(timed, calls, reporter.limits)
-    families = [*([] if limit is None else ["calls"]), *_missed_by_probes(probes, reporter.limits)]
+    by_probes, slow_create = _missed_by_probes(probed, reporter)
+    families = [*([] if limit is None else ["calls"]), *by_probes]
     measured = len(calls.plan) / rate
     seconds = min(CAPTURE_SECONDS, max(2.0, measured))
     for _round in range(min(MOST_ROUNDS, math.ceil(measured / (CAPTURE_LEAD + seconds))) if families else 0):
@@ -106,12 +112,23 @@ async def profile_if_slow(
         reporter.progress(0, 0, "calls", "a limit was missed: repeating the calls to capture profiles")
         reporter.request_capture(*families, seconds=seconds)
         end = time.monotonic() + CAPTURE_LEAD + seconds
-        slowest = math.inf
-        with contextlib.suppress(WarrenError):
-            slowest = await _repeat(client, calls, rate, (end - seconds, end), options, reporter)
+        slowest, _none = await asyncio.gather(
+            _repeat(client, calls, rate, (end - seconds, end), options, reporter),
+            probes.repeat(end, slow_create) if by_probes else asyncio.sleep(0),
+        )
         await reporter.pause(max(0.0, end - time.monotonic()))
         if limit is None or slowest > limit:
             return
+
+
+async def profile_probes_if_slow(probes: ProbeServices, probed: Mapping[str, t.Any] | None, reporter: Reporter) -> None:
+    """If probe services without timed calls missed a limit, repeat them while Warren is profiled."""
+    families, slow_create = _missed_by_probes(probed, reporter)
+    if families and not reporter.stopped() and reporter.time_left() > 2 * (CAPTURE_LEAD + CAPTURE_SECONDS):
+        reporter.request_capture(*families)
+        end = time.monotonic() + CAPTURE_LEAD + CAPTURE_SECONDS
+        await probes.repeat(end, slow_create)
+        await reporter.pause(max(0.0, end - time.monotonic()))
 
 
 def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -> float | None:
@@ -132,26 +149,50 @@ def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -
     return max((limits[name] for name, ms in measured if name in limits and ms >= limits[name]), default=None)
 
 
-def _missed_by_probes(probes: Mapping[str, t.Any] | None, limits: Mapping[str, float]) -> list[str]:
-    longest = probes["scheduling_latency"]["p99"]["value"] if probes else None
-    return ["containers"] if longest is not None and longest >= limits.get("scheduler-latency", math.inf) else []
+def _missed_by_probes(probed: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
+    """Return the families whose limits the probe services missed and, for creates, the seconds that count as slow."""
+    if not probed:
+        return [], None
+    limits, longest, rate = (
+        reporter.limits,
+        probed["scheduling_latency"]["p99"]["value"],
+        probed["create_rate"]["value"],
+    )
+    families = ["containers"] if longest is not None and longest >= limits.get("scheduler-latency", math.inf) else []
+    least = limits.get("service-creation", 0.0)
+    if rate is not None and rate < least and rate < (least := least / _senders(reporter)):
+        return [*families, "creates"], 1 / least
+    if probed["failed"] > limits.get("failed-creations", math.inf):
+        return [*families, "creates"], math.inf
+    return families, None
+
+
+def _senders(reporter: Reporter) -> int:
+    """Return the number of the load's concurrent creates. The probes' rate is multiplied by it before it is judged."""
+    begun = (one for one in journal.read(reporter.journal.path) if one.get("event") == journal.BEGINS)
+    loads = (one.get("options") or {} for one in begun if one.get("phase") == "create")
+    return max((min(load.get("concurrency", 1), load.get("services", 1)) for load in loads), default=1)
 
 
 async def _repeat(
     client: Client, calls: Calls, rate: float, capture: tuple[float, float], options: CallOptions, reporter: Reporter
 ) -> float:
     """Send the calls again until the end of ``capture``, in monotonic time. Return the ms of the slowest one in it."""
-    async with calls.through(client, options.timeout, Retries(reporter, patient=False)) as call:
-        begin, end = (moment - time.monotonic() for moment in capture)
-        count = max(1, round(rate * end))
-        recording = await open_loop(
-            lambda index: call(index % len(calls.plan)),
-            schedule("constant", rate, count, 0),
-            outstanding=options.outstanding,
-            drain=options.timeout,
-            ended=reporter.stopped,
-            describe=describe,
+    with contextlib.suppress(WarrenError):
+        async with calls.through(client, options.timeout, Retries(reporter, patient=False)) as call:
+            begin, end = (moment - time.monotonic() for moment in capture)
+            count = max(1, round(rate * end))
+            recording = await open_loop(
+                lambda index: call(index % len(calls.plan)),
+                schedule("constant", rate, count, 0),
+                outstanding=options.outstanding,
+                drain=options.timeout,
+                ended=reporter.stopped,
+                describe=describe,
+            )
+        calls.tally(recording)
+        await calls.settle(reporter, recording)
+        return max(
+            (1e3 * (done - due) for due, _sent, done, _failure in recording.rows() if done >= begin), default=0.0
         )
-    calls.tally(recording)
-    await calls.settle(reporter, recording)
-    return max((1e3 * (done - due) for due, _sent, done, _failure in recording.rows() if done >= begin), default=0.0)
+    return math.inf

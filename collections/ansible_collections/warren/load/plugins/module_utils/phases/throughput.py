@@ -378,7 +378,7 @@ class _ThroughputTest:
         calls.tally(warmed, recording)
         await calls.settle(reporter, warmed, recording)
         self.profile_if_slow = functools.partial(
-            profile_if_slow, self._client, calls, recording, rate, probed, options, reporter
+            profile_if_slow, self._client, calls, recording, rate, probes, probed, options, reporter
         )
         return {
             **mix_facts(calls),

@@ -12,6 +12,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
 
+from .slow_calls import SlowCalls
 from .timed_reads import TimedReads
 
 if t.TYPE_CHECKING:
@@ -39,6 +40,9 @@ class TimedDeletes:
         self._reads: TimedReads | None = None
         self._deletes: list[_Delete] = []
         self._origin, self._start = time.time(), time.monotonic()
+        limit = reporter.limits.get("delete-p99") if reporter.phase != "settle" else None  # settle is not judged by it
+        self._slow = SlowCalls(reporter, "cleanup", None, limit)
+        self._hanging = False
 
     @contextlib.asynccontextmanager
     async def measuring(self) -> AsyncIterator[None]:
@@ -64,6 +68,13 @@ class TimedDeletes:
         finally:
             if self._reads is not None:
                 self._deletes.append(_Delete(service_id, sent, time.monotonic() - self._start, failure))
+                self._slow.add(1e3 * (self._deletes[-1].done - sent))
+
+    def report_hanging(self) -> None:
+        """Ask once for profiles, because the deletes get no answer."""
+        if not self._hanging:
+            self._hanging = True
+            self._reporter.request_capture("cleanup")
 
     def measurements(self) -> dict[str, t.Any]:
         """Return ``reads``, and ``delete_time``: the ms from each service's first delete to the end of its last.

@@ -35,6 +35,7 @@ class Observations:
     has_hollow_workers: bool = False
     fault_target: str = ""
     managers: int = 0  # the number of managers in the inventory or the sandbox
+    capture_errors: Sequence[str] = ()  # why requests for profiles did not reach the samplers
 
     @property
     def clocks(self) -> dict[str, tuple[float, float]]:

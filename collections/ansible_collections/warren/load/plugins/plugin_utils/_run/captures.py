@@ -1,19 +1,21 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pass a module's request for profiles on to the managers' hosts.
+"""Pass a module's request for profiles on to Warren's hosts.
 
-The module runs on the generator, but Warren serves profiles only on each manager's loopback. So the step's task returns
+The module runs on the generator, but Warren serves profiles only on each host's loopback. So the step's task returns
 while its module keeps running, another task appends the request to a file of each sampler, and the step continues.
 """
 
 from __future__ import annotations
 
 import re
+import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD
 from ansible_collections.warren.load.plugins.module_utils.node.profiler.profiling import STEADY
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import REQUESTS
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import CONTAINERS, REQUESTS
 from ansible_collections.warren.load.plugins.module_utils.objectives.limits import DECIDING_LIMIT, failing_level
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
@@ -22,6 +24,8 @@ from .host import Host
 from .run import Run, merged
 from .state import Job, Result
 
+MOST_WORKERS = 3  # the maximum number of worker hosts that are asked for evidence
+OLDEST = CAPTURE_LEAD + 2.0  # seconds after which a request is dropped, as it would profile the next timed step
 # The objectives whose limits the modules check, with the unit in which they expect each.
 UNITS = {
     **{f"{name}-{statistic}": "ms" for name in ("api-latency", "write-latency") for statistic in ("p50", "p99")},
@@ -30,6 +34,8 @@ UNITS = {
     "scheduler-latency": "s",
     "schedule-p95": "s",
     "service-creation": "1/s",
+    "failed-creations": "creations",
+    "delete-p99": "ms",
     "manager-memory": "MB",
     "worker-memory": "MB",
 }
@@ -43,6 +49,7 @@ class Request(t.TypedDict):
     hosts: list[str]
     then: str
     line: t.NotRequired[str]
+    since: t.NotRequired[float]  # when the module's request was seen, by the controller's monotonic clock
 
 
 def limits(run: Run) -> dict[str, float]:
@@ -77,16 +84,39 @@ def job_of(result: Result, before: Job | None) -> Job:
     return {"job": result["job"], "capture": result.get("capture") or (before["capture"] if before else None)}
 
 
+def first_workers(run: Run) -> list[str]:
+    """Return the first few hosts of real workers by name, because Warren fills those first."""
+    return sorted(run.settings["container_hosts"])[:MOST_WORKERS]
+
+
 def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result:
     """Return the result of a task whose module asks for ``capture``."""
     line = f"{capture.get('reason')} {capture.get('seconds')}\n"
-    hosts = _manager_hosts(run) if re.fullmatch(r"[a-z+]+ [\d.]+\n", line) else []
-    return {**ask("request_capture", hosts, then), "line": line}
+    # Ask the leader first, so that a silent host cannot delay the most useful profile.
+    leader = run.state.preflight.get("leader")
+    leading = {one["host"] for one in run.settings["profilers"] for row in one["processes"] if row["name"] == leader}
+    hosts = sorted(_manager_hosts(run), key=lambda name: name not in leading)
+    if CONTAINERS in str(capture.get("reason")).split("+"):
+        hosts += [name for name in first_workers(run) if name in run.state.watched and name not in hosts]
+    valid = re.fullmatch(r"[a-z+]+ [\d.]+\n", line)
+    return {**ask("request_capture", hosts if valid else [], then), "line": line, "since": time.monotonic()}
 
 
 def request_capture(run: Run, host: Host, name: str) -> None:
+    request = run.variables.get("load_step_started")
     for sampler in (one for one in run.settings["samplers"] if one["host"] == name):
-        host.append(f"{sampler['dir']}/{REQUESTS}", run.variables.get("load_step_started")["line"])
+        if why := _deliver(host, f"{sampler['dir']}/{REQUESTS}", request["line"], float(request["since"])):
+            run.state.capture_errors.append(f"The profiles on {name} could not be captured: {why}.")
+
+
+def _deliver(host: Host, path: str, line: str, since: float) -> str:
+    """Append a request to a sampler's file, unless it is too old. Return why it was not delivered, or ""."""
+    for text in ("", line):  # connect first, because the request may expire while a host is slow to answer
+        if (age := time.monotonic() - since) > OLDEST:
+            return f"the request was dropped, as it would have arrived {age:.0f} s late"
+        if not host.append(path, text):
+            return "the request did not reach the sampler"
+    return ""
 
 
 def before_steady_load(run: Run, step: Step) -> Result | None:

@@ -72,7 +72,10 @@ def fold(
         "published": published_targets.measured(measurements),
         "profiles": seen.profiles.get("profiles"),
         "sites": [site for result in seen.samplers for site in rows_at(result, "sites")],
-        "capture_errors": [error for result in seen.samplers for error in texts_at(result, "capture_errors")],
+        "capture_errors": [
+            *seen.capture_errors,
+            *(error for result in seen.samplers for error in texts_at(result, "capture_errors")),
+        ],
         "containers": container_lives.measured(
             seen.samplers,
             seen.containers,

@@ -30,8 +30,8 @@ class Host(t.Protocol):
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
         """Run the module of a phase with live progress, and pass its status to ``polled`` after each poll."""
 
-    def append(self, path: str, text: str) -> None:
-        """Append to a file. Errors are ignored, because the next module reports a disk that cannot be written."""
+    def append(self, path: str, text: str) -> bool:
+        """Append to a file, and return whether that succeeded."""
 
     def files(self) -> relay.Host:
         """Return an object that copies files to and from the host."""

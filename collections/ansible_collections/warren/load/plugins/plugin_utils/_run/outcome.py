@@ -120,6 +120,7 @@ class Outcome:
             has_hollow_workers="hollow" in run.marks,
             fault_target=run.fault["role"] if run.fault else "",
             managers=len(run.settings["managers"]),
+            capture_errors=list(state.capture_errors.values()),
         )
         return fold.fold(run.scenario["steps"], self.records, run.broken, seen)
 

@@ -206,6 +206,7 @@ class State:
 
         self.faults = Folder[Fault](load / "faults")
         self.errors = Folder[Error](load / "errors")
+        self.capture_errors = Folder[str](load / "capture-errors")  # why requests for profiles were not delivered
 
     def reset(self, *lifetimes: str) -> None:
         for lifetime in lifetimes:

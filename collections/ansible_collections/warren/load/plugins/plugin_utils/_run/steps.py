@@ -33,7 +33,6 @@ from .state import Lifetime, Result
 
 NAME = re.compile(r"[a-z][a-z0-9_]{0,39}")
 MOST_MEASUREMENTS = 100
-MOST_ASKED = 3  # the maximum number of worker hosts that are asked why no container runs
 BYSTANDER = "step-bystander"
 
 
@@ -101,8 +100,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
             run.state.jobs[step["key"]] = captures.job_of(result, job)
             if "capture" in result:
                 return captures.relay(run, result["capture"])
-            # Inspect only the first few workers by name, because Warren fills those first.
-            return dict(captures.ask("ask_worker", sorted(run.settings["container_hosts"])[:MOST_ASKED]))
+            return dict(captures.ask("ask_worker", captures.first_workers(run)))
         result = run.state.records[step["key"]] = result | {"step": step["id"]}
         required(result)
         reason = phase_of(step).reason_to_give_up(result.get("measurements", {}))

@@ -27,6 +27,7 @@ REQUESTS = "capture-requests"  # each line is "<reason> <seconds>"
 FOLDER = "captures"
 ERRORS = "errors"
 MEMORY, LEAKS = "memory", "leaks"  # the reasons for the captures that the sampler takes by itself
+CONTAINERS = "containers"  # the only family for which workers are profiled too
 TIMEOUT = 10.0  # seconds for one profile, in addition to its duration
 LARGEST = 16 << 20  # bytes
 LONGEST = 30.0  # seconds

@@ -14,8 +14,12 @@ from typing import TYPE_CHECKING
 from ansible_collections.warren.load.plugins.module_utils.node import (
     process_table,
 )
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, disk_and_network, sampling
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import rising_usage as rises
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
+    counters,
+    disk_and_network,
+    rising_usage,
+    sampling,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement, megabytes
 
 from .growth_rates import SHORTEST, SHORTEST_COUNT, count_growth, growth, values_at
@@ -78,8 +82,8 @@ def row_of(
         row["goroutines_growth"] = count_growth(
             series, values_at(series.times, alive or {}), window, min(shortest, SHORTEST_COUNT)
         )
+        row["rises"] = rising_usage.of_process(series, values_at(series.times, alive or {}), window)
     if target.kind == "manager":
-        row["rises"] = rises.of_manager(series, values_at(series.times, alive or {}), window)
         row["metrics"] = {
             name: values
             for name, values in pages.items()

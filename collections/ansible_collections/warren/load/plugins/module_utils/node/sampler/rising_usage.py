@@ -23,7 +23,7 @@ LAST_SECONDS = 8.0  # a count must have stayed high for this long at the end, so
 PARTS = 4
 
 
-def of_manager(
+def of_process(
     series: Series, goroutines: Sequence[float | None], window: tuple[float | None, float | None]
 ) -> dict[str, dict[str, float]]:
     """Return ``{first, last}`` for each resource that rose. ``goroutines`` has a value for each sample of ``series``.

@@ -291,12 +291,15 @@ class Sampler:
                 pass
 
     def _start_captures(self) -> None:
-        """Capture profiles of the managers if the controller asks, and the heap of a process that is too large."""
+        """Capture profiles if the controller asks, and the heap of a process that is too large."""
         request = self.captures.new_request()
+        by_kind = {"manager": request}
+        if request and captures.CONTAINERS in request[0].split("+"):
+            by_kind["worker"] = (captures.CONTAINERS, request[1])
         for watch in self.watches:
             name, kind, url = watch.target.name, watch.target.kind, watch.target.profiles_url
             rss = watch.rss or watch.told.get("process_resident_memory_bytes", 0)
-            asked, too_large = kind == "manager" and request, self.captures.needs_heap(name, kind, rss)
+            asked, too_large = by_kind.get(kind), self.captures.needs_heap(name, kind, rss)
             if not (url and (asked or too_large)):
                 continue
             if not self._owns_page(watch):

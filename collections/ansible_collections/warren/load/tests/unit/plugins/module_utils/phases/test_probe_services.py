@@ -4,10 +4,12 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import types
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Created
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
@@ -18,13 +20,15 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     service_name,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.engine import journal, loop
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import (
     await_containers,
     cleanup,
     container_ids,
     latency,
     probe_services,
+    slow_calls,
     throughput,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import by_run, foreign
@@ -193,3 +197,77 @@ def test_cleanup_removes_the_probes_of_a_killed_run_and_counts_them_apart(run_ph
     assert (
         run_phase(cleanup, cleanup.Options(None, all_runs=True, interval=0.001)).measurements["services_deleted"] == 1
     )
+
+
+@pytest.fixture
+def limited(tmp_path, cluster, scheduler, monkeypatch):
+    """Runs a phase with limits and short captures. Each create takes 30 ms; ``repeated`` has the unmeasured ones."""
+    monkeypatch.setattr(slow_calls, "CAPTURE_LEAD", 0.05)
+    monkeypatch.setattr(slow_calls, "CAPTURE_SECONDS", 0.3)
+    create = cluster.create_service
+
+    def reason():
+        return json.loads((tmp_path / "status.json").read_text()).get("capture", {}).get("reason")
+
+    def run(limits, phase=latency, given=None, senders=1, error=None):
+        ran = types.SimpleNamespace(repeated=[])
+
+        async def slow_create(request, deadline_s):
+            if (tmp_path / "status.json").exists() and reason():
+                ran.repeated.append(request.name)
+            await asyncio.sleep(0.03)
+            call_times.current().add("CreateService", 0.03, error)
+            return Created("failed", None, 1, error) if error else await create(request, deadline_s)
+
+        async def main(stop):
+            with Reporter(tmp_path, "phase", 600, stop) as reporter, call_times.recording() as calls:
+                reporter.limits = limits
+                load = {"concurrency": senders, "services": 100}
+                reporter.journal.write("create", {"event": journal.BEGINS, "options": load})
+                ran.probes = (await phase.run(cluster, given or options(), reporter))["probes"]
+            ran.reason, ran.creates = reason(), calls.counts()["CreateService"]
+            assert (reporter.ended_early, reporter.problems) == (None, [])
+
+        monkeypatch.setattr(cluster, "create_service", slow_create)
+        loop.run(main)
+        return ran
+
+    return run
+
+
+@pytest.mark.parametrize(
+    ("limits", "reason", "least"),
+    [({"scheduler-latency": 0.4}, "containers", 2), ({"service-creation": 50}, "creates", 4)],
+)
+def test_probes_that_miss_a_limit_are_repeated_unmeasured(limited, cluster, tmp_path, limits, reason, least):
+    ran = limited(limits)
+    assert (ran.reason, cluster.services) == (reason, {})
+    assert len(ran.repeated) >= least
+    rows = container_ids.of_run(journal.read(tmp_path / "journal.jsonl"))
+    assert len(rows) - len(set(ran.repeated)) == ran.probes["sent"] == sum(ran.creates["answered"].values())
+    assert {one for row in rows for one in row["ids"]} == set(cluster.containers)
+    assert all(row["probe"] and row["deleted"] for row in rows)
+
+
+def test_failed_probes_are_repeated_without_adding_refusals(limited):
+    ran = limited({"failed-creations": 0}, error=WarrenError("disk full"))
+    assert (ran.reason, bool(ran.repeated)) == ("creates", True)
+    assert ran.probes["failed"] == sum(ran.creates["refused"].values())
+
+
+def test_probes_within_their_limits_are_not_repeated(limited):
+    ran = limited({"scheduler-latency": 0.6, "service-creation": 50, "failed-creations": 0}, senders=100)
+    assert (ran.reason, ran.repeated) == (None, [])
+
+
+def test_a_stopped_scheduler_gets_no_backlog(limited, cluster, scheduler):
+    scheduler.stopped = True
+    ran = limited({"scheduler-latency": 0.1})
+    assert (ran.reason, len(ran.repeated), cluster.services) == ("containers", 2, {})
+
+
+def test_the_probes_after_a_wait_are_repeated_too(limited, cluster):
+    cluster.add_container(cluster.add_service(service_name(RUN_ID, 1), 1))
+    given = await_containers.Options(RUN_ID, interval=0.01, probes=1, **PROBING)
+    ran = limited({"scheduler-latency": 0.4}, await_containers, given)
+    assert (ran.reason, bool(ran.repeated), len(cluster.services)) == ("containers", True, 1)

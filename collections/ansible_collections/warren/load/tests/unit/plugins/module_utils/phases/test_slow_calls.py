@@ -12,11 +12,18 @@ import types
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.errors import OutcomeUnknown
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.phases import create, latency, slow_calls, throughput
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
+from ansible_collections.warren.load.plugins.module_utils.phases import (
+    cleanup,
+    create,
+    latency,
+    purge,
+    slow_calls,
+    throughput,
+)
 
 from .conftest import RUN_ID, DoubleLeanClient
 
@@ -118,12 +125,6 @@ def test_each_method_is_held_to_its_own_limits(slow, missed):
     assert slow_calls._missed_limit(timed, types.SimpleNamespace(plan=plan), limits) == missed
 
 
-@pytest.mark.parametrize(("waits", "families"), [([1.0, 19.0], ["containers"]), ([1.0, 5.0], []), ([], [])])
-def test_slow_probes_ask_for_the_scheduler(waits, families):
-    probes = {"scheduling_latency": summary(waits, "s")}
-    assert slow_calls._missed_by_probes(probes, {"scheduler-latency": 10.0}) == families
-
-
 @pytest.mark.parametrize(
     ("calls", "asks"),
     [
@@ -166,3 +167,25 @@ def test_a_limit_must_be_a_number(limit):
     assert slow_calls.parse_limits({"a": "1.5", "b": 2}) == {"a": 1.5, "b": 2.0}
     with pytest.raises(ValueError, match=r"^limits: a is .*; give a number$"):
         slow_calls.parse_limits({"a": limit})
+
+
+@pytest.mark.parametrize(
+    ("limits", "hangs", "asks"),
+    [({"delete-p99": 10.0}, False, True), ({"delete-p99": 5000.0}, False, False), ({"list-average": 1.0}, True, True)],
+)
+def test_slow_or_hung_deletes_ask_for_profiles(run, cluster, tmp_path, monkeypatch, limits, hangs, asks):
+    cluster.reads_beside_writes, write, seen = True, cluster.write, []
+    run(create, create.Options(RUN_ID, 6, 1, "image"), {})
+
+    async def delete(method, request, deadline):
+        seen.append(requested(tmp_path))
+        await asyncio.sleep(0.02)
+        if hangs:
+            raise OutcomeUnknown("Deadline Exceeded", "DEADLINE_EXCEEDED", method)
+        return await write(method, request, deadline)
+
+    monkeypatch.setattr(cluster, "write", delete)
+    monkeypatch.setattr(purge, "HUNG_TIMEOUT_DISCARDING", 0.6)
+    run(cleanup, cleanup.Options(RUN_ID, interval=0.01, outstanding=1, discard=True), limits)
+    assert seen[0] is None
+    assert seen[-1] == ({"number": 1, "reason": "cleanup", "seconds": 10.0} if asks else None)

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import sys
+import types
 
 import pytest
 
@@ -20,6 +21,7 @@ REAL = {"binary": sys.executable}
 def test_the_limits_are_those_that_fail_the_run(run):
     limits = captures.limits(run(STEPS, **REAL))
     assert (limits["api-latency-p50"], limits["scheduler-latency"]) == (100, 10)
+    assert (limits["failed-creations"], "delete-p99" in limits) == (0, False)  # delete-p99 is advisory
     assert captures.memory_limits(run(STEPS, **REAL))["manager"] == 512
 
 
@@ -42,3 +44,51 @@ def test_a_request_reaches_the_samplers_and_the_step_continues(run, reason, writ
     assert [text for path, text in tasks.host.written.items() if path.endswith(REQUESTS)] == written
     assert "next" not in tasks("start_step", load_step=step)
     assert "latency" in tasks.run().state.records
+
+
+@pytest.mark.parametrize(("reason", "workers"), [("calls", []), ("calls+containers", ["w1", "w2", "w3"])])
+def test_the_leader_is_asked_first_and_a_few_workers_last(reason, workers):
+    kinds = {"m1": "manager", "m2": "manager"} | dict.fromkeys(("w4", "w3", "w2", "w1"), "worker")
+    profilers = [
+        {"host": f"{name}", "managers": kind == "manager", "processes": [{"name": name}]}
+        for name, kind in kinds.items()
+    ]
+    run = types.SimpleNamespace(
+        settings={"profilers": profilers, "container_hosts": list(kinds)[2:]},
+        state=types.SimpleNamespace(watched=kinds, preflight={"leader": "m2"}),
+    )
+    assert captures.relay(run, {"reason": reason, "seconds": 5})["hosts"] == ["m2", "m1", *workers]
+
+
+@pytest.mark.parametrize(
+    ("age", "delay", "answers", "why"),
+    [(30, 0, True, "30 s late"), (0, 20, True, "20 s late"), (0, 0, False, "did not reach")],
+    ids=["behind a silent host", "slow to answer", "unreachable"],
+)
+def test_a_late_or_lost_request_is_reported(run, monkeypatch, age, delay, answers, why):
+    tasks, sent = Tasks(run(STEPS, **REAL)), []
+    monkeypatch.setattr(captures, "time", types.SimpleNamespace(monotonic=lambda: tasks.host.now), raising=False)
+    for stage in ("check", "begin", "inspect"):
+        tasks(stage)
+    tasks("watch", "localhost")
+    tasks("prepare")
+    request = captures.relay(tasks.run(), {"reason": "calls", "seconds": 5})
+
+    def append(_path, text):
+        tasks.host.now += delay
+        sent.append(text)
+        return answers
+
+    tasks.host.now += age
+    with monkeypatch.context() as patch:
+        patch.setattr(tasks.host, "append", append)
+        tasks("request_capture", "localhost", load_step_started=request)
+    assert not any(sent)
+    assert not (age and sent)  # a late request does not wait for another connection
+    tasks("end_steps")
+    tasks("collect", "localhost")
+    tasks("conclude")
+    tasks("finish")
+    (error,) = tasks.host.results["measurements"]["capture_errors"]
+    assert "localhost" in error
+    assert why in error

@@ -14,7 +14,8 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import captures, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import captures, process_rows, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import Series
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.captured import MEMBER
 from ansible_collections.warren.load.tests.support.loopback_http import serving
 
@@ -144,3 +145,21 @@ def test_what_kept_rising_is_captured_after_the_run(tmp_path, pprof, ended, path
 )
 def test_profiles_come_only_from_the_given_host(urls, expected):
     assert sampling.Target("m", **urls).profiles_url == expected
+
+
+@pytest.mark.parametrize(("reason", "folders"), [("calls+containers", ["containers-1"]), ("calls", [])])
+def test_a_worker_is_captured_only_for_containers(tmp_path, pprof, reason, folders):
+    worker = sampling.Target("worker-1", "worker", pid=os.getpid(), pprof_url=f"{pprof.url}/goroutine?debug=1")
+    running = sampling.Sampler([worker], str(tmp_path), 1.0, 5.0)
+    (tmp_path / captures.REQUESTS).write_text(f"{reason} 0.1\n", encoding="ascii")
+    running.tick(time.time(), pages=False)
+    finish(running.captures)
+    running.close()
+    assert [path.parent.name for path in tmp_path.glob("captures/worker-1/*/goroutine-1.pb.gz")] == folders
+
+
+def test_a_worker_has_rises():
+    times, sizes = [float(second) for second in range(20)], [1 << 20] * 20
+    series = Series(times=times, identities=[(1, "a")] * 20, rss=sizes, private=sizes, cpu=times, open_files=[9] * 20)
+    row = process_rows.row_of(sampling.Target("w", "worker"), series, {}, (None, None), {0.0: 30, 5.0: 90})
+    assert row["rises"] == {"goroutines": {"first": 30, "last": 90}}
