@@ -255,7 +255,7 @@ def test_wrong_use():
         ValueError, match=r"rate: 5 polls a second cannot detect outages shorter than 200 ms; use at least 10"
     ):
         probe.Options(RUN_ID, 10, rate=5)
-    with pytest.raises(ValueError, match=r"least_outage: 0.05 s is shorter than two probe intervals"):
+    with pytest.raises(ValueError, match=r"least_outage: 0.05 s is shorter than two poll intervals"):
         probe.Options(RUN_ID, 10, least_outage=0.05)
     with pytest.raises(ValueError, match="seconds"):
         probe.Options(RUN_ID, 0)
