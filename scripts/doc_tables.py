@@ -45,6 +45,17 @@ def default(option: dict[str, t.Any]) -> str:
     return f"`{str(value).lower() if isinstance(value, bool) else value}`"
 
 
+def meaning(text: str) -> str:
+    """A setting's description, without the sentences about its type that repeat the rest."""
+    if text.startswith("Whether "):
+        text = text.replace(" Boolean.", "")
+    if choices := re.search(r" One of ((?:`[^`]+`(?:, )?)+)\.", text):
+        rest = text.replace(choices[0], "")
+        if all(choice in rest for choice in choices[1].split(", ")):
+            return rest
+    return text
+
+
 def settings() -> str:
     """A row for each public variable, in the order of the role's argument_specs.yml."""
     specs = yaml.safe_load((ROLES / "cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))
@@ -53,7 +64,9 @@ def settings() -> str:
         section = SETTINGS[name.removeprefix(PREFIX)].section
         said = option["description"]
         sentences = said if isinstance(said, list) else [said]
-        sections.setdefault(section, []).append([f"`{name}`", default(option), " ".join(map(plain, sentences))])
+        sections.setdefault(section, []).append(
+            [f"`{name}`", default(option), meaning(" ".join(map(plain, sentences)))]
+        )
     head = ["variable", "default", "meaning"]
     return "\n\n".join(f"## {title}\n\n{table(head, rows)}" for title, rows in sections.items())
 
@@ -143,11 +156,11 @@ def measurements() -> str:
 
 TABLES: dict[Path, dict[str, t.Callable[[], str]]] = {
     COLLECTION / "docs/settings.md": {"settings": settings},
-    COLLECTION / "docs/measurements.md": {"measurements": measurements},
     COLLECTION / "docs/objectives.md": {
         "objectives": objectives,
         "advisory-objectives": advisory_objectives,
         "scenario-objectives": scenario_objectives,
+        "measurements": measurements,
     },
 }
 

@@ -15,6 +15,7 @@ PAGES = sorted(
         README,
         ROOT / "CONTRIBUTING.md",
         COLLECTION / "README.md",
+        ROOT / "ARCHITECTURE.md",
         *(COLLECTION / "docs").glob("*.md"),
         *(COLLECTION / "roles").glob("*/README.md"),
     ]
@@ -37,6 +38,12 @@ def test_the_tables_are_up_to_date(page: Path) -> None:
 def test_a_page_without_a_place_for_its_table_is_an_error() -> None:
     with pytest.raises(ValueError, match="no place for the table 'settings'"):
         doc_tables.written("", {"settings": doc_tables.settings})
+
+
+def test_a_type_is_left_out_only_if_the_description_has_it() -> None:
+    assert doc_tables.meaning("Whether to wipe. Boolean.") == "Whether to wipe."
+    assert doc_tables.meaning("`a` is fast, `b` slow. One of `a`, `b`.") == "`a` is fast, `b` slow."
+    assert doc_tables.meaning("`a` is fast. One of `a`, `b`.") == "`a` is fast. One of `a`, `b`."
 
 
 def test_limits_are_written_with_their_direction_and_scales() -> None:

@@ -535,7 +535,7 @@ argument_specs:
         default: 0
       warren_load_probe_rate:
         description: >-
-          In a run with a fault, each manager gets this many writes a second, and as many reads and leader lookups.
+          Outage polls during a fault. Each manager gets this many writes a second, and as many reads and leader lookups.
           Number, 10 or more.
         type: raw
         default: 20
