@@ -106,7 +106,7 @@ _LINE_PATTERNS = (
         rf"(?P<kept>{_NO_CALL}{_NAME}{_ASSIGNMENT}\[)(?!\(removed\))(?:[^\]\n]{{1,400}}(?=\])|[^\]\n]{{400,}})",
     ),
     # Match assignments such as token=abc, "password": "abc" and {\"api_key\":\"abc\"}.
-    # Short names such as `pass` have their own, stricter patterns below.
+    # Short secret names such as `pass` are not matched here, but by stricter patterns below.
     (_NAME_HINTS, rf"(?P<kept>{_NO_CALL}{_NAME}{_ASSIGNMENT}){_VALUE}"),
     (
         ("_pass", "-pass", "_pw", "-pw", "psk", "pwd"),

@@ -20,7 +20,7 @@ CONNECTIONS = 64  # maximum open connections; at the limit, the oldest one that 
 
 
 class _Bounded:
-    """A stream wrapper that reads at most LARGEST_REQUEST bytes."""
+    """A stream wrapper that limits how many bytes of a request can be read."""
 
     def __init__(self, stream: t.Any) -> None:
         self._stream = stream

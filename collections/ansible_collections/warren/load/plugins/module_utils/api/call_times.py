@@ -21,19 +21,18 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
 BUCKETS = 25  # histogram buckets per factor of e, so each bucket is 4 % wide
-SHORTEST = 1e-3  # ms
-# The status codes of calls that timed out or lost their connection, as they end an error message.
+SHORTEST = 1e-3  # shorter calls are recorded as taking this many ms
+# An error message ends with one of these status codes if the call timed out or lost its connection.
 TRANSIENT = ("(DEADLINE_EXCEEDED)", "(UNAVAILABLE)", "(CANCELLED)", "(INTERNAL)")
 MOST_TEXTS = 10  # maximum number of distinct error messages per RPC
 
 
 class Counts(t.TypedDict):
-    """The calls of one RPC.
+    """The latencies and error counts of one RPC's calls.
 
-    ``answered`` is a histogram: see milliseconds(). ``failed`` counts the other calls by error message. ``refused``
-    counts the subset that Warren answered with a permanent error, except those that their phase reports itself,
-    and the calls that kept hanging.
-    ``wrong`` counts the polls whose reply was wrong, by defect.
+    ``answered`` is a latency histogram. ``failed`` counts the failed calls by error message. ``refused`` counts the
+    failed calls that got a permanent error or kept hanging, unless their phase reports those errors itself. ``wrong``
+    counts the wrong replies by what was wrong with them.
     """
 
     answered: dict[str, int]
@@ -43,7 +42,7 @@ class Counts(t.TypedDict):
 
 
 class CallTimes:
-    """Collects the Counts of each RPC."""
+    """Collects the latencies and error counts of each RPC."""
 
     def __init__(self) -> None:
         self._answered: dict[str, Counter[int]] = defaultdict(Counter)
@@ -66,7 +65,7 @@ class CallTimes:
     def add_many(self, method: str, times: Iterable[float], errors: Mapping[str, int], *, judged: bool = True) -> None:
         """Record calls that were timed elsewhere: the ms of each answered call, and the count of each error.
 
-        ``judged`` means that an objective of their phase counts the errors.
+        If ``judged`` is true, another objective already covers these errors, so they are not also counted as refusals.
         """
         self._answered[method].update(map(_bucket, times))
         for text, count in errors.items():
@@ -75,7 +74,7 @@ class CallTimes:
                 _count(self._refused[method], text, count)
 
     def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
-        """Count earlier transient failures as refusals, because retrying the call has turned out to be hopeless."""
+        """Count a call's timeouts and connection errors as refusals by Warren, after retrying the call has failed."""
         for text, count in errors.items():
             _count(self._refused[method], text, count)
 
@@ -100,7 +99,7 @@ _current: contextvars.ContextVar[CallTimes | None] = contextvars.ContextVar("cal
 
 @contextlib.contextmanager
 def recording() -> Iterator[CallTimes]:
-    """Collect the calls of the block, including those of the tasks that it starts."""
+    """Count and time the RPC calls made inside the ``with`` block, including those of tasks that it starts."""
     times = CallTimes()
     token = _current.set(times)
     try:
@@ -116,7 +115,7 @@ def current() -> CallTimes:
 
 @contextlib.contextmanager
 def timing(method: str) -> Iterator[None]:
-    """Record the single call that the block makes."""
+    """Record the duration and outcome of the one RPC call that is made inside the ``with`` block."""
     started = time.monotonic()
     try:
         yield

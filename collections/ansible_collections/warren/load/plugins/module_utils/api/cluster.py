@@ -32,7 +32,7 @@ if t.TYPE_CHECKING:
 
 RETRY_PAUSE = 0.1  # seconds between attempts while there is no leader
 ENQUEUE_TIMEOUT = 5.0  # seconds for which Warren may queue a write before proposing it to Raft
-# Seconds added to ENQUEUE_TIMEOUT, because that timeout starts only when the request reaches the server.
+# Extra seconds to wait beyond Warren's enqueue timeout, which starts only when the request reaches the server.
 ENQUEUE_SLACK = 0.5
 
 
@@ -248,7 +248,7 @@ class Cluster:
                 last: WarrenError = error
                 named = self._by_raft_address(error.raft_address)
                 # Managers with stale leader information could redirect us to each other forever.
-                # To avoid a redirect loop, look up the leader again instead of following every second redirect.
+                # To break a redirect loop, ignore every second redirect and look up the leader again.
                 self._leader = named if redirects % 2 else None
             except (NoLeader, Unreachable, DeadlineExceeded, OutcomeUnknown) as error:
                 last = error

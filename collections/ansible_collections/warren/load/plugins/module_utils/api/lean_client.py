@@ -81,7 +81,7 @@ class LeanClient:
     """A low-overhead client for raw unary calls to one manager. Use it as ``async with LeanClient(…) as client``.
 
     Calls are queued while the server's stream limit is reached, and while the client reconnects after the server closed
-    the connection. Calls that the server did not process are retried, up to REFUSALS times if it refused them. If
+    the connection. Calls that the server did not process are retried, but only a few times if it refused them. If
     connecting fails, calls fail immediately until the client has reconnected.
 
     ``closed`` counts the connections that the server closed, by reason.
@@ -221,7 +221,7 @@ class LeanClient:
             self.waiting.popleft()
 
     def again(self, call: Call, why: str, *, refused: bool) -> None:
-        """Retry a call that the server did not process, or fail the call after more than REFUSALS refusals."""
+        """Retry a call that the server did not process, or fail it if the server has refused it too often."""
         call.refusals += refused
         if call.refusals > REFUSALS:
             call.end(Unreachable(why, method=call.method, sent=False))
@@ -245,7 +245,7 @@ class LeanClient:
     # --- deadlines
 
     def _schedule_check(self, deadline: float) -> None:
-        """Schedule the next check for timed-out and cancelled calls at ``deadline``, or within LOOK_PERIOD."""
+        """Schedule the next check for timed-out and cancelled calls at ``deadline``, or sooner if that is far off."""
         if self._check_timer:
             self._check_timer.cancel()
         loop = asyncio.get_running_loop()

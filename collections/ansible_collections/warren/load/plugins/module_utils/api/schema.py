@@ -210,7 +210,7 @@ _FIELD = re.compile(r"(\d+) (\w+):([\w<>,]+)(\[\])?$")
 
 
 def _parse_messages() -> dict[str, str]:
-    """Parse MESSAGES into ``{message name: its fields on one line}``."""
+    """Parse this module's message definitions into ``{message name: its fields on one line}``."""
     joined = MESSAGES.replace("\n    ", " ")
     pairs = (line.partition(" =") for line in joined.splitlines() if line and not line.startswith("#"))
     return {name: fields.strip() for name, _equals, fields in pairs}
@@ -248,7 +248,7 @@ def _set_type(field: t.Any, kind: str, owner: t.Any) -> None:
 
 
 def file_descriptor() -> t.Any:
-    """The FileDescriptorProto of warren.v1 (messages only), built from MESSAGES."""
+    """Build the FileDescriptorProto of the package warren.v1. It has the messages, but no services."""
     field_types = descriptor_pb2.FieldDescriptorProto
     file = descriptor_pb2.FileDescriptorProto(
         name="warren/v1/warren.proto",

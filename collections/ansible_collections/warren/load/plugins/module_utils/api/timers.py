@@ -25,7 +25,7 @@ CYCLES = 4  # a latency measurement must cover this many cycles of the longest t
 # The minimum seconds of a latency measurement, by test scale.
 # In a small cluster, the slowest timer that matters is the one that refreshes Warren's metrics.
 WINDOWS = {"small": CYCLES * METRICS_TICK}
-WINDOW = CYCLES * HEALTH_CHECK  # the minimum seconds of a latency measurement at every scale not in WINDOWS
+WINDOW = CYCLES * HEALTH_CHECK  # the minimum seconds of a latency measurement at all scales except "small"
 # The intervals, in seconds, of the periodic work that could cause recurring stalls.
 PERIODS = (WORKER_POLL, SCHEDULER_TICK, RECONCILER_TICK, METRICS_TICK, HEALTH_CHECK, MINUTE)
 SEEN = (("scheduler tick", SCHEDULER_TICK), ("reconciler cycle", RECONCILER_TICK), ("metrics cycle", METRICS_TICK))
@@ -39,7 +39,8 @@ def window(scale: str, clock_factor: float = 1.0) -> float:
 def periods(clock_factor: float = 1.0) -> list[float]:
     """Return the seconds between runs of each periodic task that could cause recurring stalls.
 
-    Warren's timers are divided by ``clock_factor``, the speed-up of the simulator's timers. MINUTE is not.
+    Warren's own periods are divided by ``clock_factor``, the simulator's speed-up. The result also includes one minute,
+    unscaled, for other software on the hosts.
     """
     return [*(period / clock_factor for period in PERIODS if period != MINUTE), MINUTE]
 

@@ -20,7 +20,7 @@ Data = dict[str, t.Any]
 
 WARREN, GENERATOR, HOLLOW, CPU = "warren", "generator", "hollow-workers", "shared-cpu"
 LIMITED_BY = {GENERATOR: "the generator", HOLLOW: "the hollow workers", CPU: "a shared CPU"}
-# The kinds of failure at a load size. Causes are listed before their symptoms.
+# The ways in which a cluster can fail under load, with root causes listed before their symptoms.
 CAUSES = (
     *("crash", "replies", "refusals", "unreachable", "creates", "heartbeats", "nodes", "containers", "memory"),
     *("scheduler", "calls"),
@@ -31,7 +31,7 @@ CPU_WAIT_LIMIT = 20.0  # maximum percent of the time that a manager may wait for
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
 # Warren's load testing guide sets targets for the numbers of nodes, services and containers.
-# TARGETS maps each number to the search dimension that varies it, and to the setting that fixes it in other searches.
+# Maps each target to (the search dimension that varies it, the variable that sets it in other searches).
 TARGETS = {
     "nodes": ("nodes", "warren_load_workers"),
     "services": ("services", "warren_load_services"),
@@ -40,7 +40,7 @@ TARGETS = {
 
 
 class Failure(t.TypedDict):
-    """A failure at one load size. ``of`` names the component at fault: WARREN, or a key of LIMITED_BY."""
+    """A failure at one load size. ``of`` is what to blame: Warren, the generator, hollow workers or a shared CPU."""
 
     cause: str
     of: str

@@ -67,7 +67,10 @@ class Fleets:
         return any(node_id in one.node_ids for one in self._added)
 
     async def resize(self, count: int, manager: str) -> None:
-        """Run ``count`` added workers. The newest stop first, and new workers register with ``manager``."""
+        """Start or stop extra hollow workers until ``count`` of them run. New workers register with ``manager``.
+
+        The newest workers are stopped first.
+        """
         while self.added > count:
             await self._stop(self._added.pop())
         while self.added < count:

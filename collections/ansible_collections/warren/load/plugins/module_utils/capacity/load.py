@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 
 CREATES_AT_ONCE = 4
 # Seconds to wait for deleted services and their container records to disappear.
-# Any leftovers show up when the search checks whether the cluster has recovered.
+# Records that outlast this timeout are detected later, when the search checks whether the cluster has recovered.
 REMOVAL_TIMEOUT = 300.0
 
 
@@ -76,8 +76,8 @@ class Load:
             async with quiet(self._options.hollow_workers):
                 await self._cleanup(reporter).run()
         elif kept:
-            # Start purging the records of earlier probe services, so that they do not pile up.
-            # Do not wait for the purge, because Warren finishes it in the background.
+            # Start deleting the container records that earlier probe services left, so that the records do not pile up.
+            # Do not wait for the old container records to be deleted, because Warren finishes that in the background.
             await self._cleanup(reporter).step()
         self._replicas_per_service = shape.replicas
         await self.resize_fleets(shape.nodes)

@@ -82,7 +82,7 @@ class Options:
 
     @property
     def capped_by(self) -> str:
-        """What determines the largest size."""
+        """The name of whatever limits the search's largest load size: the workers' free memory, or a setting."""
         limited = self.largest < (self.max_size or MAX_SIZES[self.dimension])
         return "the workers' free memory" if limited else "warren_load_capacity_max"
 

@@ -14,8 +14,8 @@ if t.TYPE_CHECKING:
 
 # The unit of each search dimension.
 DIMENSIONS = {"services": "services", "replicas": "replicas", "nodes": "nodes", "rate": "calls/s"}
-# Each step multiplies the load size by this factor.
-# The growth factor is small, so that Warren recovers quickly from an overload and two bisections reach PRECISION.
+# Each step of the search multiplies the load size by this factor.
+# Small steps let Warren recover quickly from an overload, and leave a gap that two bisections narrow to 10 %.
 GROWTH = math.sqrt(2)
 PRECISION = 1.1  # bisection stops when the size that failed is within this factor of the size that passed
 

@@ -39,18 +39,18 @@ if t.TYPE_CHECKING:
 
 Data = dict[str, t.Any]
 
-# A load size fails after STANDSTILL seconds without progress, on Warren's clock.
-# While the workers' calls are failing, the shorter timeout HOPELESS applies.
+# A load size fails if the cluster makes no progress for one of these timeouts, in seconds on Warren's clock.
+# The second, shorter timeout applies while the workers' calls are failing.
 STANDSTILL, HOPELESS = NODE_DOWN_WITHIN, 4 * HEARTBEAT
 # The minimum timeout in wall-clock seconds, because clock_factor does not speed up processes or the network.
 SHORTEST_WAIT = 4.0
-RECOVERY_FACTOR = 2  # multiplies the STANDSTILL timeout when checking for recovery after a failed size
+RECOVERY_FACTOR = 2  # wait this many times longer for progress when checking that an overloaded cluster recovers
 NEAR = 0.7  # a value above this fraction of its limit counts as close to the limit
 POLL_PAUSE = 10  # pause for this multiple of a poll's duration, so that polling adds little load
 # Maps the measurement key that an objective reads to the failure cause to report if that objective is missed.
 READS = {"resources": "memory", "await": "scheduler", "latency": "calls"}
-OVERLOAD = ("unreachable", "heartbeats", "nodes")  # the causes after which workers may go down
-AFTERMATH = 2 * NODE_DOWN_WITHIN  # seconds in which Warren may still replace the containers of such workers
+OVERLOAD = ("unreachable", "heartbeats", "nodes")  # the kinds of failure after which Warren may mark workers down
+AFTERMATH = 2 * NODE_DOWN_WITHIN  # seconds for which Warren may keep replacing containers after a worker overload
 FIGURES = {
     "latency_p50": ("response_time", "p50"),
     "latency_p99": ("response_time", "p99"),
@@ -98,7 +98,7 @@ class Trials:
         """
         since, removes_nodes = time.time(), shape.nodes < self._load.nodes + self._fleets.added
         row = await self._try(shape, reporter, recovery)
-        # Warren rightly replaces the containers of workers that the search has removed or overloaded.
+        # Excuse replaced containers if the search itself removed or overloaded their workers.
         if removes_nodes or reporter.stopped() or any(one["cause"] in OVERLOAD for one in row["failures"]):
             self._disturbed_at = time.time()
             reporter.event(EXCUSED, since=since, until=None, services=None)
@@ -234,7 +234,7 @@ class Trials:
         return row, certain and not workers and all(one["of"] == WARREN for one in ranked(row)[:1])
 
     def _judge(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
-        """Return the objectives that the window missed, and whether any failed with its whole confidence interval."""
+        """Return the objectives missed at this load size, and whether any miss is statistically certain."""
         options, probes = self._options, timed["probes"]
         measured = {
             "latency": timed,

@@ -109,7 +109,7 @@ class Vitals:
             return None
         spent = _Reading(*(last - first for first, last in zip(inside[0], inside[-1], strict=True)))
         # The CPU wait of a process includes the time that its threads wait for each other.
-        # Other programs are blamed for no more CPU wait than the CPU time that they used.
+        # Cap the wait that is blamed on other programs at the CPU time that those programs used.
         waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
             1.0, spent.cpu / spent.time
         )

@@ -15,7 +15,7 @@ if t.TYPE_CHECKING:
 
     from .calls import Recording
 
-# The maximum number of reply timestamps to keep. A kept timestamp is called a mark.
+# The maximum number of reply timestamps to keep in a timeline.
 # The kept timestamps are evenly spaced by reply count rather than by time.
 # Spacing by count keeps interpolation accurate even when a stalled server sends many replies at once.
 MARKS = 300
@@ -24,8 +24,8 @@ MARKS = 300
 def answers(recording: Recording) -> dict[str, t.Any] | None:
     """Return ``{start, end, count, gaps}`` for the period in which calls were sent, or None if there were no calls.
 
-    ``start`` and ``end`` are Unix times, and ``count`` is the number of calls answered in between. The times of up to
-    MARKS replies are kept, and ``gaps`` holds the milliseconds from each to the next. It is a single string, which
+    ``start`` and ``end`` are Unix times, and ``count`` is the number of calls answered in between. ``gaps`` holds the
+    milliseconds between consecutive replies in an evenly spaced sample of the replies. It is a single string, which
     Ansible handles much faster than a list of numbers.
     """
     seconds = max(recording.sent, default=0.0)

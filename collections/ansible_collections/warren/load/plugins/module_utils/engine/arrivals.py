@@ -30,7 +30,7 @@ class Part(t.NamedTuple):
 
 
 def schedule(kind: str, rate: float, calls: int, seed: int) -> list[float]:
-    """Return ``calls`` ascending offsets in seconds, spread over lasting() seconds so that exactly ``rate`` is offered.
+    """Return when each of ``calls`` calls is due, in seconds from the start, for ``rate`` calls per second.
 
     ``poisson`` models independent users: a Poisson process, seeded by ``seed`` and conditioned on the number of calls.
     ``constant`` spaces calls evenly. ``ramp`` and ``steps`` model independent users whose rate rises to ``rate``.
@@ -61,7 +61,7 @@ def lasting(kind: str, rate: float, calls: int) -> float:
 
 
 def parts(kind: str, rate: float, seconds: float) -> list[Part]:
-    """Split a rising schedule into STEPS segments of equal duration. Return an empty list for other kinds."""
+    """Split a `ramp` or `steps` schedule into segments of equal duration. Return an empty list for other kinds."""
     if kind not in RISING:
         return []
     rates = [rate * step / STEPS for step in range(STEPS + 1)]
@@ -76,7 +76,7 @@ def _time_fraction(kind: str, share: float) -> float:
     if kind == "ramp":
         return math.sqrt(share)
     if kind == "steps":
-        # Step k has k times the calls of step 1, so count the calls that are due in multiples of step 1.
+        # Step k sends k times as many calls as step 1, so use the number of calls in step 1 as the unit.
         due = share * STEPS * (STEPS + 1) / 2
         for step in range(1, STEPS + 1):
             if due <= step:

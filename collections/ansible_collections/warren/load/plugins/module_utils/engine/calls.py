@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 
     Call = Callable[[int], Awaitable[object]]
 
-# Includes released names that are defined in other files.
+# Some of these names have moved to other modules, and are re-exported for backward compatibility.
 __all__ = [
     "AGAIN",
     "ALL",
@@ -162,7 +162,7 @@ class _TimedCaller:
                 index, ready = after, now
                 try:
                     then, reply = reply.then, call(index)
-                    # Reuse the callback: naming it here would create a reference cycle that keeps all replies alive.
+                    # Reuse reply.then: referring to go_on by name would create a reference cycle that leaks replies.
                     reply.then = then
                     if not reply.over:
                         return
@@ -216,8 +216,8 @@ async def open_loop(
     while, and as refused otherwise. With ``patient``, they wait and are sent late instead. After the last call, wait up
     to ``drain`` seconds for replies.
 
-    Sending stops as soon as ``ended()`` or ``hopeless(recording)`` is true. ``keep`` receives the recording every
-    WATCH_PERIOD and at the end, so that it can save new calls. Only the calls in ``share`` are sent.
+    Sending stops as soon as ``ended()`` or ``hopeless(recording)`` is true. ``keep`` receives the recording
+    periodically and at the end, so that it can save new calls. Only the calls in ``share`` are sent.
     """
     recording = Recording()
     loop = asyncio.get_running_loop()
@@ -276,8 +276,8 @@ async def closed_loop(
 ) -> Recording:
     """Run ``call(index)`` ``calls`` times, ``concurrency`` at a time, starting each call as soon as another ends.
 
-    Once ``ended()`` is true, start no more calls and wait up to ``drain`` seconds for those in flight. ``keep`` works
-    as in open_loop().
+    Once ``ended()`` is true, start no more calls and wait up to ``drain`` seconds for those in flight. ``keep``
+    receives the recording periodically and at the end, so that it can save new calls.
     """
     recording = Recording()
     clock = asyncio.get_running_loop().time

@@ -187,7 +187,7 @@ class Audit:
     def report(
         self, send_lag_ms: Sequence[float], shares_host_with: Iterable[str] = (), shortfall: str = ""
     ) -> dict[str, t.Any]:
-        """Return the generator's part of ``audit`` in the results: figures, ``valid``, ``reasons``, ``unavailable``.
+        """Return the generator's own delay and CPU figures, whether it was fit to measure, and if not, why.
 
         ``send_lag_ms`` is the lag of every scheduled call, and is empty for a closed loop, which has no schedule.
         ``shortfall`` is a message if less load was offered than planned.

@@ -15,8 +15,8 @@ from pathlib import Path
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
-BEGINS, ENDED = "phase-begins", "phase-ended"  # events that every phase logs; ENDED includes the phase's ``result``
-HIT = "hit-"  # with a node's name appended, a marker file that is created next to the journal when a fault hits it
+BEGINS, ENDED = "phase-begins", "phase-ended"  # the journal events that mark the start and end of a phase
+HIT = "hit-"  # prefix of the marker file "hit-<node>", created next to the journal when a fault affects that node
 FAULT_OVER = "fault-over"  # marker file, created next to the journal once a run's last fault has ended
 
 

@@ -35,7 +35,7 @@ class LiveFigures:
         self._text, self._expires = "", 0.0
 
     def watching(self, keep: Callable[[Recording], None] | None = None) -> Callable[[Recording], None]:
-        """Return a ``keep`` callback for one open or closed loop, which counts new calls and then calls ``keep``."""
+        """Return a callback that adds a recording's new calls to the live figures, and then calls ``keep``."""
         seen = failed = 0
 
         def watch(recording: Recording) -> None:
@@ -75,7 +75,7 @@ class LiveFigures:
 
 
 def final_text(recording: Recording) -> str:
-    """Return the same text as LiveFigures.text(), but with exact values. Use it after the replies are validated."""
+    """Return the exact percentiles and error count for the progress line. Call it after the replies are validated."""
     times = sorted(recording.answered().response_time())
     shares = _supported(len(times)).items()
     percentiles = "".join(f", {name} {number(quantile(times, share))} ms" for name, share in shares)

@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
     Call = Callable[[int], Awaitable[object]]
 
 BATCH = 512  # calls that flush() converts at a time; larger batches would allocate new memory each time
-EDGE = 0.1  # seconds of unstalled time that the generator needs to send a request or read a whole reply
+EDGE = 0.1  # seconds that the generator needs to send a request or read a whole reply, if it is not paused
 CUT_OFF = "cut off: the phase ended before the reply came"
 WRONG = "wrong reply"  # the prefix of the message for a call that was answered with a wrong reply
 
@@ -144,7 +144,7 @@ class Recording:
         return {self.texts[position]: times for position, times in counts.most_common()}
 
     def failures(self) -> dict[str, int]:
-        """Return errors() without the wrong replies."""
+        """Return the number of failed calls per error message, excluding calls that got a wrong reply."""
         return {text: times for text, times in self.errors().items() if not text.startswith(WRONG)}
 
     def _latencies_from(self, starts: Sequence[float]) -> list[float]:
@@ -202,8 +202,8 @@ class Recording:
 def stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
     """Return how many seconds the generator was stalled while a call was merely waiting for the server.
 
-    Such stalls cannot have delayed the call. A stall counts if the generator ran for at least EDGE seconds both between
-    the call's start and the stall, and between the stall and the call's end.
+    Such stalls cannot have delayed the call. A stall counts only if the generator had enough time to send the request
+    before the stall, and to read the reply after it.
     """
     start, end = ready, done
     while start < end and (missing := EDGE - (start - ready - stalled(ready, start))) > 0:

@@ -41,7 +41,7 @@ class Reply:
 class Replies:
     """A store of replies. Identical replies are stored once, so a steady server is fully checked at any call rate.
 
-    Once the distinct replies exceed MAX_BYTES or MAX_REPLIES, only a random sample of the whole measurement is kept.
+    If the distinct replies are too many or too large, only a random sample of them is kept.
     """
 
     def __init__(self) -> None:

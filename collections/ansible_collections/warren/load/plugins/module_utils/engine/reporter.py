@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
 CAPTURE_SECONDS = 10.0
-CAPTURE_LEAD = 4.0  # seconds allowed for a request for profiles to reach the samplers
+CAPTURE_LEAD = 4.0  # seconds that a request for profiles may take to reach the hosts
 
 
 class Reporter:
@@ -56,8 +56,8 @@ class Reporter:
         self.audit: dict[str, t.Any] = {}
         self.returned: dict[str, t.Any] = {}
         self.ended_early: str | None = None
-        self.limits: dict[str, float] = {}  # by objective; a phase that exceeds one asks for profiles
-        self._requested: dict[str, float] = {}  # by family, when profiles were last requested
+        self.limits: dict[str, float] = {}  # each objective's limit; a phase that exceeds a limit requests profiles
+        self._requested: dict[str, float] = {}  # when profiles were last requested for each group of related objectives
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
@@ -122,12 +122,15 @@ class Reporter:
             self._status.asks = {}
 
     def request_capture(self, *families: str, seconds: float = CAPTURE_SECONDS) -> None:
-        """Ask for profiles, to explain these families of objectives. They start a little later."""
+        """Ask the controller to profile the managers, to help explain missed objectives.
+
+        ``families`` names the groups of related objectives that were missed. Profiling starts after a short delay.
+        """
         if not self.limits:
             return
         now = time.monotonic()
         self._requested.update(dict.fromkeys(families, now))
-        # The controller reads only the latest request, so repeat those that it may not have seen yet.
+        # The controller reads only the latest request, so include recent requests that it may have missed.
         recent = [family for family, asked in self._requested.items() if now - asked < CAPTURE_LEAD]
         self._status.request_capture("+".join(recent), seconds)
 

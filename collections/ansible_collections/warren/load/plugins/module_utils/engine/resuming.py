@@ -37,7 +37,7 @@ def finished_steps(
 ) -> dict[str, t.Any]:
     """Return the result of each step that a killed run finished, by step key.
 
-    ``events`` are the run's journal entries, and ``steps`` are the scenario's steps in the form of Schedule.resumable.
+    ``events`` are the run's journal entries, and ``steps`` are the scenario's steps, from Schedule.resumable.
     A step that creates services also has the key ``asked``, which describes the services now requested. If a step lacks
     the flags ``creates`` and ``awaits``, as in earlier releases, they follow from its phase.
 

@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
 READY, SENT = "ready", "sent"  # the stages at which a load engine waits for the controller
-# The files in which the controller answers a load engine that has reported READY or SENT, respectively.
+# The controller writes these files to tell a waiting load engine when to start, and how each generator fared.
 START, OUTCOME = "shared-start.json", "shared-outcome.json"
 LARGEST = 512 * untrusted.MEGABYTE  # maximum uncompressed size of one generator's results: about 5 million calls
 _UNREADABLE = (EOFError, OSError, RecursionError, zlib.error)
@@ -158,7 +158,10 @@ class Merged(Recording):
         return Merged([dataclasses.replace(part, recording=part.recording.answered()) for part in self._parts])
 
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
-        """Like Recording.waits(), but if ``stalled`` is given, correct each call by its own generator's stalls."""
+        """Return how long a user waited for each planned call, in ms.
+
+        If ``stalled`` is given, the delay that a call's own generator may have added is subtracted.
+        """
         if stalled is None:
             return super().waits(timeout)
         waits = [

@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 
 LEASE_AGE = 90.0  # seconds until an unrenewed lease expires; allows for a laptop that sleeps for a minute
 STATUS_PERIOD = 0.5  # minimum seconds between writes of status.json
-MOST_EXTENSIONS = 10  # a phase whose deadline is extended ends after this multiple of the deadline at the latest
+MOST_EXTENSIONS = 10  # deadline extensions cannot make a phase last longer than this multiple of its deadline
 LEASE_PERIOD = 1.0  # seconds between checks of the lease file
 
 

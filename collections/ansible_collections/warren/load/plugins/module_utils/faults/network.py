@@ -105,7 +105,7 @@ class Cut(Kind):
         gone = 0
         for family in FAMILIES:
             # Each ip command deletes one rule, so repeat it until it fails.
-            # Limit the deletions to the number of this fault's rules, plus a few that an interrupted attempt left.
+            # Bound the loop, with room for the fault's rules and for duplicates left by an interrupted attempt.
             for _turn in range(8 * len(plan["ports"]) + 8):
                 if _ip(family, "rule", "del", "pref", str(plan["preference"])) is not None:
                     break

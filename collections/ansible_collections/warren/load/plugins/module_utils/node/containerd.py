@@ -38,7 +38,7 @@ UNPACKED = "extract-"  # name prefix of a snapshot whose image layer is still be
 RUNNING, STOPPED = "running", "stopped"
 STATES = {"CREATED": STOPPED, "STOPPED": STOPPED} | dict.fromkeys(("RUNNING", "PAUSED", "PAUSING", "UNKNOWN"), RUNNING)
 IDENTIFIER = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
-LISTS = "ctr's lists"  # how the report of unparsable records refers to the output of ctr's list commands
+LISTS = "ctr's lists"  # the source name shown when output of a ctr list command cannot be parsed
 
 
 class ContainerdError(Exception):
@@ -107,7 +107,7 @@ def present(address: str) -> dict[str, str]:
 
 
 def hangs(address: str) -> bool:
-    """Return whether containerd fails to answer a new connection within PATIENCE seconds. Raises OSError.
+    """Return whether containerd fails to answer a new connection before the timeout. Raises OSError.
 
     The HTTP/2 handshake needs no lock, disk or shim, so even a busy containerd answers. The check starts no process.
     """

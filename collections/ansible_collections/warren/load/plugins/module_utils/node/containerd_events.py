@@ -28,14 +28,14 @@ EVENTS = 'namespace==warren,topic~="^/tasks/(start|exit|oom)$"'
 RETRY = 2.0  # seconds before retrying after containerd did not respond
 SETTLED = 2.0  # seconds to wait for `ctr events` to subscribe, before listing the containers that already exist
 PULSE = 5.0  # seconds between checks for a hung containerd
-MOST = 200_000  # maximum lines that a Watch writes, so that a crash loop cannot fill the disk
+MOST = 200_000  # maximum container events to record, so that a crash loop cannot fill the disk
 EVENT = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # a line of `ctr events`: time, namespace, topic, JSON
 TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\d\d):?(\d\d)(?: \S+)?)")
 # Matches ctr's own log messages, such as deprecation warnings, but not "cannot unmarshal", which means a lost event.
 REMARK = re.compile(r"(?:ctr: |time=\S+ level=)(?!.*cannot (?:un)?marshal)")
 UNREADABLE = "unreadable"  # the event type recorded for a line that cannot be parsed
 # This Python one-liner runs a command that gets SIGKILL (9) when its parent dies (PR_SET_PDEATHSIG, 1).
-# Without the one-liner, `ctr events` would keep running if the sampler were killed.
+# Wrapping `ctr events` this way keeps it from running on after the sampler is killed.
 MORTAL = "import ctypes, os, sys; ctypes.CDLL(None).prctl(1, 9); os.execvp(sys.argv[1], sys.argv[1:])"
 WATCH_FILE = "containers.csv"
 _WATCH_LINE = re.compile(
@@ -47,7 +47,7 @@ _NO_EVENT = (0.0, "", "", "")
 
 
 class Lives(TypedDict):
-    """A parsed recording of container events. See lives()."""
+    """When each container started and ended, and when containerd was down, as parsed from the recorded events."""
 
     since: float | None
     until: float | None
@@ -58,9 +58,9 @@ class Lives(TypedDict):
 class Watch(threading.Thread):
     """A thread that calls ``write`` with a CSV line for each container event in Warren's namespace, until close().
 
-    COLUMNS names the fields. The event types are ``start``, ``exit`` (with the exit code), ``oom``, ``seen`` (found in
+    The event types are ``start``, ``exit`` (with the exit code), ``oom``, ``seen`` (found in
     the initial listing, with its state), ``answers`` and ``silent`` (containerd is up, or down with a reason),
-    ``unreadable`` (with the ctr command and its unparsable line), and ``full`` (MOST lines were written).
+    ``unreadable`` (with the ctr command and its unparsable line), and ``full`` (the line limit was reached).
     """
 
     COLUMNS = "time,what,container,value"
@@ -173,12 +173,12 @@ class Watch(threading.Thread):
 
 
 def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = None) -> Lives:
-    """Parse the lines that a Watch wrote into ``{since, until, silent, lives}``. Times are Unix seconds.
+    """Parse the recorded container events into ``{since, until, silent, lives}``. Times are Unix seconds.
 
     ``until`` is None unless recording stopped early. ``silent`` lists containerd's outages as (from, to, reason), where
     ``to`` is None if it never recovered. ``lives`` lists (container, start, end, exit code, out of memory), with None
     for values that were not observed; a container without an end is still running. ``unreadable`` is called with the
-    source and text of each record that is corrupt, or that the Watch could not parse.
+    source and text of each record that is corrupt, or that could not be parsed when it was recorded.
     """
     report = unreadable or (lambda _source, _record: None)
     since: float | None = None
@@ -220,7 +220,7 @@ def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = 
 def event(line: str) -> tuple[float, str, str, str]:
     """Parse a line of `ctr events` into (Unix time, event type, container, value); all empty for an irrelevant line.
 
-    A line that cannot be parsed gives (0, UNREADABLE, its source, the line).
+    A line that cannot be parsed gives (0, "unreadable", its source, the line).
     """
     line = line.strip()
     if not line or REMARK.match(line):

@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 # Matches text that looks like a spreadsheet formula, even after leading apostrophes.
-# Text that already starts with an apostrophe is therefore unchanged by escaping and then unescaping it.
+# Matching after apostrophes ensures that a value such as '=1 survives escaping and unescaping unchanged.
 _FORMULA = re.compile(r"'* *[=+\-@\t\r\n]")
 _HARMLESS = re.compile(r"-|[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?", re.ASCII)
 _SPECIAL = re.compile(r'[,"\r\n]')

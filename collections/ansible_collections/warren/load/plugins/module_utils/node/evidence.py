@@ -52,7 +52,7 @@ SIGNS = {
 
 
 class Symptom(TypedDict):
-    """The log lines that match one of SIGNS: their count, and the latest line with its age in seconds."""
+    """The log lines that show one known problem: their count, and the latest line with its age in seconds."""
 
     count: int
     last: str
@@ -81,7 +81,7 @@ class ProcessState(TypedDict, total=False):
 
 
 class HostState(TypedDict):
-    """The current state of a host and its processes. See look()."""
+    """The current state of a host's processes, ports and disk."""
 
     processes: list[ProcessState]
     ports: Mapping[str, object]
@@ -191,7 +191,7 @@ def _tail(path: str) -> bytes:
 
 
 def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
-    """Search a log for the known symptoms in SIGNS.
+    """Search a log for the symptoms of known problems.
 
     Returns, for each symptom found, the ``count`` of matching lines, the ``last`` such line, and a lower bound for that
     line's ``age`` in seconds (None if unknown).

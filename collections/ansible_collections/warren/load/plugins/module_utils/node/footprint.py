@@ -28,7 +28,7 @@ PATIENCE = 15.0  # timeout in seconds for a pprof page; the heap page waits for 
 LARGEST = 128 << 20  # maximum bytes of a pprof page; a detailed heap profile is large, and ends with its totals
 # Number of garbage collections to force before measuring the heap. Go needs two to free pooled objects.
 COLLECTIONS = 3
-# The names by which the report of unparsable records refers to each data source.
+# The source names shown to the user when a profile cannot be parsed.
 PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
 STATE = "warren.db"
 LOG = "raft-log.db"

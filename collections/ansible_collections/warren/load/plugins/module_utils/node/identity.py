@@ -23,7 +23,7 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
 MARK = "WARREN_LOAD_PROCESS"  # environment variable that marks the processes that we start
-# The value of the MARK variable has the form `argument count:hash of the arguments:path of the pid file`.
+# Parses the environment variable that marks our processes: `argument count:hash of arguments:path of the pid file`.
 _MARK_VALUE = re.compile(r"([0-9]{1,9}):([^:]*):(.*)", re.DOTALL)
 
 
@@ -76,8 +76,8 @@ def mark(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
 def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
     """Find a program's running process when the pid file is missing or does not name it; None if there is none.
 
-    A process matches if its MARK environment variable names this pid file. It also matches if it listens on one of
-    ``addresses`` (``host:port``) and its command line contains the pid file's folder.
+    A process matches if its environment variable WARREN_LOAD_PROCESS names this pid file. It also matches if it listens
+    on one of ``addresses`` (``host:port``) and its command line contains the pid file's folder.
     """
     folder = os.path.dirname(os.path.realpath(pid_file))
     found = {pid for pid in process_table.pids() if _marked_pid_file(pid) == os.path.realpath(pid_file)}
@@ -96,7 +96,7 @@ def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
 def marked_nodes(folder: str) -> list[str]:
     """Return the names of the subfolders of ``folder`` that belong to a program that we started and that still runs.
 
-    Each program's MARK environment variable names its pid file, so even a deleted subfolder is found.
+    Each program's environment variable WARREN_LOAD_PROCESS names its pid file, so even a deleted subfolder is found.
     """
     pid_files = filter(None, map(_marked_pid_file, process_table.pids()))
     folders = {os.path.dirname(pid_file) for pid_file in pid_files}
@@ -104,7 +104,7 @@ def marked_nodes(folder: str) -> list[str]:
 
 
 def _marked_pid_file(pid: int) -> str:
-    """Return the pid file named in a process's MARK variable; "" if that is missing, malformed or only inherited."""
+    """Return the pid file that a process's environment names; "" if the entry is missing, malformed or inherited."""
     for variable in process_table.environment(pid):
         if variable.startswith(f"{MARK}=".encode()):
             fields = _MARK_VALUE.fullmatch(variable.decode("utf-8", "replace").partition("=")[2])

@@ -41,7 +41,7 @@ def hold(hostname: str, binds: Iterable[tuple[str, str]], mark: str) -> int:
 
     ``binds`` are the (source, target) pairs to bind-mount inside. On return, all mounts are in place, but `lo` and the
     network are not set up yet. ``mark`` is the label by which holders() finds the holder. It appears in the holder's
-    MARK environment variable only once the setup is complete.
+    environment only once the setup is complete.
     """
     read_fd, write_fd = os.pipe()
     child = fork_without_gc()
@@ -73,7 +73,7 @@ def fork_without_gc() -> int:
 
 
 def holders(prefix: str) -> dict[str, int]:
-    """Return ``{label: pid}`` for our holder processes whose label (the MARK variable) starts with ``prefix``."""
+    """Return ``{label: pid}`` for the processes that keep our namespaces alive, if the label has this prefix."""
     found = {}
     wanted = f"{MARK}={prefix}".encode()
     for pid in process_table.pids():

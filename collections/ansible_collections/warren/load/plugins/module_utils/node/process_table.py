@@ -44,7 +44,7 @@ class Usage:
 
 
 def read_text(path: str) -> str:
-    """Return a file's text, truncated to LARGEST characters, or "" if the file cannot be read."""
+    """Return a file's text, truncated if it is very long, or "" if the file cannot be read."""
     try:
         with open(path, encoding="utf-8", errors="replace") as stream:
             # Read in chunks: the kernel rejects reads of several MB from files in /proc/sys.

@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 MARKER = ".warren-load"
 MARKER_TEXT = "warren.load made this folder, and removes it with all that is in it.\n"
 OF_ROOT = "/var/lib/warren-load"
-# The state folder of a namespace host. Each host has a private copy, but shares the rest of OF_ROOT with the machine.
+# The state folder of a host made of Linux namespaces. Each such host mounts a private copy of this folder.
 OF_NAMESPACES = f"{OF_ROOT}/host"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,99}")
 NAME_RULE = "use at most 100 letters, digits, dots, colons, dashes and underscores, and do not start with a dot or dash"
@@ -190,7 +190,7 @@ def _open_folder(path: str, make: bool) -> int:
                     raise type(error)(error.errno, error.strerror, where) from error
                 links += 1
                 # Follow trusted symlinks, such as /tmp on macOS.
-                # A link is unsafe if other users can write to its parent, or if it ends the path.
+                # A symlink is unsafe if other users can write to its folder, or if it is the path's last component.
                 if not private or not names or status.st_uid not in _trusted_uids() or links > MOST_LINKS:
                     raise StateFolderError(
                         f"{where} is a link owned by {user_name(status.st_uid)}, and is not followed: remove it, or "

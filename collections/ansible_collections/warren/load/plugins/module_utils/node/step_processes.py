@@ -16,7 +16,7 @@ import signal
 from . import commands, process_table
 
 VARIABLE = "WARREN_LOAD_STEP"
-PASSES = 5  # a process may fork between being listed and being killed
+PASSES = 5  # times to list and kill the processes, because one may fork just before it is killed
 
 
 def kill(step: str, seconds: float) -> int:

@@ -80,7 +80,7 @@ class Program:
     compared_argv: list[str] | None = None
 
     def fingerprint(self) -> str:
-        """Return a hash of argv and identity, which may contain secrets."""
+        """Return a hash for comparing two starts of the program without storing its arguments, which may be secret."""
         text = json.dumps([self.compared_argv or self.argv, self.identity])
         return hashlib.sha256(text.encode()).hexdigest()
 

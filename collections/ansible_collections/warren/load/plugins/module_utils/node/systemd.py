@@ -16,7 +16,7 @@ import time
 BOOTED = "/run/systemd/system"  # exists if the host was booted with systemd; see sd_booted(3)
 PATIENCE = 15.0  # seconds to wait for systemd to start the program
 NOFILE = 65536
-# Restart=no is set because Warren cannot restart from its own data.
+# Restart=no is set because Warren cannot restart on a data directory that it has already used.
 # KillMode=control-group makes systemd also stop Warren's embedded containerd and its shims.
 PROPERTIES = ("Restart=no", "KillMode=control-group", f"LimitNOFILE={NOFILE}", "TasksMax=infinity")
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Recognises state folders created by release 2c78807, which wrote no marker files.
+"""Recognises state folders created by an old release of this collection (2c78807), which wrote no marker files.
 
 File names alone are not proof. A folder is recognised only if every entry fits that release's layout, and the content
 of at least one entry shows that this collection wrote it. Symlinks never fit.
@@ -30,11 +30,11 @@ HEAD = 1 << 16  # maximum bytes read from the start of each file
 
 
 class _Foreign(Exception):
-    """Raised for a folder entry that release 2c78807 cannot have written."""
+    """Raised for a folder entry that the old release of this collection (2c78807) cannot have written."""
 
 
 def recognised(path: str, is_ours: Callable[[os.DirEntry[str]], bool]) -> bool:
-    """Return whether ``path`` is a state folder of release 2c78807, for a cluster or for a network of namespaces.
+    """Return whether ``path`` is a state folder that an old release of this collection (2c78807) created.
 
     Entries for which ``is_ours`` returns true are already known to be ours, and are ignored.
     """

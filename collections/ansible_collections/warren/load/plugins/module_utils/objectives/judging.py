@@ -111,7 +111,7 @@ def judge(
     marks: t.Sequence[str] = (),
     steps: t.Sequence[Mapping[str, object]] = (),
 ) -> Judged:
-    """Judge every row that applies to the scenario. For ``steps``, see per_step.views().
+    """Judge every objective that applies to the scenario, separately for each of the ``steps`` that it reads.
 
     Return ``{judgements, verdict, green, counts, summary}``, as documented in the ``judge`` module.
     """
@@ -138,9 +138,10 @@ def judge(
 
 
 def _split_by_method(row: Row, measurements: Tree) -> t.Iterator[tuple[Row, Tree]]:
-    """Yield (row, measurements) pairs to judge.
+    """Yield the (objective, measurements) pairs to judge.
 
-    A row with ``each`` is yielded once per matching RPC, with measurements that look as if only that RPC was called.
+    An objective with the key ``each`` is yielded once per matching RPC, with measurements that look as if only that RPC
+    was called.
     """
     latency = as_tree(as_tree(measurements).get("latency"))
     methods = latency.get("methods")
@@ -235,7 +236,7 @@ def _judge_value(
     audit: object,
     undecided: str,
 ) -> Judgement:
-    """Complete a judgement with its value and verdict. ``undecided`` is a reason why the row cannot pass, if any."""
+    """Complete a judgement with its value and verdict. ``undecided`` is why the objective cannot pass, if set."""
     judgement |= {"value": measured.value, "low": measured.low, "high": measured.high, "at_least": measured.at_least}
     judgement |= {"n": measured.n, "effective": measured.effective}
     judgement["shown"] = format_value(row, measured)
@@ -266,7 +267,7 @@ def _judge_value(
 
 
 def _is_required(row: Row, measurements: Tree, marks: t.Sequence[str]) -> bool:
-    """Return whether the run cannot be green if this row has no evidence."""
+    """Return whether the run cannot be green if this objective has no measurement."""
     if any(mark in row.not_judged_with for mark in marks):
         return False
     if row.required:

@@ -25,7 +25,7 @@ _SIGNED = ("trend", "slope")  # statistics that can be negative
 
 @dataclasses.dataclass(frozen=True)
 class Measured:
-    """A measured value in its row's unit, with its confidence interval and caveats."""
+    """A measured value in its objective's unit, with its confidence interval and caveats."""
 
     value: float
     low: float | None = None
@@ -51,11 +51,11 @@ class Measured:
     missing: int = 0
     """The number of calls that got no reply, and are therefore not part of the value."""
     worst: float | None = None
-    """The value if the ``missing`` calls were the slowest. None if it then has no bound."""
+    """The value if every unanswered call had been slower than all answered ones; None if that value is unknown."""
 
 
 def parse_measurement(found: object, row: Row) -> Measured | str:
-    """Convert a measurement to the row's unit, or return a message that says why it cannot be judged."""
+    """Convert a measurement to the objective's unit, or return a message that says why it cannot be judged."""
     given = found if isinstance(found, dict) else {"value": found}
     value = given.get("value")
     if value is None:

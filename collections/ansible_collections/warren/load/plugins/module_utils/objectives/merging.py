@@ -109,7 +109,7 @@ def _scaled(value: object, factor: float) -> object:
 def _apply_change(row: Tree, change: Tree) -> Tree:
     whole = {**row, **change}
     if "advisory" not in change:
-        whole.pop("advisory", None)  # a row that the user changes is no longer advisory
+        whole.pop("advisory", None)  # an objective that the user changes counts towards the verdict
     if "sentence" in change and "junit_name" not in change:
         whole.pop("junit_name", None)  # so that the JUnit test case is named after the user's ``sentence``
     for key in _MERGED_KEYS:

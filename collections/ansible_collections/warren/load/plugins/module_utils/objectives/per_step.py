@@ -21,9 +21,9 @@ class _Step(t.TypedDict):
 
 
 def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added: Collection[str] = ()) -> list[Row]:
-    """Return the rows that apply to the scenario. Raise ObjectiveError if a required row can never be judged.
+    """Return the objectives that apply to the scenario. Raise ObjectiveError if a required one can never be judged.
 
-    ``absent`` lists the measurement keys that no step produces. ``added`` lists the ids of the user's own rows.
+    ``absent`` lists the measurement keys that no step produces. ``added`` lists the ids of the user's own objectives.
     """
     found = []
     for row in (one for one in rows if not one.scenarios or scenario in one.scenarios):

@@ -102,7 +102,7 @@ _KEYS = (*REQUIRED, *(key for key in (*_STRING_KEYS, *_BOOLEAN_KEYS, *_OTHER_KEY
 _LIMITS = ("target", "acceptable", "critical")
 
 if t.TYPE_CHECKING:
-    Limit: t.TypeAlias = "float | str"  # a number in the row's unit, or a JMESPath expression that yields one
+    Limit: t.TypeAlias = "float | str"  # a number in the objective's unit, or a JMESPath expression that yields one
 
 
 class ObjectiveError(Exception):
@@ -152,11 +152,11 @@ class Row:
         return _with_default_limits({**self.limits, **self.scales.get(scale, {})})
 
     def reads(self, key: str) -> bool:
-        """Return whether the row's path reads the given measurement key, such as ``latency`` or ``steps.before``."""
+        """Return whether the objective reads the given measurement key, such as ``latency`` or ``steps.before``."""
         return bool(re.search(rf"(?<!\w\.)(?<!\w){re.escape(key)}\.", self.path))
 
     def of_step(self, key: str) -> Row:
-        """Return a copy of the row with the step's key added to its id, label and sentence."""
+        """Return a copy of the objective with the step's key added to its id, label and sentence."""
         return dataclasses.replace(
             self,
             id=f"{self.id}-{key.replace('_', '-')}",
@@ -166,7 +166,7 @@ class Row:
         )
 
     def of_method(self, method: str) -> Row:
-        """Return a copy of the row with the RPC's name in its id, label and sentence."""
+        """Return a copy of the objective with the RPC's name in its id, label and sentence."""
         return dataclasses.replace(
             self,
             id=f"{self.id}-{method.lower()}",
@@ -334,7 +334,7 @@ def _parse_mapping(name: str, key: str, value: object, allowed: tuple[str, ...])
 def _parse_limits(
     name: str, entry: dict[str, object], key: str, value: object, shape: Fields, base: dict[str, Limit] | None = None
 ) -> dict[str, Limit]:
-    """Validate and return a row's limits, or one scale's overrides of ``base``, without filling in defaults."""
+    """Validate and return an objective's limits, or one scale's overrides of ``base``, without filling in defaults."""
     limits: dict[str, Limit] = {}
     for level, limit in _parse_mapping(name, key, value, _LIMITS).items():
         number = _to_float(limit)

@@ -19,7 +19,7 @@ from .rows import Row, search
 # A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
 _TIMEOUT_EXCUSE_SHARE = 0.5
 
-# Maps a substring of a row's path to the phase whose ``cpu_shortage`` can explain a bad value.
+# Maps part of an objective's measurement path to the phase in which a CPU shortage can explain a bad value.
 _CPU_SHORTAGE_PHASES = {
     "await.": "await",
     # Memory grows when calls pile up in a manager that is short of CPU.
@@ -119,7 +119,7 @@ def only_timeouts(errors: object) -> bool:
 
 
 def _is_cpu_sensitive(row: Row) -> bool:
-    """Return whether CPU starvation of a manager worsens this row's value: true for durations and throughputs."""
+    """Return whether CPU starvation of a manager worsens the objective's value, as for durations and rates."""
     kind = dimension(row.unit)
     return kind == "time" or (kind == "rate" and row.direction == "above")
 

@@ -130,7 +130,7 @@ class Claimant:
 
 @contextlib.asynccontextmanager
 async def renewing(cluster: Cluster, run_id: str | None) -> AsyncIterator[None]:
-    """Renew the run's claim on entry and then every RENEWAL seconds. Do nothing if ``run_id`` is None.
+    """Keep renewing the run's claim on the cluster while the block runs. Do nothing if ``run_id`` is None.
 
     A renewal is an empty update, which makes Warren refresh the service's ``updated_at``. On exit, wait for any renewal
     in flight, because it could recreate a claim that has just been deleted.

@@ -135,7 +135,7 @@ def read(path: str) -> Lock | None:
 
 
 def _from_old_format(raw: dict[str, Any]) -> Lock:
-    """Convert a lock written by release 2c78807, which stored only a host name and wall-clock times."""
+    """Convert a lock from an old release (2c78807), which stored only a host name and wall-clock times."""
     if raw.pop("host") != socket.gethostname():
         raw["pid"] = 0
     return Lock(**raw, machine=process_table.machine(), clock=uptime() - (time.time() - raw["since"]))
@@ -226,7 +226,7 @@ def _age(path: str) -> float:
 
 
 def _is_renewed(path: str) -> bool:
-    """Return whether the file is touched within LOOK seconds. Its age alone is unreliable if the clock was set."""
+    """Watch the file briefly, and return whether it was touched. Its age is unreliable if the clock was changed."""
     try:
         before = os.stat(path).st_mtime_ns
         time.sleep(LOOK)

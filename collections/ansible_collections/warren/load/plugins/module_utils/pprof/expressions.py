@@ -169,7 +169,7 @@ def _always(_before: str, _after: str) -> bool:
 
 
 def _single_character(written: str, ignore_case: bool) -> Part:
-    """Return a Part that matches one character or character set, given in Python's regex syntax."""
+    """Return a builder for the NFA step that matches one character or character set, given in Python's syntax."""
     match = _character(written, ignore_case)
     return lambda search, then: search.add(lambda _before, after: match(after), then, takes=True)
 

@@ -37,7 +37,7 @@ BUSY = 0.02  # minimum CPU use, as a fraction of a core, for a process to be rep
 FINE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
 MAINLY = 0.6  # a callee is named if it accounts for this fraction of its caller's CPU samples
 MOST = 5  # maximum sentences of each kind
-# A function's growth may be memory that only moved, if another function shrank by this fraction of that growth.
+# Growth may just be memory that moved between functions, if another function shrank by this fraction of the growth.
 MOVED = 0.5
 NAMED = 3  # maximum processes to list by name; more are only counted
 Known = t.Sequence[tuple[str, str]]
@@ -82,9 +82,9 @@ class Part(t.NamedTuple):
 
 
 def of_cpu(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
-    """Yield remarks on the functions whose share of a process's CPU is confidently at least LEAST.
+    """Yield remarks on the functions that use a large share of a process's CPU, allowing for sampling error.
 
-    ``profiles`` is keyed by process name. Nearly idle processes (below BUSY) are skipped.
+    ``profiles`` is keyed by process name. Nearly idle processes are skipped.
     """
     parts: dict[str, list[Part]] = {}
     counts: dict[str, int] = {}
@@ -132,7 +132,7 @@ def _by_place(profile: Profile, ours: str, helpers: dict[str, dict[str, int]]) -
 def _format_shares(found: list[Part], what: str) -> str:
     """Format a function's share per process: ``26 % of the CPU of manager-2 (19 to 35 %) and 12 % of ...``.
 
-    With more than NAMED processes, give only the highest share.
+    If there are many processes, give only the highest share.
     """
     ordered = sorted(found, key=lambda part: -part.share)
     if len(ordered) > NAMED:
@@ -150,7 +150,7 @@ def _format_shares(found: list[Part], what: str) -> str:
 
 
 def of_heap(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
-    """Yield remarks on the functions that confidently hold at least LEAST of a process's heap, and HELD bytes."""
+    """Yield remarks on the functions that hold a large share of a process's heap, allowing for sampling error."""
     parts: dict[str, list[tuple[str, Estimate, float]]] = {}
     for process, profile in profiles.items():
         found = live(profile, places=places(ours))

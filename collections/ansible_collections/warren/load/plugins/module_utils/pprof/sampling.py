@@ -53,7 +53,7 @@ if t.TYPE_CHECKING:
     Places = Callable[[Sample], Iterable[t.Any]]  # maps a sample to the keys it counts towards: functions, lines, ...
 
 ALARM = 0.01  # false alarm rate: the probability of reporting growth anywhere in a heap of constant size
-STILL = 0.05  # significance level for the test that a place is still growing in the second half of the captures
+STILL = 0.05  # significance level for the test that memory still grows in the second half of the heap profiles
 LARGE = 0.75  # objects count as large if their probability of being sampled exceeds this
 RARE = 1e-6
 SMALLEST_OBJECT = 8  # the smallest size class of Go's allocator, in bytes
@@ -293,7 +293,7 @@ def _sampled_count(value: int, one: _SizeClass) -> float:
 
 
 def _growth(place: t.Any, value: int, classes: list[_SizeClass], period: int, sample_type: str) -> Growth:
-    """Return one place's Growth, combining the intervals of allocations and frees (MOVER, Zou and Donner 2008)."""
+    """Return one code location's growth, from the intervals of allocations and frees (MOVER, Zou and Donner 2008)."""
     born = _estimate_sum(sum(one.weight * one.born for one in classes), classes, period, sample_type)
     reverse = [one._replace(born=one.died) for one in classes]
     died = _estimate_sum(sum(one.weight * one.died for one in classes), reverse, period, sample_type)
@@ -318,7 +318,7 @@ def _estimate_sum(value: float, classes: list[_SizeClass], period: int, sample_t
 
 
 def _chance(classes: list[_SizeClass]) -> float:
-    """Return an upper bound on the probability that a place of constant size shows at least this much growth."""
+    """Return an upper bound on the probability that constant memory use appears to grow at least this much."""
     changed = [one for one in classes if one.born + one.died]
     grown = sum(one.weight * (one.born - one.died) for one in changed)
     if grown <= 0:
@@ -360,7 +360,7 @@ def _argmin(function: Callable[[float], float], places: list[float]) -> float:
 def _most_pairs(one: _SizeClass) -> float:
     """Return an upper bound on the number of allocate/free pairs in a size class, including unsampled ones.
 
-    The true number exceeds the bound with probability RARE.
+    The true number exceeds the bound with a probability of one in a million.
     """
     noted = one.born + one.died
     mean = noted * (1 - one.probability) / one.probability**2

@@ -27,7 +27,7 @@ SMALLEST = 0.02  # relative changes smaller than this are not reported
 CLIP = 2.5  # clip a value at this many standard deviations from the median of its neighbours
 WHOLE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
 _MAX_EXACT_STEPS = 20_000  # maximum steps for an exact rank test; beyond that, the normal approximation is used
-_BIAS_PER_CHANGE = 5  # found by simulation
+_BIAS_PER_CHANGE = 5  # how much each fitted change point biases the autocorrelation estimate; found by simulation
 _PLAUSIBLE = 7.35  # twice the log likelihood ratio that bounds the 95 % confidence set for a change's position
 
 
@@ -52,7 +52,7 @@ def change_points(
     if len(values) < fewest(alpha):
         return []
     raw = [math.log(value) for value in values]
-    # Prewhitening: take out the part of each value that the previous one predicts. This keeps the levels.
+    # Prewhiten the series: remove the part of each value that the previous value predicts, keeping the mean levels.
     fresh = [raw[0], *((now - correlation * last) / (1 - correlation) for last, now in itertools.pairwise(raw))]
     logs = _clipped(fresh)
     edges, parts = [0, len(logs)], [(0, len(logs))]
@@ -153,7 +153,7 @@ def _noise(values: Sequence[float]) -> float:
 
 
 def _clipped(values: Sequence[float]) -> list[float]:
-    """Clip each value to CLIP standard deviations around a rolling median of five. Shifts of SHORTEST runs survive."""
+    """Clip outliers to a band around the rolling median of five values. A shift of three or more values survives."""
     size = 2 * SHORTEST - 1
     medians = [sorted(values[start : start + size])[size // 2] for start in range(len(values) - size + 1)]
     medians = [medians[0]] * (size // 2) + medians + [medians[-1]] * (size // 2)

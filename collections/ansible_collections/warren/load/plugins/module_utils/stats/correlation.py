@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 
 FEWEST_CORRELATED = 20  # below this effective size, the estimate for a correlated series is itself unreliable
 MOST = 5000  # longer series are averaged in blocks before computing autocorrelations
-# Corrects a bias: a series of n samples underestimates its autocorrelation time T by about UNSEEN * T / n.
+# A series of n samples underestimates its autocorrelation time T by about T / n times this factor.
 UNSEEN = 8.0
 
 

@@ -66,7 +66,7 @@ def _fit_curve(sizes: Sequence[float], values: Sequence[float], exponent: float,
 
 
 class Growth:
-    """A growth curve fitted to positive ``values``. Raises ValueError for fewer than FEWEST_SIZES distinct sizes."""
+    """A growth curve fitted to positive ``values``. Raises ValueError for fewer than four distinct sizes."""
 
     def __init__(self, sizes: Sequence[float], values: Sequence[float]) -> None:
         if len(set(sizes)) < FEWEST_SIZES:

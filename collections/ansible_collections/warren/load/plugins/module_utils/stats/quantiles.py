@@ -22,8 +22,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
 CONFIDENCE = 0.95
-# The tail of a distribution looks less correlated than its middle.
-# The effective sample size of a tail quantile is therefore capped at this multiple of the median's.
+# Values in the tail of a distribution appear less correlated in time than those near the median.
+# The effective sample size for a tail quantile is capped at this multiple of the one for the median.
 TAIL = 2.0
 # If samples are numerous but correlated, the largest one serves as the upper bound if it gives this confidence.
 LEAST_CONFIDENCE = 0.90

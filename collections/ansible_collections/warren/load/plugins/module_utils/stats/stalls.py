@@ -24,13 +24,13 @@ TIMES_MEDIAN = 10.0  # a stalled call must also take longer than this multiple o
 APART = 0.25  # maximum seconds between slow calls in one stall; they need not overlap, and fast calls may intervene
 LEAST_PERIOD = 1.0  # shortest period to search for, in seconds
 CYCLES = 4  # minimum number of cycles that the window must cover to detect an unknown period
-WIDTH = (0.1, 0.03)  # tolerance for the end times of periodic stalls: the larger of (seconds, fraction of the period)
-WIDTHS = (0.1, 0.3)  # tolerances for known periods, in seconds; a mere slowdown has a less sharp end than a pause
+WIDTH = (0.1, 0.03)  # a periodic stall may be off by the larger of these: (seconds, fraction of the period)
+WIDTHS = (0.1, 0.3)  # tolerances in seconds for matching stalls to a known period; the wider is for gradual slowdowns
 CHANCE = 5e-3  # significance level: the probability that random stalls would look this periodic
 KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
 EVERY = 0.75  # fraction of cycles that must contain a stall for the stall to count as steady
-MOST = 0.8  # a multiple of a period replaces the period if it fits this fraction of the stalls
-# The period search runs on the N longest stalls for each of these N, because shorter random stalls can hide a period.
+MOST = 0.8  # prefer a multiple of the detected period if the multiple still fits this fraction of the stalls
+# Short random stalls can hide a period, so the search is repeated on only the 2, 4, 5, ... longest stalls.
 LONGEST = (2, 4, 5, 10, 20, 40)
 
 

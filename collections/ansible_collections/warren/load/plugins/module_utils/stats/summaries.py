@@ -68,7 +68,8 @@ def quantile_number(
 ) -> Number:
     """Return quantile ``q`` with its confidence interval, as a Number.
 
-    See quantile_interval() for ``values``, ``ordered`` and ``regular``.
+    ``values`` are the samples in measurement order, and ``ordered`` the same samples sorted. ``regular`` holds the
+    indexes of samples that were delayed by a periodic stall.
     """
     if not ordered:
         return number(None, unit, 0)
@@ -120,7 +121,7 @@ def rate_number(moments: Sequence[float], since: float, unit: str) -> Number:
 def summary(
     values: Iterable[float], unit: str, *, mean: bool = True, regular: Collection[int] = ()
 ) -> dict[str, Number]:
-    """Return the PERCENTILES, ``min``, ``max`` and (unless ``mean`` is false) ``mean`` of samples in measurement order.
+    """Return the percentiles, ``min``, ``max`` and (unless ``mean`` is false) ``mean`` of samples in measurement order.
 
     ``regular`` holds the indexes of samples that were delayed by a periodic stall (see stalls.py). The minimum and
     maximum have no confidence interval, because no sample size can bound them.
@@ -161,7 +162,7 @@ def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number
             one["high"] = None
             one.pop("largest", None)
         if (one.get("max") or 0.0) >= least and (one["value"] or 0.0) < least:
-            del one["max"]  # a lower bound cannot stand in for the percentile
+            del one["max"]  # the maximum is only a lower bound here, so it cannot replace the percentile
         if one["value"] is not None and (name == "mean" or one["value"] >= least):
             one["at_least"] = True
     return spread

@@ -47,7 +47,7 @@ class Trend(t.NamedTuple):
 def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0.95) -> Trend:
     """Return the trend of ``values`` measured at ascending ``times``.
 
-    More than MOST points are downsampled to block medians. Raises ValueError for fewer than two points.
+    Long series are downsampled to block medians. Raises ValueError for fewer than two points.
     """
     points = thinned(times, values)
     n = len(points)

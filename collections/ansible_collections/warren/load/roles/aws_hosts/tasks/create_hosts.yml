@@ -1,5 +1,5 @@
 ---
-# Launches aws_hosts_batches, and waits until the cluster has aws_hosts_expected running hosts.
+# Launches the batches of hosts in aws_hosts_batches, and waits until the expected number of hosts is running.
 - name: Launch hosts and wait for them
   module_defaults:
     group/amazon.aws.aws:

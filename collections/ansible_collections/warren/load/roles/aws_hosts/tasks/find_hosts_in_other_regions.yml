@@ -1,5 +1,5 @@
 ---
-# The inventory shows one region. If that was changed, the hosts in the previous region still cost money.
+# The inventory lists only the configured region, but hosts left in a previously configured region still cost money.
 - name: List the hosts in other regions
   warren.load._aws_other_regions:
     region: "{{ aws_hosts_settings.place }}"

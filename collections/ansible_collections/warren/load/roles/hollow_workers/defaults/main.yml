@@ -53,7 +53,7 @@ hollow_workers_host_files: >-
                if hollow_workers_cluster.tls == 'tls' and not ansible_check_mode else {}) }}
 # "yes" if a run starts the hollow workers only for itself; empty if they keep running afterwards.
 hollow_workers_for_run: ""
-# Whether this playbook started the hollow workers. See manager_started in role manager.
+# Whether this playbook started the hollow workers, or took over those that an earlier run left behind.
 hollow_workers_started: >-
   {{ hollow_workers_leave
      and (hollow_workers_starts | selectattr('started', 'defined') | selectattr('started') | list | length > 0

@@ -599,7 +599,7 @@
   junit_name: No manager and no worker process crashes or is started again during the run.
   source: "load testing guide, Best Practices: Check stability - Ensure processes don't crash or restart"
   statistic: count
-  # In a run with a fault, crashed is ended without the processes that the fault killed.
+  # `crashed` exists only in a run with a fault. It counts the processes that ended, except those that the fault killed.
   path: resources.crashed || resources.ended
   unit: processes
   direction: equal

@@ -15,7 +15,7 @@ worker_first_manager: "{{ worker_cluster.manager_hosts[0] }}"
 worker_program: "{{ binary_program | default({'path': worker_cluster.binary, 'flags': [], 'dialect': worker_cluster.dialect}) }}"
 # "yes" if a run starts the worker only for itself; empty if it keeps running afterwards.
 worker_for_run: ""
-# Whether this playbook started the worker, real or hollow. See manager_started in role manager.
+# Whether this playbook started the worker, real or hollow, or took over one that an earlier run left behind.
 worker_started: >-
   {{ (worker_process.labels | default({})).run | default('') == 'yes'
      and (worker_process.started | default(false) or hostvars[worker_cluster.generator].load_lock.note is defined) }}

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from .iproute import Interface, Route
 
 
-# With the range "auto", existing hosts keep their range, and a new network gets the first free one in DEFAULT_RANGES.
+# With the range "auto", existing hosts keep their range, and a new network gets the first unused default range.
 AUTO = "auto"
 DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 
@@ -62,5 +62,5 @@ def overlap(wanted: str, interfaces: Sequence[Interface], routes: Sequence[Route
 
 
 def free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own: str) -> str:
-    """Return the first of DEFAULT_RANGES that is not in use. If all are in use, return the first one."""
+    """Return the first default address range that is not in use. If all are in use, return the first one."""
     return next((one for one in DEFAULT_RANGES if not overlap(one, interfaces, routes, own)), DEFAULT_RANGES[0])

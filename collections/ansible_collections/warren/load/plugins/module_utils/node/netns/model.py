@@ -45,13 +45,16 @@ class Host:
             return False
         if self.boot:
             return self.boot == process_table.boot_id()
-        # Release 2c78807 recorded no boot id, so identify the holder process by its MARK environment variable.
+        # Old records have no boot id, so identify the process that keeps the namespaces alive by its environment.
         # Another user's process cannot match, because environment() reads only the current user's processes.
         words = map(os.fsdecode, process_table.environment(self.pid))
         return any(word.startswith(f"{namespaces.MARK}=") and word.endswith(f"/{self.name}") for word in words)
 
     def held_by(self, pid: int) -> bool:
-        """Record ``pid`` (0 for none) as the host's holder process. Return whether it was already recorded."""
+        """Record ``pid`` (0 for none) as the process that keeps the host's namespaces alive.
+
+        Return whether that process was already recorded.
+        """
         before = self.pid, self.start_time, self.boot
         self.pid = pid
         self.start_time = (process_table.start_time(pid) or "") if pid else ""

@@ -48,7 +48,7 @@ class NetworkResources:
         self.mountpoints = os.path.join(directory, "mountpoints.json")
 
     def holders(self) -> dict[str, int]:
-        """Return ``{host name or SWITCH: pid}`` for this network's running holder processes."""
+        """Return the pids of the processes that keep this network's namespaces alive, by host name or "switch"."""
         prefix = self.folder + "/"
         return {mark[len(prefix) :]: pid for mark, pid in namespaces.holders(prefix).items()}
 
@@ -270,7 +270,7 @@ class NetworkResources:
 
     def _link_hosts(self, switch: int, network: Network, repaired: Iterable[str]) -> None:
         """Connect each host to the bridge with a veth pair, if its link is missing or incomplete."""
-        for name in repaired:  # if the old switch died, the kernel may not have removed the host's end of the link yet
+        for name in repaired:  # a link to a bridge that has just died may still exist, so delete the host's end first
             iproute.run([*iproute.nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
         wired = self._complete_links(switch)
         incomplete = {each["ifname"] for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)} - wired

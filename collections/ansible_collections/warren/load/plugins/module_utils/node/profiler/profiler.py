@@ -122,7 +122,7 @@ def stop(folder: str, patiently: bool = False) -> str:
 
 
 def collect(folder: str, run_id: str) -> Packed:
-    """Stop the profiler, capture the final profiles, and return all of the run's profiles as packed() does."""
+    """Stop the profiler, capture the final profiles, and return all of the run's profiles in one archive."""
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
     except (OSError, ValueError, TypeError):

@@ -6,7 +6,7 @@
 As a standalone program, it captures profiles during a load: a CPU profile and, in parallel, memory profiles when the
 load starts, another CPU profile when it is steady, and more memory profiles periodically. It exits when it is
 signalled, when its time limit is reached, or when its folder is removed. Each profile is saved unchanged, so that `go
-tool pprof` can open it, and is listed in the file ROWS.
+tool pprof` can open it, and is listed in profiles.jsonl.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -43,7 +43,7 @@ IDLE = 0.25  # seconds for which a process's background CPU use is measured befo
 LOOK = 0.2  # seconds between checks for a capture that is due
 SOON = 2.0  # seconds from the start of the load to the first memory profiles; early enough for short loads
 # Seconds until the first periodic capture.
-# The delay between captures doubles for the first EARLY captures, but never exceeds the configured interval.
+# The delay between captures doubles for the first few captures, but never exceeds the configured interval.
 FIRST = 4.0
 EARLY = 3
 SERVED = {
@@ -176,7 +176,8 @@ class Taker:
     def take(self, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> list[ProfileRow]:
         """Capture profiles, and return a row for each attempt, including failed ones. Raises OSError.
 
-        ``kind`` selects the processes (default: all). ``profiles`` defaults to MOMENTS[moment].
+        ``kind`` selects the processes (default: all). ``profiles`` defaults to the usual profiles for ``moment``, which
+        names a point in the run such as `baseline`.
         """
         rows: list[ProfileRow] = []
         errors: list[OSError] = []

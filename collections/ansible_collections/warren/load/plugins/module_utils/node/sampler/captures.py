@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Capture Go profiles of a process that misses an objective, while the problem lasts.
 
-The controller asks for a capture by appending a line to the file REQUESTS. The sampler itself captures the heap of a
-process that exceeds its memory limit. Profiles are saved as ``captures/<process>/<reason>-<number>/<profile>.pb.gz``,
-where the reason is a list of families of objectives, joined by ``+``.
+The controller asks for a capture by appending a line to the file ``capture-requests``. The sampler itself captures the
+heap of a process that exceeds its memory limit. Profiles are saved as
+``captures/<process>/<reason>-<number>/<profile>.pb.gz``, where the reason names the groups of related objectives that
+were missed, joined by ``+``.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -23,19 +24,19 @@ from collections.abc import Callable
 
 from . import metrics_page
 
-REQUESTS = "capture-requests"  # each line is "<reason> <seconds>"
+REQUESTS = "capture-requests"  # the controller appends a "<reason> <seconds>" line to request profiles
 FOLDER = "captures"
 ERRORS = "errors"
-MEMORY, LEAKS = "memory", "leaks"  # the reasons for the captures that the sampler takes by itself
-CONTAINERS = "containers"  # the only family for which workers are profiled too
-TIMEOUT = 10.0  # seconds for one profile, in addition to its duration
-LARGEST = 16 << 20  # bytes
-LONGEST = 30.0  # seconds
+MEMORY, LEAKS = "memory", "leaks"  # the reasons recorded for profiles that the controller did not request
+CONTAINERS = "containers"  # workers are profiled only if an objective in this group is missed
+TIMEOUT = 10.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
+LARGEST = 16 << 20  # maximum size of one profile, in bytes
+LONGEST = 30.0  # maximum duration of a requested capture, in seconds
 DUMP_INTERVAL = 0.3  # seconds between goroutine dumps
 DUMP_PAUSE = 5  # after a slow dump, pause for this multiple of its duration
 GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
-MOST_CAPTURES = 12  # per process
-MOST_BYTES = 128 << 20  # of all profiles together
+MOST_CAPTURES = 12  # maximum number of captures per process
+MOST_BYTES = 128 << 20  # maximum total size of all saved profiles, in bytes
 _REQUEST = re.compile(r"([a-z+]{1,80}) (\d+(?:\.\d+)?)\n")
 
 
@@ -51,7 +52,7 @@ class Captures:
         self._threads: dict[tuple[str, str], threading.Thread] = {}
 
     def new_request(self) -> tuple[str, float] | None:
-        """Return the reason and the duration of all new requests, merged into one."""
+        """Merge the new requests for profiles into one ``(reason, seconds)``. Return None if there are none."""
         try:
             with open(os.path.join(self._folder, REQUESTS), encoding="ascii", errors="replace") as stream:
                 requests = _REQUEST.findall(stream.read())

@@ -60,9 +60,10 @@ def cpu_wait(
 ) -> list[tuple[float, float]]:
     """Estimate how long other programs and the hypervisor delayed a manager, as ``(Unix time, cumulative seconds)``.
 
-    The arguments are as for disturbance() and steal(). A stolen CPU stalls whatever runs on it, so the manager is
-    charged all of the steal time between two samples. That charge is capped at the time between the samples, multiplied
-    by the machine's stolen / (stolen + used) CPU time.
+    ``waited``, ``stolen`` and ``busy`` are the manager's CPU wait, the steal time and the machine's CPU time, in
+    cumulative seconds by Unix time. ``own`` has the samples of Warren's processes. A stolen CPU stalls whatever runs on
+    it, so the manager is charged all of the steal time between two samples. That charge is capped at the time between
+    the samples, multiplied by the machine's stolen / (stolen + used) CPU time.
     """
     used_by_warren = [dict(zip(each.times, each.cpu)) for each in own]
     times = sorted(busy)

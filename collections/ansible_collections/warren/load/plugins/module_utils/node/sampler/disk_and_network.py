@@ -31,7 +31,7 @@ METRICS = (FREE, WRITTEN, *SIZES.values())
 SYNCS = 30
 PAGE = b"\x01" * 4096
 CONNECTS = 5
-TIME_LIMIT = 2.0  # seconds for all syncs, and for all connections to one manager
+TIME_LIMIT = 2.0  # maximum seconds to spend timing the disk syncs, or the connections to one manager
 
 
 def data_files(pid: int) -> dict[str, str]:
@@ -48,7 +48,7 @@ def data_files(pid: int) -> dict[str, str]:
 
 
 def usage(pid: int, files: Mapping[str, str]) -> dict[str, int]:
-    """Return those of METRICS that can be read. ``files`` is the result of data_files()."""
+    """Return a manager's free disk space, bytes written and database sizes, omitting any that cannot be read."""
     found = {}
     for name, path in files.items():
         with contextlib.suppress(OSError):
@@ -102,7 +102,7 @@ def round_trip(address: str) -> float | None:
 
 
 def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], restarts: int) -> dict[str, Figure]:
-    """Summarize the result of sync_times(), and the ``start``, ``end`` and ``max`` values of METRICS."""
+    """Summarize a manager's disk sync times and disk usage during a run as a result row."""
     found = {}
     if syncs:
         times = {"sync_p50": statistics.median(syncs), "sync_max": max(syncs)}

@@ -35,7 +35,8 @@ def growth(series: Series, window: tuple[float | None, float | None], shortest: 
     """Return the growth rate of a process's anonymous memory under steady load, or ``why`` the rate is unknown.
 
     ``rate`` is in MB/min, and comes from the half of the window with the slower growth (see stats/trends.py). If the
-    window was too short, ``needs`` is the number of seconds required to detect growth at every rate in LIMITS.
+    window was too short, ``needs`` is the number of seconds required to detect growth as slow as the objectives'
+    limits.
     """
     result: Growth = {"rate": None, "window": None, "needs": None, "why": ""}
     begin, end = window

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from .row_types import Containers, ProcessRow, SamplerRow
 
 
-# CPU seconds that a typical host needs for the benchmark sampling.WORK; an emulated host needs ten times as long.
+# CPU seconds that a typical host needs for the sampler's CPU benchmark; an emulated host needs ten times as long.
 ORDINARY = 0.005
 
 

@@ -18,8 +18,8 @@ if TYPE_CHECKING:
     from .series_files import Series
 
 LEAST_COUNT = 20  # a healthy manager's goroutines and open files vary by less than this
-LEAST_MEMORY = 16.0  # MB
-LAST_SECONDS = 8.0  # a count must have stayed high for this long at the end, so that calls in flight do not count
+LEAST_MEMORY = 16.0  # minimum memory growth to report, in MB
+LAST_SECONDS = 8.0  # a count must stay high for this many final seconds, which rules out a brief spike
 PARTS = 4
 
 
@@ -46,7 +46,7 @@ def of_process(
         if begin is not None and begin <= series.times[index] <= (end or series.times[-1])
     ]
     if len(steady) >= 2 * PARTS:
-        # The minimum of each part ignores the sawtooth of the garbage collector.
+        # Compare the minimum memory of each time slice, which is unaffected by the garbage collector's sawtooth.
         floors = [min(steady[part * len(steady) // PARTS : (part + 1) * len(steady) // PARTS]) for part in range(PARTS)]
         steps = [later - before for before, later in zip(floors, floors[1:])]
         if min(steps) >= LEAST_MEMORY / (2 * PARTS) and sum(steps) >= LEAST_MEMORY:

@@ -43,7 +43,7 @@ if TYPE_CHECKING:
 
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
-LOG = "the log"  # the name by which the report of unparsable records refers to a process's log
+LOG = "the log"  # the source name shown to the user when a line of a process's log cannot be parsed
 STALE = 60.0  # seconds; if a running sampler's next sample is this late, assume that it can no longer write
 READY_TIMEOUT = 15.0
 KINDS = ("manager", "worker", "other")

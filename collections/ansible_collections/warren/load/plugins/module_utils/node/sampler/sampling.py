@@ -6,11 +6,11 @@
 It runs next to the processes that it measures, so it only records; sampler.py analyses the data after the run. It exits
 when it is signalled, when its time limit is reached, or when its folder is removed, even if the controller has died.
 
-    resources.csv   COLUMNS: a line per process and sample; a line without a pid means that the process is not running
-    metrics.csv     METRIC_COLUMNS: COUNTERS, and every other metric that changed since the previous scrape;
-                    GOROUTINES without a value marks the time at which a page stopped giving that metric
-    containers.csv  container events from containerd_events.Watch, if the settings list images
-    unreadable.csv  UNREADABLE_COLUMNS: records from a page or the process table that could not be parsed
+    resources.csv   a line per process and sample; a line without a pid means that the process is not running
+    metrics.csv     the CPU and allocation counters, and every other metric that changed since the previous scrape;
+                    a goroutine count without a value marks the time at which the count became unavailable
+    containers.csv  container starts and exits, if the settings list images
+    unreadable.csv  records from a metrics page or the process table that could not be parsed
 
 The rows named ``-`` describe the sampler itself.
 
@@ -49,7 +49,7 @@ COLUMNS = "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"
 METRIC_COLUMNS = "time,name,metric,value"
 UNREADABLE_FILE = "unreadable.csv"
 UNREADABLE_COLUMNS = "source,name,count,example"
-# The names by which the report of unparsable records refers to two of the sampler's data sources.
+# The source names shown to the user when a record cannot be parsed.
 PAGE, PROCESS_TABLE = "the metrics page", "the process table"
 GOROUTINES = "go_goroutines"
 # The run's objectives depend on these metrics, so the sampler reports when one disappears from a metrics page.
@@ -73,7 +73,7 @@ PAGE_TIMEOUT = 1.0  # timeout in seconds for a scrape; short, so that a hung pag
 PAGE_RETRY = 60.0  # maximum backoff in seconds before a failed scrape is retried
 WORK = 50_000  # number of squares to sum in the benchmark of the host's CPU speed
 PROFILE_EVERY = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
-REQUEST_POLL = 1.0  # most seconds between checks for a capture request, however long the sampling interval
+REQUEST_POLL = 1.0  # maximum seconds between checks for a request for profiles, whatever the sampling interval
 SLOW = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
 
 
@@ -441,7 +441,7 @@ class Sampler:
 
     @staticmethod
     def _cpu_wait_lines(watch: Watch, now: float) -> str:
-        """Return metrics.csv lines with a process's total wait for a CPU and, for an idle manager, an ASLEEP marker."""
+        """Return metrics.csv lines with a process's total wait for a CPU and, for a manager, whether it is idle."""
         waited = None if watch.pid is None else process_table.waited(watch.pid)
         if waited is None or watch.pid is None:
             return ""

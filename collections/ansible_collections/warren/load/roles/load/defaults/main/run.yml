@@ -8,7 +8,7 @@ load_built_in_objectives: "{{ role_path }}/files/objectives.yml"
 load_ask_after: 15
 # Seconds of steady load that a memory trend needs. In less time Go may not have collected its garbage twice.
 load_shortest_trend: 300
-# Seconds between two renewals of a fault.
+# Seconds between renewals of a fault's lease. A fault whose lease expires is undone.
 load_fault_renewal: 8
 # The timeout for pulling one image, in seconds.
 load_pull_patience: 600

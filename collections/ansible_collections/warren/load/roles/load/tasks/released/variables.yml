@@ -35,7 +35,7 @@
     load_removed_containers: "{{ lookup('warren.load._released', 'removed_containers') }}"
     load_seen: "{{ lookup('warren.load._released', 'seen') }}"
     load_profiled: "{{ lookup('warren.load._released', 'profiled') }}"
-    # These are set only once such a step has run, so that a playbook's own variables keep their values.
+    # Each variable below is set only after its step has run, so that a playbook's own variable of that name keeps its value.
     load_capacity: "{{ lookup('warren.load._released', 'capacity') or omit }}"
     load_scale: "{{ lookup('warren.load._released', 'scale') or omit }}"
     load_rolling_update: "{{ lookup('warren.load._released', 'rolling_update') or omit }}"

@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
 COST_MODELS = ("ideal", "measured")
 BATCH = 64  # maximum entries that hashicorp/raft appends in one round
 # The managers' control loops scan tables on the same cores that commits need.
-# CONTENTION is the extra slowdown when the machine spends all its time scanning tables.
+# This factor is the extra slowdown of commits when the machine spends all its time scanning tables.
 # The slowdown grows with the square of the time share spent scanning, so medium clusters are barely affected.
 CONTENTION = 5.0
 LOAD_MEMORY = 5.0  # time constant of the scan load's moving average, in seconds
@@ -126,5 +126,5 @@ Costs = IdealCosts | MeasuredCosts
 
 
 def make_costs(model: str, rates: Rates, clock: Clock) -> Costs:
-    """Return the cost model named ``model``, one of COST_MODELS."""
+    """Return the cost model named ``model``: `ideal` (no delays) or `measured` (the delays of real Warren)."""
     return IdealCosts() if model == "ideal" else MeasuredCosts(rates, clock)

@@ -58,7 +58,7 @@ STOPPED_KEPT = 2.0
 SHORTEST_DEADLINE = 1.0  # real seconds; the clock factor speeds up timers, but not the network
 CHUNK = 800  # maximum container statuses per heartbeat in `changes` mode
 LATE_SHARE = 0.1  # a timer counts as late if it is delayed by more than this fraction of its interval
-QUIET_FOR = 60.0  # real seconds until quiet mode expires, in case the process that requested it was killed
+QUIET_FOR = 60.0  # real seconds until heartbeats report container states again, if nobody turns quiet mode off
 STATS_INTERVAL = 1.0  # real seconds between writes of the stats file
 REGISTER_PAUSE = 0.5
 REGISTERING_AT_ONCE = 16
@@ -161,7 +161,7 @@ class HollowWorker:
                 heapq.heappush(self._due, (now + STOPPED_KEPT, container_id))
 
     def advance(self, now: float) -> None:
-        """Process due events: pending containers start or fail, and ``leaked-shutdown`` forgets stopped ones."""
+        """Start or fail the pending containers that are due. With the ``leaked-shutdown`` bug, forget stopped ones."""
         while self._due and self._due[0][0] <= now:
             container_id = heapq.heappop(self._due)[1]
             held = self.held.get(container_id)
@@ -317,7 +317,7 @@ class Fleet:
         return time.monotonic() < self._quiet_until
 
     def be_quiet(self, quiet: bool) -> None:
-        """Turn quiet mode on for ``QUIET_FOR`` seconds, or turn it off.
+        """Turn quiet mode on for a limited time, or turn it off.
 
         In quiet mode heartbeats omit container states, so they cannot overwrite states that another client writes.
         """

@@ -17,9 +17,9 @@ if t.TYPE_CHECKING:
     from .defects import Defects
     from .store import Store
 
-SLOW_LIST = 0.3  # seconds by which the list-limit defect delays a list call
-SLOW_TICKS = 6  # with the scheduler-limit defect, the scheduler runs only one in this many ticks
-BALLAST = 100 << 20  # bytes that the memory-limit defect allocates
+SLOW_LIST = 0.3  # seconds by which the simulated bug `list-limit` delays ListServices
+SLOW_TICKS = 6  # with the simulated bug `scheduler-limit`, the scheduler runs only one in this many ticks
+BALLAST = 100 << 20  # bytes that the simulated bug `memory-limit` allocates
 
 
 class Limits:
@@ -55,7 +55,7 @@ class Limits:
             await asyncio.sleep(1.0 + self._clock.real(HEARTBEAT))
 
     def skips_tick(self) -> bool:
-        """Return whether the scheduler should skip this tick. Also allocates or frees the memory-limit ballast."""
+        """Return whether the scheduler should skip this tick. Also applies the simulated bug `memory-limit`."""
         self._ballast = (self._ballast or b"\x01" * BALLAST) if self._services_exceed("memory-limit") else b""
         self._ticks += 1
         return self._services_exceed("scheduler-limit") and self._ticks % SLOW_TICKS != 0

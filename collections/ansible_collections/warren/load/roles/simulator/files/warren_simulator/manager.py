@@ -106,7 +106,7 @@ class Manager:
         try:
             await self.replica.commit(("server", self.options.node_id, self.options.bind_addr))
         except CommitError:
-            pass  # this manager has already lost leadership, or has the no-leader defect
+            pass  # this manager has lost leadership, or the simulated bug `no-leader` is on
 
     async def freeze(self, defect: str = "freeze") -> None:
         """Block the whole event loop, as if the process were suspended, for the duration that ``defect`` sets."""

@@ -100,7 +100,7 @@ class Metrics:
         self.counters[key] = self.counters.get(key, 0) + 1
 
     def observe(self, name: str, seconds: float) -> None:
-        """Record a value in a histogram. Does nothing if this dialect's Warren lacks or never updates it."""
+        """Record a value in a histogram. Does nothing if the simulated Warren version does not update it."""
         histogram = self.histograms.get((name, ()))
         if histogram is not None and self.fed:
             histogram.observe(seconds)

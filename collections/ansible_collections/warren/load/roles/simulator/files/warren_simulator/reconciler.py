@@ -59,7 +59,7 @@ class Reconciler:
         self._orphans: set[str] = set()
 
     def _deletes_orphan(self, command: Command) -> bool:
-        """Return whether ``command`` deletes a record that the `orphan` defect keeps forever."""
+        """Return whether ``command`` deletes a record that the simulated bug `orphan` keeps forever."""
         if command[0] != "delete":
             return False
         record_id = command[2]
@@ -70,7 +70,7 @@ class Reconciler:
         return record_id in self._orphans
 
     def _collect(self) -> list[Command]:
-        """Return the command of the `collect` defect, which deletes the record of a healthy container."""
+        """Return a command that deletes a healthy container's record, to simulate the bug `collect`."""
         manager = self._manager
         if "collect" not in manager.defects:
             return []

@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
     from .store import Command
 
 ACTIVE = frozenset(("pending", "running"))
-NAP_EVERY = 10  # cycles between two naps of the scheduler-nap defect
+NAP_EVERY = 10  # with the simulated bug `scheduler-nap`, the scheduler sleeps once in this many cycles
 SLICE = 0.05  # seconds of planning after which a tick commits and yields to the API handlers
 
 
@@ -95,12 +95,12 @@ class Scheduler:
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
-        self._initial_replicas: dict[str, int] = {}  # first replica count by service id, for the stuck-scale defect
+        self._initial_replicas: dict[str, int] = {}  # each service's first replica count, for the bug `stuck-scale`
         self._passes = 0
-        self._turn = 0  # round-robin counter that breaks ties between nodes if the `placement` repair is enabled
+        self._turn = 0  # rotates among tied nodes when the simulator is told to spread replicas
 
     async def run_eagerly(self) -> None:
-        """Run a cycle after each create, for the eager-scheduler defect."""
+        """Run the scheduler after each service is created, to simulate the bug `eager-scheduler`."""
         while await self._manager.service_created.wait():
             self._manager.service_created.clear()
             await self.tick()
@@ -144,7 +144,7 @@ class Scheduler:
         await self._commit(planned)
 
     async def _misbehave(self) -> None:
-        """Apply the defects that affect a whole cycle."""
+        """Apply the simulated bugs that affect a whole scheduler cycle."""
         manager, defects = self._manager, self._manager.defects
         self._passes += 1
         if "scheduler-nap" in defects and self._passes % NAP_EVERY == 0:

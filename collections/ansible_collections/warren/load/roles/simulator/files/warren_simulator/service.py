@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 STATES_AT_ONCE = 400  # maximum container states per Raft log entry
 HEALTHY_GRACE = 30.0  # seconds before the first health check of a new version
 HEALTHY_DEADLINE = 300.0  # seconds that Warren's deployer waits for a new version to become healthy
-# Deliberate bugs (defects) use these: a refused write's error, and the seconds until a deleted service reappears.
+# Values for simulated bugs: the error of a refused write, and the seconds until a deleted service reappears.
 NO_SPACE = "no space left on device"
 COME_BACK = 1.0
 
@@ -60,7 +60,7 @@ class Service:
         self.store = manager.store
         self.noun = "task" if manager.dialect is Dialect.TASKS else "container"
         self.creates = self.updates = self.deletes = self.delete_calls = self.lists = 0
-        self._lock = asyncio.Lock()  # used by the list-lock and delete-lock defects
+        self._lock = asyncio.Lock()  # blocks ListServices in the simulated bugs `list-lock` and `delete-lock`
         self._undead: set[str] = set()
         self._background: set[asyncio.Task[None]] = set()
 

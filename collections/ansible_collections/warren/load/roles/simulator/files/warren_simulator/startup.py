@@ -47,8 +47,8 @@ __all__ = ("add_init_flags", "add_join_flags", "start_first", "start_joining")
 JOIN_TIMEOUT = 30.0
 STATE_FILE = "raft-log.db"  # as in Warren, this file marks a data directory as in use
 STOP_GRACE = 2.0
-FREEZE_PERIOD = 5.0  # seconds between stalls of the freeze defect
-STOP_PERIOD = 15.0  # seconds between stalls of the periodic-stop defect
+FREEZE_PERIOD = 5.0  # seconds between the manager's stalls with the simulated bug `freeze`
+STOP_PERIOD = 15.0  # seconds between the manager's stalls with the simulated bug `periodic-stop`
 RULE = "━" * 51
 
 

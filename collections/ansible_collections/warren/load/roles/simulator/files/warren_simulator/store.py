@@ -204,7 +204,7 @@ class Store:
         self.unhealthy: dict[str, str] = {}  # the failed health check's message, by container id
 
     def table(self, kind: str) -> Table:
-        """Return the table for ``kind``, a key of MESSAGES."""
+        """Return the table that holds the records of the given kind."""
         return t.cast(Table, getattr(self, kind))
 
     def apply(self, command: Command) -> None:

@@ -4,10 +4,11 @@
 
 """Authenticated connections between managers.
 
-The caller sends MAGIC and a nonce. The listener replies with its own nonce, its "life" (a random id of its process) and
-an HMAC over these values. The caller then authenticates itself with an HMAC too. These three messages have fixed sizes,
-and nothing else is read until they are verified. Every later frame carries an HMAC over its content and sequence
-number, with a per-connection key. Frames therefore cannot be forged or replayed, but they are not encrypted.
+The caller sends a fixed protocol header and a nonce. The listener replies with its own nonce, its "life" (a random id
+of its process) and an HMAC over these values. The caller then authenticates itself with an HMAC too. These three
+messages have fixed sizes, and nothing else is read until they are verified. Every later frame carries an HMAC over its
+content and sequence number, with a per-connection key. Frames therefore cannot be forged or replayed, but they are not
+encrypted.
 """
 
 from __future__ import annotations
@@ -44,7 +45,7 @@ def _hmac(key: bytes, *parts: bytes) -> bytes:
 
 
 def address_of(name: str) -> str:
-    """Return the Raft address part of a member name, which has the form ``address#life``."""
+    """Return the Raft address from a member name, which has the form ``<address>#<random id of the process>``."""
     return name.rpartition("#")[0]
 
 
@@ -182,7 +183,7 @@ class _Caller(_Connection):
 
 
 class Network:
-    """A manager's Raft connections. It listens on ``address``, and its ``name`` is ``address#life``.
+    """A manager's Raft connections. It listens on ``address``, and is named ``<address>#<random id>``.
 
     ``on_frame`` is called with each frame from an authenticated manager and a function that sends the reply.
     """

@@ -67,7 +67,7 @@ class Replica:
         apply_seconds: Callable[[float], None] = lambda _seconds: None,
     ) -> None:
         self.address = address
-        self.deaf = False  # set by the no-leader defect: never report a leader
+        self.deaf = False  # if true, never report a leader; set by the simulated bug `no-leader`
         self.leading = asyncio.Event()  # set while this manager is the leader and accepts writes
         self._loop = asyncio.get_running_loop()
         self._store = store
