@@ -51,7 +51,7 @@ class Table:
     numeric: tuple[int, ...] = ()
     """The indexes of the right-aligned columns."""
     plots: Sequence[Mapping[str, Sequence[float]]] = ()
-    """For each row, the values of the individual runs by side. HTML draws them as dots."""
+    """For each row of a comparison, the individual runs' values on each compared side. HTML draws them as dots."""
 
 
 @dataclasses.dataclass(frozen=True)

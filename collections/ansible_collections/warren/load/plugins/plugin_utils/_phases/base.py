@@ -77,17 +77,20 @@ class Phase:
     part_of_fault = False
     injects_fault = False
     host = ""
-    """The inventory alias that runs the step beside another step. By default it is derived from the step's id."""
+    """The inventory alias on which the step runs in parallel with another step. Defaults to a name from its id."""
     until: tuple[str, str] | None = None
-    """(other phase, file name): the step runs until the other phase ends and creates the file in the step's folder."""
+    """(phase, file name): the step runs until that phase ends, which it signals by a file in the step's folder."""
     watches = ""
-    """The name of the file that is created when the main step ends, to signal this step, which runs beside it."""
+    """For a step that runs in parallel with a main step: the file whose creation signals the main step's end."""
     after_failure = False
     """Whether the step runs even after another step has failed."""
     resume: t.Literal["again", "if finished", "never"] = "if finished"
     """When a killed run with this phase can be resumed."""
     probes: t.Literal["always", "last resort", "never"] = "never"
-    """Whether the step creates probe services. "last resort" means only if no other step can create them."""
+    """Whether the step creates extra one-replica services to time the scheduler.
+
+    "last resort" means only if no other step can create them.
+    """
 
     # Effect on the load
 
@@ -158,9 +161,9 @@ class Phase:
     """The advice to show if one of this phase's objectives is invalid or inconclusive."""
     comparable: Sequence[Measure] = ()
     begins: tuple[str, str] | None = None
-    """The measurement and its key that hold the start time. Peaks after that time are attributed to this phase."""
+    """The measurement and key that hold the phase's start time. Later resource peaks are attributed to the phase."""
     on_timeline: tuple[str, str] | None = None
-    """The keys of its start and end times, if the timeline of a fault shows the phase."""
+    """The measurement keys of the phase's start and end times, if the phase appears on a fault's timeline."""
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
         """Yield (start time, name) for each start of this phase, if the attribute ``begins`` cannot describe them."""

@@ -29,7 +29,7 @@ from .base import NOTE, Arguments, Lines, Options, Phase
 from .folding import Interrupted
 from .hold import STEADY, Hold, no_trend
 
-# Rates are rounded, so calls that last this fraction of the required measuring time count as long enough.
+# A step lasts long enough if it reaches this fraction of the required time. The tolerance allows for rounded rates.
 TOLERANCE = 0.98
 SLOWEST = 10  # how many of the slowest calls the results list
 

@@ -55,7 +55,7 @@ class Create(Phase):
         return options["create_deadline"]
 
     def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        # A run with a fault slows its creates so that they overlap the fault. Exempt all create steps but the first.
+        # A run with a fault slows its creates to overlap the fault. Only the first create step should be slowed.
         return {"fault_target": ""} if settings["fault"] and load.next_number > 1 else {}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

@@ -27,7 +27,7 @@ class Observations:
     profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of module profile_report
     samplers: Sequence[Measurements] = ()  # the results of module sampler
     removed: Sequence[Measurements] = ()  # the results of removing leftover containers from the hosts
-    # Warren's view of the run's containers
+    # The run's containers as Warren's API reported them.
     containers: Measurements = dataclasses.field(default_factory=dict)
     hosts: Sequence[Measurements] = ()
     generator: str = ""

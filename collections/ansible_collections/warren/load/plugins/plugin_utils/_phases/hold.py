@@ -85,7 +85,7 @@ class Hold(Phase):
         }
 
     def deadline(self, options: Options) -> float:
-        # The extra 180 s let the last round of churn finish: its deletes, and three ticks of Warren's reconciler.
+        # Allow 180 s more for the last service replacements: their deletes, and three ticks of Warren's reconciler.
         return options["hold"] + 180
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

@@ -36,7 +36,7 @@ class Step(StepOutline):
     companions: list[str]  # the keys of the steps that run in parallel with this step
     touches: list[str]  # the files that the step creates in the run's folder to signal that it has ended
     after_failure: bool
-    probes: bool  # whether the step may create probe services
+    probes: bool  # whether the step may create extra one-replica services to time the scheduler
 
 
 class WorkerMemory(t.TypedDict, total=False):
@@ -83,5 +83,5 @@ class Options(RunOptions):  # pylint: disable=duplicate-bases
 
     step: Step
     phases: list[str]  # all phases of the scenario, in order
-    followed_by: str  # the phase of the next step, or "" if this step or the next has a step running beside it
+    followed_by: str  # the next step's phase, or "" if this step or the next runs in parallel with another
     shared: bool  # whether the step's calls are shared if there are several generators

@@ -28,7 +28,7 @@ SCHEDULE = 0.01  # the most seconds to schedule one container, which takes one R
 SCAN = 7e-6  # seconds that each scheduler tick takes per service and container
 PURGE = (0.003, 0.015)  # the low and high estimate of the seconds to purge one container record
 # The seconds that a real worker takes per container, if the image is already pulled (WARM) and if it is not (COLD).
-# Warren pulls and unpacks the image for each container.
+# Even a pulled image takes time, because Warren pulls and unpacks the image again for each container.
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
 LIKE = 1.5  # the factor by which a run may be faster or slower than earlier runs
 FINISH = 30.0  # seconds allowed for the last service replacements of a hold, or for deleting a round's services

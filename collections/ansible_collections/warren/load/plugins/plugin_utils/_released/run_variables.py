@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Ou
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import COMPANIONS, Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
 
-# OF_RUN and OF_OUTCOME map a variable's name, without its prefix, to the attribute that holds its value.
+# The next two tables map a load_* variable's name, without the prefix, to the attribute that holds its value.
 OF_RUN = {
     "containers_real": "real_workers",
     "hollow": "generator_has_fleet",
@@ -74,7 +74,7 @@ def _planned(run: Run) -> Result:
 
 
 DERIVED: dict[str, Callable[[Run], object]] = {
-    # A new run replaces the id that a play has set. Ansible keeps an id from -e, which outranks set_fact.
+    # A new run gets a new id even if a play has set one. An id given with -e stays, because -e outranks set_fact.
     "run_id": lambda run: run.state.id if run.variables.get("load_begins") else run.id,
     "scenario_read": lambda run: run.scenario | {"steps": run.with_values(run.scenario["steps"])},
     "begun": lambda run: run.state.started,

@@ -86,7 +86,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         for phase in options["phases"]
         if phase.get("status") == "failed"
     }
-    # A phase that timed out for lack of CPU is not an error, provided that an objective is invalid for that reason.
+    # A phase that timed out for lack of CPU is not an error if the same shortage already made an objective invalid.
     notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
     starved = {name: why for name, why in cpu_shortage.by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}

@@ -24,9 +24,9 @@ from .host import Host
 from .run import Run, merged
 from .state import Job, Result
 
-MOST_WORKERS = 3  # the maximum number of worker hosts that are asked for evidence
-OLDEST = CAPTURE_LEAD + 2.0  # seconds after which a request is dropped, as it would profile the next timed step
-# The objectives whose limits the modules check, with the unit in which they expect each.
+MOST_WORKERS = 3  # the maximum number of worker hosts to inspect or profile when containers are late
+OLDEST = CAPTURE_LEAD + 2.0  # seconds until a profiling request expires; a later profile would cover the next step
+# The objectives that trigger profiling when a module sees them missed, each with the unit that the module expects.
 UNITS = {
     **{f"{name}-{statistic}": "ms" for name in ("api-latency", "write-latency") for statistic in ("p50", "p99")},
     **{f"reads-during-{write}-{statistic}": "ms" for write in ("create", "delete") for statistic in ("p50", "p99")},
@@ -42,7 +42,7 @@ UNITS = {
 
 
 class Request(t.TypedDict):
-    """What the task file run/ask_hosts.yml does: run ``stage`` for each of ``hosts``, then include ``then``."""
+    """Instructions for the task file run/ask_hosts.yml: run ``stage`` on each of ``hosts``, then include ``then``."""
 
     next: str
     stage: str
@@ -53,9 +53,9 @@ class Request(t.TypedDict):
 
 
 def limits(run: Run) -> dict[str, float]:
-    """Return the limits beyond which profiles are captured.
+    """Return the limits of the objectives, by id. A module requests profiles when a measurement misses its limit.
 
-    There are none if the run overloads or breaks the cluster on purpose, or tests the simulator.
+    Return {} if the run overloads or breaks the cluster on purpose, or tests the simulator.
     """
     settings = run.settings
     if settings["simulated"] or run.fault or any(phase_of(step).standalone for step in run.scenario["steps"]):
@@ -85,12 +85,12 @@ def job_of(result: Result, before: Job | None) -> Job:
 
 
 def first_workers(run: Run) -> list[str]:
-    """Return the first few hosts of real workers by name, because Warren fills those first."""
+    """Return the first few real workers' hosts in name order, because Warren places containers on those first."""
     return sorted(run.settings["container_hosts"])[:MOST_WORKERS]
 
 
 def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result:
-    """Return the result of a task whose module asks for ``capture``."""
+    """Return a task result that makes the playbook forward a module's profiling request to the cluster's hosts."""
     line = f"{capture.get('reason')} {capture.get('seconds')}\n"
     # Ask the leader first, so that a silent host cannot delay the most useful profile.
     leader = run.state.preflight.get("leader")
@@ -111,7 +111,7 @@ def request_capture(run: Run, host: Host, name: str) -> None:
 
 def _deliver(host: Host, path: str, line: str, since: float) -> str:
     """Append a request to a sampler's file, unless it is too old. Return why it was not delivered, or ""."""
-    for text in ("", line):  # connect first, because the request may expire while a host is slow to answer
+    for text in ("", line):  # append "" first to open the connection, then check again that the request has not expired
         if (age := time.monotonic() - since) > OLDEST:
             return f"the request was dropped, as it would have arrived {age:.0f} s late"
         if not host.append(path, text):
@@ -120,7 +120,10 @@ def _deliver(host: Host, path: str, line: str, since: float) -> str:
 
 
 def before_steady_load(run: Run, step: Step) -> Result | None:
-    """If ``step`` is the first one of a profiled run under steady load, return the request to tell the profilers."""
+    """Return a request to tell the profilers that the load is now steady, or None if no request is due.
+
+    It is due in a profiled run, at the first step after the last step that changes the load.
+    """
     if not run.settings["profile"] or run.errors or run.state.steady:
         return None
     steps = [one for one in run.schedule.steps if not one["beside"]]

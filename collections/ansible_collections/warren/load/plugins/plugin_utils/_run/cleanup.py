@@ -10,12 +10,15 @@ from .host import Host, required
 from .run import Run
 from .state import Result
 
-JOB = "the cleanup"  # a key that no step can have
+JOB = "the cleanup"  # the cleanup's key in state.jobs; the space keeps it distinct from every step's key
 RELEASE_DEADLINE = 30.0  # seconds
 
 
 def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
-    """Clean up. With ``may_capture``, the result may ask for profiles, and the stage must then be run again."""
+    """Remove what the run created.
+
+    With ``may_capture``, this may return early with a request for profiles. Call it again to finish the cleanup.
+    """
     state, settings = run.state, run.settings
     if run.check_mode:
         return {}
@@ -39,7 +42,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
                 state.cleanup = result
                 required(result)
     finally:
-        # A cleanup releases the claim itself, and the claim on a temporary cluster disappears with that cluster.
+        # The run's claim (its lock on the cluster) needs releasing only if no cleanup did so and the cluster stays up.
         stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
         if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": RELEASE_DEADLINE})

@@ -26,8 +26,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
-# SETTLED lists the inventory variables that no task changes, so they can be cached.
-# Fetching a host's variables takes 2 ms, and every host reads the variables of every other host.
+# No task changes these inventory variables, so they can be cached.
+# Caching matters: fetching a host's variables takes 2 ms, and every host reads those of every other host.
 SETTLED = (
     "ansible_connection",
     "ansible_host",
@@ -93,7 +93,7 @@ class HostVariables(Mapping[str, Variables]):
 
 
 class OneHost(Mapping[str, object]):
-    """One host's variables. Those in SETTLED and FOUND_ONCE are fetched only once."""
+    """One host's variables. Those that cannot change during a playbook are fetched only once."""
 
     def __init__(self, host: str, host_vars: Mapping[str, Variables]) -> None:
         self._host = host

@@ -145,7 +145,7 @@ def _located(found: list[Result], target: FaultTarget) -> list[Result]:
 
 
 def finish(run: Run, host: Host, step: Step) -> None:
-    """Record the faults, and tell phase `recovery` that they are over and which nodes will not return."""
+    """Record the faults, and tell the recovery step that no more faults follow and which nodes will stay down."""
     injected = rows(run)
     run.state.records[step["key"]] = {"measurements": {"rows": injected}}
     over = {"lost": killed(run), "silent": any(row["kind"] in SILENT for row in injected)}

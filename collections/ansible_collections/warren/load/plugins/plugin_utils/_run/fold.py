@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Fold the records of a run's steps into its results, whether the run finished, was killed or was resumed.
+"""Combine the module results of a run's steps into the run's results, even if the run was killed or resumed.
 
 PRIVATE to the collection.
 """
@@ -114,9 +114,10 @@ def fold(
 
 
 def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dict[str, Record]:
-    """Return one record for each phase that has a module.
+    """Return one module result for each phase that has a module.
 
-    If the phase is ``merged``, the records of its steps are merged. Otherwise the record of its last step is used.
+    If several steps ran the same phase, their results are merged if the phase sets ``merged``. Otherwise the last
+    step's result is used.
     """
     results = {"preflight": records.get("preflight", {})}
     for name in dict.fromkeys(step["phase"] for step in steps if phase_of(step).module):

@@ -18,15 +18,15 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 
-MAIN = "main"  # the name of the generator's lane; every other lane is named after its host
-GRACE = 180.0  # seconds beyond a step's deadline after which the other lanes stop waiting for its lane
+MAIN = "main"  # the generator's name among the hosts that run steps in parallel; the others use their host names
+GRACE = 180.0  # seconds beyond a step's deadline after which other hosts stop waiting for the host that runs it
 POLL = 0.1
 
 
 class Lanes:
-    """One lane's means to signal events to the other lanes, and to wait for theirs.
+    """Lets a host signal events to the hosts that run steps in parallel with it, and wait for their events.
 
-    Each lane has a file whose mtime is the time until which the other lanes wait for it.
+    Each host has a file whose mtime is the time until which the other hosts wait for it.
     """
 
     def __init__(self, folder: Path, own: str, pause: Callable[[float], None] = time.sleep) -> None:
@@ -37,27 +37,27 @@ class Lanes:
         self._set_limit(time.monotonic() + seconds + GRACE)
 
     def close(self) -> None:
-        """Tell the other lanes that this one runs no more steps."""
+        """Tell the other hosts that this host will run no more steps."""
         self._set_limit(0.0)
 
     def signal(self, event: str) -> None:
         (self._folder / event).touch()
 
     def file(self, name: str) -> Path:
-        """Return the path of a file that all lanes can read."""
+        """Return the path of a file that the tasks of all hosts can read."""
         return self._folder / name
 
     def post(self, event: str, content: dict[str, t.Any]) -> None:
-        """Signal an event that has content."""
+        """Signal an event to the other hosts, with data that they can read()."""
         write_whole(self.file(event), json.dumps(content).encode())
 
     def read(self, event: str) -> dict[str, t.Any] | None:
-        """The content of an event, or None before it is posted."""
+        """Return the data that was posted with an event, or None if the event has not been posted yet."""
         file = self.file(event)
         return dict(json.loads(file.read_bytes())) if file.exists() else None
 
     def wait(self, event: str, lane: str) -> bool:
-        """Wait for an event from another lane. Return False if that lane closes or times out first."""
+        """Wait for another host to signal an event. Return False if that host finishes its steps or times out first."""
         unstarted = time.monotonic() + GRACE
         while True:
             file = self._folder / f"{lane}.lane"

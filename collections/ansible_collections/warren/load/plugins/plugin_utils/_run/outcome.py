@@ -20,7 +20,7 @@ from .run import Run
 from .state import Result
 from .variables import overridable
 
-RELEASE = "claim release"  # a key that no step can have
+RELEASE = "claim release"  # the key for the result of releasing the cluster; the space avoids a clash with step keys
 cached = functools.cached_property
 
 
@@ -32,7 +32,7 @@ class Outcome:
 
     @cached
     def reporting_hosts(self) -> list[str]:
-        """The hosts whose samples count: none if the run was refused before its plan."""
+        """The hosts whose resource samples go into the results. Empty if the run was refused before it was planned."""
         return self._run.sampler_hosts if self._state.plan else []
 
     @cached
@@ -70,13 +70,13 @@ class Outcome:
 
     @cached
     def step_records(self) -> dict[str, Result]:
-        """The record of each step that was reached, in order."""
+        """The module result of each step that the run reached, by step key, in order."""
         keys = (step["key"] for step in self._run.scenario["steps"])
         return {key: self._state.records[key] for key in keys if key in self._state.records}
 
     @cached
     def records(self) -> dict[str, Record]:
-        # If the run keeps its services, they are checked once more when its claim on the cluster is released.
+        # A run that keeps its services skips the cleanup, so it checks them last when it unlocks the cluster.
         release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
         records = {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
@@ -105,7 +105,7 @@ class Outcome:
 
     @overridable("load_outcome")
     def folded(self) -> model.Outcome:
-        """The measurements, the audit, a row for each phase, and the problems that modules reported."""
+        """The steps' combined results: measurements, the generator's self-check, each phase's status, and problems."""
         run, state = self._run, self._state
         seen = Observations(
             resources=self.resources,

@@ -29,7 +29,7 @@ Data = dict[str, t.Any]
 
 CLOCK_READINGS = 5
 NOTICE = 2.5  # seconds allowed for every generator to learn the common start time, which takes two polls
-ROUND_TRIPS = 3  # the start is also delayed by this many round trips to the slowest host
+ROUND_TRIPS = 3  # delay the generators' common start by this many round trips to the slowest host
 PATIENCE = 120.0  # seconds that the first generator waits for the others, before the calls and again after them
 # The CA and the pinned certificate are public, so they are copied from the first generator. Client keys are not.
 TRUST = ("ca_file", "pin_file")
@@ -126,7 +126,7 @@ class First(_Relay):
         self._started: dict[int, Clock] = {}
 
     def polled(self, asks: Mapping[str, t.Any]) -> None:
-        """Answer the engine once the other generators are ready. If this raises, the next poll tries again."""
+        """Answer the load engine's requests once the other generators are ready. The next poll retries on error."""
         stage = str(asks.get("stage"))
         if stage in self._answered:
             return

@@ -33,7 +33,7 @@ from .state import Error, Result, State
 from .variables import Variables, overridable
 
 MARGIN = 600.0  # seconds added to the cluster lock's lifetime for everything besides the steps
-SHARING = 300.0  # seconds that a shared step may spend on waiting for the other generators
+SHARING = 300.0  # extra seconds for a step that several generators run together, to wait for each other
 MOST_SAMPLES = 7200  # the maximum number of samples per process while a load is held
 COMPANIONS, SHARERS, BYSTANDERS = "warren_load_companions", "warren_load_sharers", "warren_load_bystanders"
 
@@ -69,7 +69,7 @@ class Run:
 
     @property
     def id(self) -> str:
-        """The generated id, unless the generator has a load_run_id that is not left from an earlier run."""
+        """The run id. A load_run_id that is set on the generator overrides it, unless an earlier run had that id."""
         generator = next(iter(self.variables.group("generators")), self.host)
         own = self.variables.get("load_run_id")
         given = own if generator == self.host else self.variables.of_host(generator, "load_run_id") or own
@@ -90,7 +90,7 @@ class Run:
 
     @property
     def errors(self) -> list[Error]:
-        """All errors in the order of their importance: the generator's own, then those of its companions."""
+        """All errors, most important first: the generator's, then those of the hosts that ran steps in parallel."""
         companions = self.variables.group(COMPANIONS)
         return sorted(self.state.errors.values(), key=lambda error: error["host"] in companions) + self.playbook_errors
 
@@ -139,7 +139,10 @@ class Run:
         return checked["scenario"] if (checked := self.state.checked) else self.read_scenario()
 
     def with_values(self, steps: list[Step]) -> list[Step]:
-        """Return the steps with their `with` values. These may come from a vault, so the state has only their names."""
+        """Return the steps with the values of their `with` options filled in.
+
+        The run's state stores only the options' names, because the values may come from a vault.
+        """
         if not any(value is None for step in steps for value in step["vars"].values()):
             return steps
         values = {step["key"]: step["vars"] for step in self.read_scenario()["steps"]}
@@ -163,7 +166,7 @@ class Run:
 
     @overridable("load_objective_changes")
     def objective_changes(self) -> list[Result] | None:
-        """The rows of warren_load_objectives_file. Raises ObjectiveError."""
+        """The user's changes to the objectives, from warren_load_objectives_file. Raises ObjectiveError."""
         path = self.settings["objectives_file"]
         return objectives_file.load(path, self.variables.loader.get_text_file_contents) if path else None
 
@@ -295,7 +298,7 @@ class Run:
 
     @overridable("load_marks")
     def marks(self) -> list[str]:
-        """The caveats of the run. The report shows them at the top, and in each row that they affect."""
+        """The run's caveats, such as "simulator". The report shows them at the top and in each affected row."""
         hollow = self.settings["hollow_workers"] or self.settings["hollow_hosts"]
         shared_host = any(map(self.shares_host_with, self.generators))
         marks = {"simulator": self.settings["simulated"], "hollow": hollow, "shared-host": shared_host}

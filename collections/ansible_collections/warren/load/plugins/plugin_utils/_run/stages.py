@@ -39,16 +39,16 @@ def record_error(run: Run, _host: Host) -> Result | None:
 
 
 def _timed_out(run: Run, step: Step, result: Result, task: Result) -> Result | None:
-    """Return the hosts and the age of the processes that a task left running if it timed out."""
+    """If a user's task timed out, return the hosts on which it may have left processes, and their maximum age."""
     items = [one for one in result.get("results") or [result] if isinstance(one, dict)]
     if not (task["no_log"] or any("timedout" in one or "expected time frame" in str(one.get("msg")) for one in items)):
         return None
-    # In a loop, the task records only its last delegate. The other items usually name theirs.
+    # A looped task records only its last delegate_to host, so also try the loop items, which are often host names.
     named = (run.host, task["delegate_to"], *(one.get(one.get("ansible_loop_var")) for one in items))
     known = {run.host, "localhost", *run.variables.group("all")}
     return {
         "timed_out_on": list(dict.fromkeys(host for host in named if isinstance(host, str) and host in known)),
-        # The keywords of a task with a loop may still be templates.
+        # In a looped task, the `timeout` keyword may still be an unresolved template.
         "seconds": len(items) * (task["timeout"] if isinstance(task["timeout"], int) else step["timeout"])
         + START_SLACK,
         "become": task["become"] is True,
@@ -88,7 +88,7 @@ OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
     "finish": conclude.finish,
     "record_error": record_error,
 }
-# These stages are also passed the variable load_step.
+# Each of these functions also takes the current step, from the variable load_step.
 OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "start_step": steps.start,
     "choose_fault_target": faults.choose_target,
@@ -96,7 +96,7 @@ OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "finish_task_file": steps.finish_task_file,
     "join_step": steps.join,
 }
-# These stages are also passed the name of the host that their task is delegated to.
+# Each of these functions also takes the name of the host that its task is delegated to.
 OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,

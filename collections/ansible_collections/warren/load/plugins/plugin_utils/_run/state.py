@@ -173,7 +173,7 @@ class State:
     identity = Value[Identity | None](Lifetime.LOAD, None)
     dropped = Value[list[str]](Lifetime.LOAD, [])  # the hosts that Ansible dropped during the steps
     cleanup = Value[Result](Lifetime.LOAD, {})
-    # The result of releasing the run's claim on the cluster, if no cleanup released it.
+    # The result of the module call that unlocked the cluster, if the cleanup did not unlock it.
     release = Value[Result](Lifetime.LOAD, {})
     restores = Value(Lifetime.LOAD, False)  # whether the nodes that a fault hit are started again
     steady = Value(Lifetime.LOAD, False)  # whether the profilers have been told that the load is steady
@@ -188,8 +188,8 @@ class State:
         self.all_ids = Folder[bool](self.folder / Lifetime.PLAYBOOK / "ids")
         self.phases = Folder[PhaseLog](self.folder / Lifetime.CHECK / "phases")
 
-        # The folders inspected, fault_support, generators, watched and collected are keyed by host.
-        # inspected and fault_support outlive a run, because a playbook may inspect its hosts before the run begins.
+        # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
+        # What is known from inspecting a host outlives a run, because a playbook may inspect hosts before the run.
         self.inspected = Folder[Result](self.folder / Lifetime.PLAYBOOK / "inspected")
         # For each host, whether each of its nodes can be the target of the fault.
         self.fault_support = Folder[dict[str, Result]](self.folder / Lifetime.PLAYBOOK / "fault-support")
@@ -198,7 +198,7 @@ class State:
         self.watched = Folder[Watch](run / "watched")
         self.collected = Folder[Collection](run / "collected")
 
-        # The next three folders are keyed by step.
+        # The folders `began`, `jobs` and `records` have one entry for each step.
         load = self.folder / Lifetime.LOAD
         self.began = Folder[float](load / "began")  # start times, by the controller's monotonic clock
         self.jobs = Folder[Job](load / "jobs")  # the modules that keep running during other tasks

@@ -110,9 +110,9 @@ def start(run: Run, host: Host, step: Step) -> Result:
 
 
 def _begin(run: Run, host: Host, step: Step) -> bool:
-    """Begin a step, and return True, or return False if it must be skipped.
+    """Mark a step as begun and return True, or return False if the step must be skipped.
 
-    A step that runs beside another starts when that step starts. Only an error on its own host prevents that.
+    A parallel step starts together with its main step, and is skipped only for an error on its own host.
     """
     errors = [error for error in run.errors if not step["beside"] or error["host"] == run.host]
     if errors and not (step["after_failure"] and run.state.records):
@@ -131,7 +131,7 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
 
 
 def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Result:
-    if not run.is_shared(step) or "job" in given:  # a shared step hands back its job only after the shared part
+    if not run.is_shared(step) or "job" in given:  # with "job", the step resumes after its generators have finished
         return host.run_phase(phase_of(step).module, given, step["id"], lambda _status: None)
 
     def relay_status(status: Result) -> None:
@@ -208,7 +208,7 @@ def _journal(run: Run, host: Host, step: Step, **event: object) -> None:
 def _numbers(given: object) -> dict[str, object]:
     """Validate the measurements that a user's task file returned, and convert them to numbers.
 
-    Raises ValueError. The caller puts "load_step_measurements" in front of the message.
+    Raises ValueError, whose message the caller prefixes with "load_step_measurements".
     """
     if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
         raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")

@@ -182,7 +182,7 @@ def _interrupted(steps: t.Sequence[StepOutline], began: t.Container[str], ended:
 
 
 def _stage(name: str) -> StepOutline:
-    """Return a placeholder step for a stage after the last step, such as the cleanup."""
+    """Return a placeholder step for work that follows the scenario's last step, such as the cleanup."""
     return {"key": name, "id": name, "phase": name, "beside": "", "merged": False, "separate": False}
 
 

@@ -10,8 +10,8 @@ import typing as t
 from collections.abc import Callable, Mapping
 
 T = t.TypeVar("T")
-# Every default that role load keeps from earlier releases calls the lookup named below.
-# A variable whose raw value does not mention that lookup must therefore have been set by a playbook.
+# Role load defines its variables from earlier releases with defaults that call the lookup warren.load._released.
+# If such a variable's untemplated value does not mention warren.load._released, a playbook has overridden it.
 RELEASED_DEFAULT = "warren.load._released"
 
 

@@ -92,7 +92,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     takes_lease_back = False
     """Whether the module runs even after M(warren.load.run_lock) has permanently revoked the lease."""
     relays_captures = False
-    """Whether the task returns its job when the module asks for profiles, so that another task can pass that on."""
+    """Whether the task returns early, leaving its module running, so that a profiling request can be forwarded."""
     deadline_moves = False
     """Whether the deadline restarts whenever the phase makes progress."""
 
@@ -135,7 +135,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         old = f"{status} {lease}" if self.takes_lease_back else status
         playbook = playbook_pid()
         owner = quote(lease_text(playbook))
-        # Check the folder's owner, because in another user's folder the lease could be a link to one of our files.
+        # Check the folder's owner: another user could replace the lease file with a link to one of our files.
         # If the disk is full, the lease file stays empty, and the engine checks only the file's age.
         prepared = self._low_level_execute_command(
             f"umask 077; mkdir -p {quote(work_dir)} || exit 1; "
@@ -149,7 +149,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return self._failure(
                 f"the folder {work_dir} cannot be written ({reason[-1] if reason else 'no reason given'})"
             )
-        if MARK not in str(prepared.get("stdout")):  # JOBS is not writable, as in a read-only home folder
+        if MARK not in str(prepared.get("stdout")):  # Ansible's async folder is not writable, as in a read-only home
             self._connection._shell.set_option("async_dir", work_dir)
         self._task.async_val = int(LONGEST if self.deadline_moves else limit)
         try:

@@ -55,7 +55,7 @@ class Lines:
 
 
 class StepProgress:
-    """Shows the progress of one step: as a row of the terminal's Board if there is one, else as plain lines."""
+    """Shows the progress of one step: as a line that updates in place on a terminal, or else as plain log lines."""
 
     def __init__(self, step: str) -> None:
         self._step = step

@@ -14,8 +14,8 @@ _PARTS = ("evidence", "rules", "call_rules", "container_rules", "fault_rules", "
 
 
 def __getattr__(name: str) -> object:
-    # If the name is a submodule, raise AttributeError at once, so that Python goes on to import it.
-    # Loading the rules first could cause a circular import.
+    # If `name` is a submodule of this package, raise AttributeError at once, so that Python goes on to import it.
+    # Searching the rule modules for a submodule's name could cause a circular import.
     if not name.startswith("__") and not importlib.util.find_spec(f"{__name__}.{name}"):
         for part in (importlib.import_module(f"{__name__}.{each}") for each in _PARTS):
             if hasattr(part, name):

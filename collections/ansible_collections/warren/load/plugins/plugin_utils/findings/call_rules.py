@@ -42,7 +42,7 @@ TIMERS = (
     (METRICS_TICK, "the metrics collector"),
     (HEALTH_CHECK, "container health checks"),
 )
-# Reads during writes are slow if they exceed both this many ms and this multiple of the idle latency.
+# Reads during writes count as slow if their latency exceeds both a time in ms and a multiple of the idle latency.
 SLOW_READ, TIMES_SLOWER = 50.0, 5.0
 _OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 
@@ -141,7 +141,7 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
 
 
 def floor(evidence: Evidence) -> Iterator[Finding]:
-    """Warn if most of the measured latency comes from the generator's own host."""
+    """Warn if most of the measured latency is overhead of the load generator's host, and not Warren's time."""
     for name in (tail_of(evidence.get("latency.response_time")), "p50"):
         alone = evidence.value(f"latency.calibration.response_time.{name}")
         response = evidence.value(f"latency.response_time.{name}")

@@ -23,13 +23,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 
 from .evidence import Evidence, Finding
 
-SLOW_SYNC = 10.0  # ms; etcd, which also commits through Raft and bbolt, sets this limit for its disks
-SLOW_APPLY = 30.0  # ms; applying an entry takes two syncs
-SLOW_ROUND_TRIP = 10.0  # ms; a commit waits for one round trip, and Warren commits one record at a time
-FULL = 64.0  # MB
-BUSY = 0.5  # cores; the CPU use of a process that needs less does not explain a miss
-MOST_CAUSES = 3  # for each family of objectives
-WEAK = 0.4  # a site is left out if its weight is below this part of the best one
+SLOW_SYNC = 10.0  # ms; the longest acceptable disk sync, taken from etcd, which also uses Raft and bbolt
+SLOW_APPLY = 30.0  # ms; the longest acceptable time to apply a Raft entry, which takes two disk syncs
+SLOW_ROUND_TRIP = 10.0  # ms between managers; each Raft commit takes a round trip, and Warren commits serially
+FULL = 64.0  # a disk with fewer free MB than this is reported as nearly full
+BUSY = 0.5  # a process that uses fewer cores than this is not blamed for a missed objective
+MOST_CAUSES = 3  # the maximum number of causes to report for each family of related objectives
+WEAK = 0.4  # omit a possible cause if its score is below this fraction of the best cause's score
 _STATES = {
     "running": "running",
     "sleeping": "sleeping",
@@ -77,10 +77,11 @@ def _commit_time(manager: Measurements) -> str:
 
 
 def sites(evidence: Evidence) -> Iterator[Finding]:
-    """Report the places in Warren's code that explain a miss, the best supported first.
+    """Report the functions in Warren's code that explain a missed objective, strongest evidence first.
 
-    The id is ``cause-<families>-<kind>-<state>``, with the families of objectives that the site explains joined by
-    ``+``. Only goroutine dumps have a state, which is that of the holder if there is one.
+    A finding's id is ``cause-<families>-<kind>-<state>``. ``families`` names the affected groups of objectives, joined
+    by ``+``. ``state`` is a goroutine state, so only findings from goroutine dumps have it. If the goroutines waited
+    for another goroutine, such as a lock's holder, that goroutine's state is used.
     """
     missed = {causes.family({"id": name}) for name in evidence.missed}
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
@@ -112,7 +113,7 @@ def _amount(site: Measurements) -> float:
 
 
 def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
-    """Return how well a site explains a miss in a family of objectives, from 0 (not at all) to about 1."""
+    """Score how well a function in a profile explains why a family of objectives was missed, from 0 to about 1."""
     share, total = (value_at(site, "share") or 0.0) / 100, value_at(site, "total") or 0.0
     kind, state = site["kind"], site.get("state")
     if kind in ("heap", "goroutines"):
@@ -120,7 +121,7 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
     if kind == "cpu":
         return share * min(1.0, total) if total >= BUSY else 0.0
     if kind == "scheduler" and family == "containers":
-        # A scheduler that is mostly idle explains only its own latency: its timer is too slow.
+        # A mostly idle scheduler can explain only a high scheduling latency, which then comes from its slow timer.
         idle = 0.3 * share if "scheduler-latency" in evidence.missed and share > 0.8 else 0.0
         return idle if state == "blocked" else share * (0.2 if state == "running" else 1.0)
     if kind == "worker" and family == "containers":
@@ -128,12 +129,12 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
     if kind != "calls":
         return 0.0
     timed = {*tree_at(evidence.measurements, "latency.mix"), *tree_at(evidence.measurements, "throughput.mix")}
-    if family == "containers":  # the workers' calls count if one is in progress nearly all the time
+    if family == "containers":  # blame an RPC for late containers only if it is almost always in progress
         constant = total >= 0.8 and site.get("rpc") not in timed and state != "running"
         return 0.9 * share if constant and _is_held_up(evidence) else 0.0
     if site.get("rpc") not in (timed if family == "calls" else {_RPCS.get(family)}):
         return 0.0
-    # For calls that are running, a CPU profile is the better evidence.
+    # Give a low score to calls that were running on a CPU, because a CPU profile is better evidence for those.
     return share * (0.1 if state == "running" else 1.1)
 
 
@@ -171,7 +172,7 @@ def _where(site: Measurements) -> str:
 
 
 def _command(site: Measurements) -> str:
-    """Return the next step: our command that shows the site's lines or stacks."""
+    """Return advice with the profile_view command that shows the suspected function's source lines or stacks."""
     frame = (texts_at(site, "holder.frames") or texts_at(site, "frames"))[0]
     function = _pattern(frame.rpartition(" (")[0])
     view = "list" if site["kind"] in ("cpu", "heap") else "stacks"
@@ -183,7 +184,7 @@ def _command(site: Measurements) -> str:
 
 
 def _pattern(function: str) -> str:
-    """Return a regular expression for a function that needs no quotes, such as ``Server..List`` for a method."""
-    if "[" in function:  # it has type parameters
+    """Return a regex that matches a Go function's name and needs no shell quoting, such as ``Server..List``."""
+    if "[" in function:  # a generic Go function, whose name includes type parameters
         return re.sub(r"\[.*\]", "", function).rpartition(".")[2]
     return re.sub(r"\W", ".", function.rpartition("(*")[2])

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 
 from .evidence import MOST_DEATHS, Evidence, Finding, listed, only_scheduler
 
-SLACK = 1.0  # unused, but released
+SLACK = 1.0  # unused; kept because earlier releases exported it
 
 
 def creations(evidence: Evidence) -> Iterator[Finding]:
@@ -188,7 +188,7 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
 
 
 def heartbeats(evidence: Evidence) -> Iterator[Finding]:
-    # A capacity search overloads the cluster on purpose, and its own result says at which size heartbeats failed.
+    # A capacity search overloads the cluster on purpose, and itself reports the load at which heartbeats failed.
     if evidence.get("capacity"):
         return
     if missed := evidence.count("hollow.missed_deadlines"):

@@ -25,7 +25,7 @@ class Process(t.TypedDict, total=False):
     why: str  # why the process was not found
     rss: int | None
     cpu_share: float | None
-    page: str  # the error of a request for its metrics or profiles
+    page: str  # the error, if a request for the process's metrics or profiles failed
     log_file: str | None
     last_words: list[str]  # the last lines of its log
     signs: dict[str, Sign]

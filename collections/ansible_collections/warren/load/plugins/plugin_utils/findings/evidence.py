@@ -33,9 +33,10 @@ MOST_DEATHS = 5  # the maximum number of hosts that are named in findings of one
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """An observation (``sentence``), with an optional possible cause or remedy (``because``).
+    """An observation about a run (``sentence``), with an optional possible cause or remedy (``because``).
 
-    Both rest on what the run measured. Only a finding that observes a known defect links to docs/known-defects.md.
+    Both texts must be based on the run's measurements. A finding links to docs/known-defects.md only if the run showed
+    that defect.
     """
 
     id: str

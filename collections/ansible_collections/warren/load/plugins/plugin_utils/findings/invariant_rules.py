@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import GE
 
 from .evidence import Evidence, Finding, listed
 
-# An RPC is slow beyond these ms, for (its median, its slowest calls): the limits of the latency objectives.
+# The (median, tail) latencies in ms above which an RPC counts as slow. They match the latency objectives' limits.
 SLOW_READ, SLOW_WRITE = (100.0, 1000.0), (500.0, 2000.0)
 _RISES = {"goroutines": "goroutines", "open_files": "open files", "memory": "MB of memory"}
 
@@ -50,7 +50,7 @@ def writes(evidence: Evidence) -> Iterator[Finding]:
 def rpcs(evidence: Evidence) -> Iterator[Finding]:
     """Report the RPCs that refused calls or were slow, except those that an objective already covers."""
     judged = {*tree_at(evidence.measurements, "latency.mix"), *tree_at(evidence.measurements, "throughput.mix")}
-    overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # slow calls are then expected
+    overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # slow calls are expected in such runs
     for row in evidence.table("rpcs.rows"):
         method, own = text_at(row, "method"), row["caller"] == GENERATOR
         caller = "" if own else " from hollow workers"
@@ -67,7 +67,7 @@ def rpcs(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _slowness(row: Measurements, *, tail: bool) -> str:
-    """Describe the time that makes an RPC slow, or return ""."""
+    """Describe the RPC's median or tail latency if it is above the limit for a slow RPC, or else return ""."""
     usual, worst = SLOW_WRITE if row["write"] else SLOW_READ
     median, p99, largest = (value_at(row, name) or 0.0 for name in ("p50", "p99", "max"))
     if median > usual:

@@ -78,7 +78,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
                 "while the load was steady",
                 "File-backed memory is not counted.",
             )
-    # The advice is to measure for longer, which only a run with a steady load can follow.
+    # Report an unknown memory trend only if the run had a steady load, because the advice is to measure it for longer.
     steady = {"latency", "hold"} & evidence.measurements.keys()
     asked = steady and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
     if asked and evidence.get("resources.memory_growth") is None:

@@ -26,7 +26,7 @@ LEGEND = (
     "line marks a change point, and the shading shows its uncertainty."
 )
 _TICKS = 4
-_MOST_PROGRAMS = 20  # with more program changes, their marker lines would cover the chart
+_MOST_PROGRAMS = 20  # mark changes of the tested program only up to this many, or the marks would cover the chart
 _LOG_AXIS_RATIO = 20  # use a logarithmic axis if the largest value exceeds the smallest by this factor
 
 

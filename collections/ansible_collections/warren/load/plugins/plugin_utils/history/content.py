@@ -22,7 +22,7 @@ from .newest import state
 MOST = 5  # the short report shows at most this many groups, change points per group, and skipped files
 MOST_CHARTED = 8  # the maximum number of groups with charts, so that the page loads quickly
 MOST_LISTED = 50  # the maximum number of runs in a group's table
-_MOST_PROGRAMS = 8  # the maximum number of programs named as candidates for a change point
+_MOST_PROGRAMS = 8  # the maximum number of Warren builds to name as possible causes of a change in the results
 _EXPORTS = {"CSV": "runs.csv", "Go benchmarks": "benchmarks.txt", "OpenMetrics": "openmetrics.txt"}
 
 

@@ -25,16 +25,17 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measures impor
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-FALSE_ALARMS = 0.05  # the false alarm rate per group, divided equally among the group's measures
-_USUAL_CORRELATION, _USUAL_WEIGHT = 0.3, 60  # assumed in advance, with the weight of that many values
-_MOST_CORRELATION = 0.8  # a series with more is drifting, which should be reported
+FALSE_ALARMS = 0.05  # the accepted chance of a false change point in a group of runs, split among its measures
+_USUAL_CORRELATION, _USUAL_WEIGHT = 0.3, 60  # a prior for the correlation between runs, and its weight in runs
+_MOST_CORRELATION = 0.8  # cap the estimated correlation between runs, or it would hide a drift that should be reported
 
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """A change point: the measure's median differs from ``run`` on.
+    """A change point: a lasting shift in the median of a measure, which starts at ``run``.
 
-    ``previous`` is the last earlier run with the measure. The true change point may be at any run in ``possible``.
+    ``previous`` is the last earlier run that has the measure. ``possible`` has all runs at which the shift may have
+    started.
     """
 
     measure: Measure
@@ -46,7 +47,7 @@ class Change:
 
     @property
     def percent(self) -> float | None:
-        """The change in percent, or None if the levels have no meaningful ratio."""
+        """The change of the median in percent, or None if the values before and after have no meaningful ratio."""
         return None if self.before <= 0 or self.measure.signed else 100 * (self.after / self.before - 1)
 
     @property
@@ -114,7 +115,10 @@ def offset(measure: Measure, values: Sequence[float]) -> float:
 
 
 def _changes(series: dict[Measure, list[Record]], alpha: float) -> t.Iterator[Change]:
-    """Search as if the runs were independent, estimate the correlation of what is left, and search again."""
+    """Yield the change points of each measure, allowing for correlation between consecutive runs.
+
+    A first search assumes independent runs. Its residuals give the correlation, which a second search then uses.
+    """
     offsets = {one: offset(one, [run.readings[one] for run in runs]) for one, runs in series.items()}
     values = {one: [run.readings[one] + offsets[one] for run in runs] for one, runs in series.items()}
     candidates = {one: change_points(values[one], alpha) for one in series}
@@ -123,8 +127,8 @@ def _changes(series: dict[Measure, list[Record]], alpha: float) -> t.Iterator[Ch
     estimates = {
         one: found for one in series if (found := serial_correlation(values[one], candidates[one])) is not None
     }
-    # One short series says little about its correlation, but the measures share their hosts. So use the mean of all
-    # estimates, or the measure's own estimate if that is clearly higher.
+    # A short series gives a poor estimate of its correlation, so pool the measures, which all ran on the same hosts.
+    # A measure uses its own estimate of the correlation only if that is clearly higher than the pooled mean.
     weighted = sum(found * len(values[one]) for one, found in estimates.items()) + _USUAL_CORRELATION * _USUAL_WEIGHT
     shared = weighted / (sum(len(values[one]) for one in estimates) + _USUAL_WEIGHT)
     for measure, runs in series.items():

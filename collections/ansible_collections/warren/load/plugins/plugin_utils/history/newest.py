@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The state of the newest runs, which decides the gate of a history. PRIVATE to the collection."""
+"""Decide whether the newest runs of a history pass, or show a failure or a regression. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -26,18 +26,18 @@ if t.TYPE_CHECKING:
 
     from .folder import Runs
 
-SAME_NIGHT = datetime.timedelta(hours=12)  # a group is current if it has a run this close to the newest run
-ACCEPTED_AFTER = 30  # a regression that has lasted for more runs is the new normal
+SAME_NIGHT = datetime.timedelta(hours=12)  # only runs that started this close to the newest run count as current
+ACCEPTED_AFTER = 30  # a regression that has lasted for more than this many runs is no longer reported
 FEWEST_EARLIER, MOST_EARLIER = 5, 20  # the number of earlier runs that the newest runs are compared with
-# A value is far off if it is this many standard deviations from the earlier median, and this much worse than the worst
-# earlier value. For several values in a row, the second worst counts.
+# An outlier must be 5 standard deviations from the earlier median, and 1.25 times as bad as the worst earlier value.
+# Several outliers in a row are compared with the second-worst earlier value instead of the worst.
 _FAR_DEVIATIONS, _FAR_FACTOR = 5, 1.25
-_ALWAYS_UNUSUAL = 3  # times the earlier median; without this cap, one bad week would hide the next
+_ALWAYS_UNUSUAL = 3  # this multiple of the median is unusual even if earlier runs were as bad, as in a bad week
 
 
 @dataclasses.dataclass(frozen=True)
 class State:
-    """``problems`` has a sentence for each reason why the gate is closed. ``sentence`` sums up the state."""
+    """The verdict on the newest runs. ``problems`` has a sentence for each failure, and ``sentence`` is a summary."""
 
     problems: list[str]
     sentence: str
@@ -65,7 +65,7 @@ def state(runs: Runs, groups: Sequence[Group]) -> State:
 
 
 def _unfinished(runs: Runs, newest: Record) -> Iterator[str]:
-    """Report the runs that broke off, unless the same load test has finished since."""
+    """Yield a sentence for each recent run that did not finish, unless the same load test has finished since."""
     finished = {(one.scenario, one.scale): one.started for one in runs.records}
     for one in sorted(runs.broken, key=lambda run: run.started, reverse=True):
         last = finished.get((one.scenario, one.scale))
@@ -100,7 +100,10 @@ def _regressions(group: Group) -> Iterator[str]:
 
 
 def _enough(measure: Measure, count: int) -> bool:
-    """Return whether ``count`` bad runs in a row are a problem. Tail latencies, for example, have single outliers."""
+    """Return whether ``count`` bad runs in a row are enough to report a problem.
+
+    One is enough for a primary measure. Others, such as tail latencies, need two, because they have single outliers.
+    """
     return count >= (1 if measure.primary else 2)
 
 
@@ -112,7 +115,7 @@ def _vanished(measure: Measure, runs: Sequence[Record]) -> bool:
 
 
 def _persists(change: Change, runs: Sequence[Record]) -> bool:
-    """Return whether a change point is a recent regression, of which the newest three runs still show half."""
+    """Return whether a change point is a recent regression that is still at least half as large in the last 3 runs."""
     recent = runs[-ACCEPTED_AFTER:]
     if not change.worse or all(run is not change.run for run in recent):
         return False
@@ -123,7 +126,10 @@ def _persists(change: Change, runs: Sequence[Record]) -> bool:
 
 
 def _far_off(measure: Measure, values: Sequence[float]) -> str:
-    """Describe the newest values if they are all far worse than those before. A change point needs more runs."""
+    """Describe the newest values if they are all far worse than the earlier ones, or else return "".
+
+    This catches a regression that is too recent to be detected as a change point.
+    """
     added, sign = offset(measure, values), -1 if measure.higher_is_better else 1
     badness = [sign * math.log(value + added) for value in values]
     for count in range(min(ACCEPTED_AFTER, len(values) - FEWEST_EARLIER), 0, -1):

@@ -56,7 +56,7 @@ def outcome(group: Group) -> str:
 
 
 def differences(group: Group, groups: Sequence[Group]) -> list[str]:
-    """Return the conditions in which a group differs from the newest group with the same scenario and scale."""
+    """Return the test conditions in which a group of runs differs from the newest group of its scenario and scale."""
     own = group.runs[0]
     newest = next(
         one.runs[0] for one in groups if (one.runs[0].scenario, one.runs[0].scale) == (own.scenario, own.scale)
@@ -69,7 +69,7 @@ def differences(group: Group, groups: Sequence[Group]) -> list[str]:
 
 
 def programs(change: Change) -> str:
-    """Describe the programs before and after a change point."""
+    """Describe which builds of Warren were tested before and after a change in the results."""
     before, after = change.previous.program, change.run.program
     return f"unchanged, {after}" if before.identity == after.identity else f"{before} → {after}"
 

@@ -23,7 +23,7 @@ CREATION_ORDER = ("manager", "generator", "worker")
 
 
 def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
-    """Return which hosts hosts-up must create, given the hosts ``there`` that already exist.
+    """Return the hosts that the playbook hosts-up must create. ``there`` lists the hosts that already exist.
 
     ``facts`` is the result of cloud_hosts.derive(), with the prices, image, network and limits that the role read.
     """

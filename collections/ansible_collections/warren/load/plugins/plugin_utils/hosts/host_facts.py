@@ -66,7 +66,7 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
         # Generator hosts are created only as network namespaces. A single generator is the controller itself.
         "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],
-        # The mark identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
+        # "mark" identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
         "mark": public.get("cluster") or (sources[0] if sources else ""),
         "latency": public.get("netns_latency"),
         "loss": public.get("netns_loss"),

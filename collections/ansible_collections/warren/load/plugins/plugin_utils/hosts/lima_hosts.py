@@ -33,7 +33,7 @@ from . import lima_records as records
 from .lima_checks import OWNER, Machine, Wanted, foreign, gib, misfits, owner_of, shortages, size, this_machine
 from .limactl import Limactl, LimactlError
 
-# Includes released names that are defined in other files.
+# __all__ also re-exports names that earlier releases defined in this file.
 __all__ = [
     "CLONES",
     "CREATE_LIMIT",
@@ -309,7 +309,7 @@ class Maker:
         if golden.name in existing:
             self._remove_incomplete(existing[golden.name], change)
         self._create(golden, change)
-        self.notes.add(golden.name)  # the golden VM is incomplete until it has booted once
+        self.notes.add(golden.name)  # the template VM for clones is incomplete until it has booted once
         self._start(golden, change, "(to be cloned)", broken=False, fresh=True)
         if change.failed:
             raise LimactlError(change.failed.pop())

@@ -13,7 +13,7 @@ import importlib.util
 
 def __getattr__(name: str) -> object:
     # For the name of a submodule, raise AttributeError, which makes Python import that submodule itself.
-    # Loading summary.py to look for the name could cause a circular import.
+    # Searching summary.py for a submodule's name could cause a circular import.
     if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
         raise AttributeError(name)
     return getattr(importlib.import_module(f"{__name__}.summary"), name)

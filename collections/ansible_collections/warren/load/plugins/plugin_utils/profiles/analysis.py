@@ -86,8 +86,8 @@ def study(
 
     ``services`` is the number of services created and removed between the ``baseline`` and ``after`` captures. If it is
     0, these two captures had different loads and are not compared. Heaps are also compared after each round of a load,
-    and while a load was ``held``. The heaps and goroutines of ``now`` are compared with ``earlier`` if the process is
-    the same. Captures from before ``first_create`` do not count as under load.
+    and during the period of steady load, ``held``. Heaps and goroutines captured at the moment "now" are compared with
+    the capture ``earlier`` of the same process. Captures from before ``first_create`` do not count as under load.
     """
     growth: list[Measurements] = []
     stacks: list[Measurements] = []
@@ -179,13 +179,13 @@ def _rows_of_process(rows: list[Row], process: _Process, profile: str) -> list[R
 
 
 def _steady_load_rows(rows: list[Row], process: _Process, held: Held) -> list[Row]:
-    """Return the rows of a process's heap profiles from the period of steady load, in order."""
+    """Return the index entries of the heap profiles that were taken of a process under steady load, in order."""
     heaps = _rows_of_process(rows, process, "heap")
     return [row for row in heaps if row["moment"] == "during" and held.began <= row["began"] <= held.ended]
 
 
 def _settled_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]:
-    """Return a process's baseline row and its rows after each round of load, or [] if the run had no rounds."""
+    """Return the index entries of a process's profiles from before the load and after each round; [] without rounds."""
     own = _rows_of_process(rows, process, profile)
     settled = [row for row in own if row["moment"] == "settled"]
     return [*(row for row in own if row["moment"] == "baseline"), *settled] if settled else []
@@ -237,9 +237,10 @@ def _earlier_profiles(process: _Process, earlier: Earlier | None) -> dict[str, P
 
 
 def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple[Row, dict[tuple[str, str], Row]]]:
-    """Group rows by process, managers first. Return each process's first row, and its last row per (moment, type).
+    """Group the entries of a profile index by process, managers first.
 
-    Of the captures taken under load, the one with the most services is stored under the moment ``load``.
+    For each process, return its first entry, and its last entry for each capture moment and profile type. Of the
+    captures taken under load, the one with the most services is stored under the moment ``load``.
     """
     processes: dict[tuple[str, str], tuple[Row, dict[tuple[str, str], Row]]] = {}
     for row in rows:

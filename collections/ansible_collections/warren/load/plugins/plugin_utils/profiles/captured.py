@@ -30,9 +30,9 @@ MOST_FILES = 2000
 
 
 def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]:
-    """Return the sites that the archive's profiles point to, and error messages. Raises OSError.
+    """Analyse an archive of profiles. Return the Warren functions that stand out, and error messages.
 
-    Each profile that shows a site is saved in ``folder``.
+    Each profile in which a function stands out is saved in ``folder``. Raises OSError.
     """
     rows: list[Measurements] = []
     errors: list[str] = []
@@ -55,7 +55,7 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
 
 
 def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[sites.Site, bytes]]:
-    """Yield each site with the profile that shows it. Raises ProfileError."""
+    """Yield each Warren function that stands out, with the profile that shows it. Raises ProfileError."""
     profiles = [reading.parse(content, "It") for content in contents]
     if kind == "goroutine" and reason != LEAKS:
         yield from ((site, contents[site.get("dump", 0)]) for site in sites.of_dumps(profiles))

@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 Row = Capture
 EARLIER = 50  # maximum number of earlier profile folders to search for the same process
 FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._-]*\.pb\.gz")
-COMPARABLE = ("baseline", "settled", "after", "now")  # capture moments preceded by a garbage collection
+COMPARABLE = ("baseline", "settled", "after", "now")  # the profiles that are taken right after a garbage collection
 
 
 class Earlier(t.NamedTuple):
@@ -62,7 +62,10 @@ def earlier_of(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
 
 
 def since(rows: list[Row], earlier: Earlier) -> str:
-    """Return a sentence that says which earlier heaps are compared, and at what load; "" if ``rows`` has no heap."""
+    """Return a sentence that says which earlier heap profiles the new ones are compared with, and at what load.
+
+    Return "" if the new profiles, ``rows``, include no heap profile.
+    """
     now = [row for row in rows if row["profile"] == "heap"]
     old = [row for row in earlier.rows if row["profile"] == "heap"]
     if not now:

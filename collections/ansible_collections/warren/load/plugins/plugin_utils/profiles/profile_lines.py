@@ -26,7 +26,8 @@ Row = Capture
 
 SUMMARIZED = 5  # maximum number of processes that get a summary line
 BESIDE = ("load", "during")  # capture moments at which the cluster may be under load
-# Capture moments in order of preference for a process's summary. Under load, the capture with the most services wins.
+# A process's summary uses the first of these capture moments that has a profile.
+# Among several profiles taken under load, the one with the most services in the cluster is used.
 ORDER = ("load", "during", "steady", "now", "settled", "after", "baseline")
 
 

@@ -125,7 +125,10 @@ class _ErrorBars:
             self.available = False  # not a heap profile, or two heaps with different sampling rates
 
     def of(self, places: sampling.Places, *, tested: bool = False) -> dict[Hashable, Measurements]:
-        """Return ``value``, ``low`` and ``high`` by code location. ``tested`` adds ``significant`` for a heap diff."""
+        """Return each code location's value and confidence interval.
+
+        For a diff of two heaps, ``tested`` also adds whether the location's growth is statistically significant.
+        """
         if self.before is None:
             figures = sampling.live(self.profile, self.kind, places)
             return {place: {"value": one.value, "low": one.low, "high": one.high} for place, one in figures.items()}

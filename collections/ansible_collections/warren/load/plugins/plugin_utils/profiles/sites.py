@@ -20,10 +20,10 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import F
 OWN = re.compile(r"[\w./-]+/warren/(cmd|pkg|internal)/|main\.")
 HANDLER = re.compile(r"\._\w+API_(\w+)_Handler")  # gRPC's generated entry point of an RPC
 APPLIER = re.compile(r"raft\.\(\*Raft\)\.runFSM")  # the goroutine that applies commits to the database
-FORWARDING = ("storage", "manager")  # packages that mostly pass calls on, so that their caller says more
+FORWARDING = ("storage", "manager")  # Warren packages that mostly forward calls, so their callers are shown too
 CLOSURE = re.compile(r"(\.(func|gowrap|deferwrap)?\d+|-range\d+)+$")
 RUNNING, SLEEPING, LOCK, RAFT, DISK, IDLE = "running", "sleeping", "lock", "raft", "disk", "blocked"
-# A goroutine's state is the first of these that matches a frame inside its site.
+# A goroutine gets the first state whose pattern matches a frame called from its innermost Warren function.
 STATES = (
     (SLEEPING, re.compile(r"time\.Sleep$")),
     (LOCK, re.compile(r"(internal/)?sync\.\(\*(RW)?Mutex\)\.R?Lock$")),
@@ -33,9 +33,9 @@ STATES = (
 )
 LEAST_SHARE = 0.15
 LEAST_CPU_SAMPLES = 30
-LEAST_GOROUTINES = 3  # in all dumps together
+LEAST_GOROUTINES = 3  # the fewest matching goroutines, summed over all dumps, that count as evidence
 LEAKED_GOROUTINES = 15
-MOST_SITES = 2  # of a CPU or heap profile
+MOST_SITES = 2  # the maximum number of functions to report from one CPU or heap profile
 MOST_RPCS = 6
 
 
@@ -54,11 +54,11 @@ class Site(t.TypedDict):
     function: str
     frames: list[str]  # the function and up to two callers, as "name (file:line)"
     share: float
-    total: float  # of which `share` is a part: cores, MB, or the mean number of goroutines
+    total: float  # 100 % of the profile: CPU cores, heap MB, or the mean number of goroutines
     state: t.NotRequired[str]
     rpc: t.NotRequired[str]
     holder: t.NotRequired[Holder]
-    dump: t.NotRequired[int]  # the index of the goroutine dump that shows the site best
+    dump: t.NotRequired[int]  # the index of the goroutine dump with the most goroutines in this function
 
 
 class _Stack(t.NamedTuple):
@@ -89,14 +89,17 @@ def of_heap(profile: Profile) -> list[Site]:
 
 
 def of_leak(dump: Profile) -> list[Site]:
-    """Return the function in which most goroutines are, if there are many."""
+    """Return the function that holds the most goroutines, if it holds enough of them to suggest a leak."""
     stacks = _stacks(dump)
     found = _largest("goroutines", stacks, stacks.total())[:1]
     return [site for site in found if site["share"] * site["total"] / 100 >= LEAKED_GOROUTINES]
 
 
 def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
-    """Yield where each RPC's calls were, where the scheduler or a worker was, and how often the disk was syncing."""
+    """Summarize goroutine dumps: yield the usual function of each RPC's handlers, of the scheduler and of a worker.
+
+    Also yield the percentage of the dumps in which a goroutine was syncing the disk.
+    """
     dumps = [_stacks(profile) for profile in profiles]
     calls = Counter[str]()
     for dump in dumps:
@@ -137,7 +140,7 @@ def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable
 
 
 def _applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
-    """Return where the goroutine that applies commits mostly was, unless it was syncing the disk, as it should."""
+    """Return the usual stack of the goroutine that applies Raft commits, ignoring its disk syncs, which are normal."""
     stacks = Counter(stack for dump in dumps for stack in dump if stack.applies and stack.own and stack.state != DISK)
     group = next(iter(_grouped(stacks, lambda stack: stack.key)), None)
     if group is None or group.total() < len(dumps) / 2:
@@ -146,14 +149,14 @@ def _applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
 
 
 def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: tuple[str, str]) -> Holder | None:
-    """Return the likely holder of a lock: the goroutine that is there when others wait for it, and not otherwise."""
+    """Guess which goroutine holds a lock: the one that appears mainly in dumps in which others wait for the lock."""
     locked = [dump for dump, count in zip(dumps, waiting, strict=True) if count]
     free = [dump for dump, count in zip(dumps, waiting, strict=True) if not count]
 
     def presence(key: tuple[str, str], among: Sequence[Counter[_Stack]]) -> float:
         return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
 
-    # Without a dump in which the lock was free, a blocked holder looks like any idle goroutine.
+    # If the lock was contended in every dump, skip blocked goroutines: a blocked holder looks like any idle one.
     passive = (LOCK,) if free else (LOCK, IDLE)
     candidates = Counter[_Stack]()
     for dump in locked:
@@ -188,7 +191,10 @@ def _site(kind: str, group: Counter[_Stack], whole: int, total: float) -> Site:
 
 
 def _frames(group: Counter[_Stack]) -> list[str]:
-    """Describe a group's heaviest stack: the site, its caller, and the next caller that does more than forward."""
+    """Format up to three frames of the heaviest stack: the innermost Warren function and two of its callers.
+
+    The second caller is the first one outside the packages that only forward calls.
+    """
     site, *outer = group.most_common(1)[0][0].own
     callers = [frame for frame in outer if _name(frame) != _name(site)]
     further = [frame for frame in callers[1:] if _name(frame) != _name(callers[0])]

@@ -37,7 +37,7 @@ from .unpacking import rows_of, top_of, unpack
 if t.TYPE_CHECKING:
     pass
 
-# Includes released names that are defined in other files.
+# __all__ also re-exports names that earlier releases defined in this file.
 __all__ = [
     "COMPARABLE",
     "DRAWN",

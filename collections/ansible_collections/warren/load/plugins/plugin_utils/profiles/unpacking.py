@@ -114,7 +114,7 @@ def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[st
 
 
 def _add_worker_load(rows: list[Row]) -> list[Row]:
-    """Give each worker's row the cluster load from the nearest manager capture, because workers do not report it."""
+    """Copy the cluster's load to each worker profile from the manager profile nearest in time. Workers report none."""
     with_load = [row for row in rows if (row.get("load") or {}).get("services") is not None]
     for row in rows:
         if with_load and row["kind"] == "worker":

@@ -40,7 +40,7 @@ MOST_TICKS = await_containers.MOST_TICKS
 EDGE = 80  # maximum width of a table, in columns
 
 STYLES = {
-    # Warren's load testing guide gives the colors of target, acceptable and critical, but has no level "missed".
+    # The colors follow Warren's load testing guide, except for the level "missed", which the guide lacks.
     "target": "green",
     "acceptable": "yellow",
     "missed": "magenta",
@@ -155,7 +155,7 @@ def _fixed_table(table: Table) -> Iterator[Line]:
 
 
 def _fitted_table(table: Table) -> Iterator[Line]:
-    """Yield a table of labels, right-aligned numbers and a styled last column, fitted into EDGE columns."""
+    """Yield a table of labels, right-aligned numbers and a styled last column, fitted to the maximum table width."""
     rows = [[clean(cell) for cell in row] for row in (table.columns, *table.rows)]
     styles = ["dim", *(row[-1].style if isinstance(row[-1], Note) else "" for row in table.rows)]
     label, *numbers, last = (max(map(width, column)) for column in zip(*rows, strict=True))

@@ -24,7 +24,7 @@ class Objective:
     """``judged``, ``advisory`` (measured, but does not count) or ``not judged``."""
     verdict: str
     advisory: str
-    """The verdict that an advisory row would get."""
+    """For an objective that is measured but does not count, the verdict that it would get if it counted."""
     sign: str
     level: str
     value: str
@@ -117,7 +117,7 @@ class Report:
     verdict: str = ""
     green: bool = False
     style: str = ""
-    """The objective verdict whose sign and color the headline uses."""
+    """The verdict, as an objective would have it, that sets the symbol and the color of the headline."""
     headline: str = ""
     """The verdict with its sign, such as ``✓ PASS``."""
     sentence: str = ""
@@ -135,7 +135,7 @@ class Report:
     run_id: str = ""
     started: str = ""
     answer: Fact | None = None
-    """The main result of a standalone phase, shown next to the verdict."""
+    """The main result of a phase such as the capacity search, shown next to the verdict."""
     trust: Trust | None = None
     problems: tuple[Problem, ...] = ()
     objectives: tuple[Objective, ...] = ()

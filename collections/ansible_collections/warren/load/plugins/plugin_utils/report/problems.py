@@ -45,10 +45,10 @@ _EVIDENCE = {
     "leaks": ("leak",),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
-# For an objective, the finding of the phase that fails with it.
+# Maps an objective to the id of the "phase failed" finding that usually accompanies a miss of that objective.
 _FAILS_PHASE = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
 DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
-MOST_STEPS = 3  # in the whole report
+MOST_STEPS = 3  # the maximum number of recommended next steps, over all problems in the report
 SLOW_HARDWARE = ("slow-disk", "slow-network")
 _WAIT_FOR_COMMITS = {
     "creates",
@@ -56,8 +56,8 @@ _WAIT_FOR_COMMITS = {
     "failover",
     "rollout",
     "cleanup",
-}  # the families that slow hardware explains
-# The ends of the ids of sites that slow hardware explains, and of sites that a busy host does not explain.
+}  # the families of objectives that depend on Raft commits, and so on the speed of disks and the network
+# Suffixes of finding ids: waits that slow hardware can explain, and sleeps in Warren's code, which a busy host cannot.
 _WAITS_FOR_HARDWARE, _WAITS_IN_CODE = ("-raft", "-disk"), ("-sleeping",)
 _CLEANUP = "ansible-playbook warren.load.cleanup"
 _NEXT_STEPS = {
@@ -72,7 +72,7 @@ _NEXT_STEPS = {
 def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
     """Return the problems of a run, most important first. A run that passed has none."""
     found = _problems(document, findings)
-    # Each problem keeps its first step before any problem keeps its second.
+    # Only a few next steps fit, so keep every problem's first recommendation before any problem's second.
     steps = sorted((place, index) for index, one in enumerate(found) for place in range(len(one.next_steps)))
     kept = Counter(index for _place, index in steps[:MOST_STEPS])
     inventories = document["run"]["command"]["inventory"] if "command" in document["run"] else ()
@@ -102,13 +102,13 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         left = [finding for finding in left if finding not in problem.findings]
         found.setdefault(problem.verdict, []).append(problem)
     if found.get("fail") and any(causes.breaks_off(entry) for entry in rows if entry["verdict"] == "fail"):
-        # What could not be measured after a crash or a lost write is a consequence, and needs no advice.
+        # After a crash or a lost write, undecided objectives are only a consequence, so they get no advice.
         first, *others = found["fail"]
         failed = [finding for finding in findings if finding.id.startswith("phase-failed")]
         undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]
         covered = (*first.objectives, *(name for one in undecided for name in one.objectives))
         return (dataclasses.replace(first, objectives=covered, findings=(*first.findings, *failed)), *others)
-    for verdict in ("invalid", "inconclusive") if found.get("fail") else ():  # another run would fail too
+    for verdict in ("invalid", "inconclusive") if found.get("fail") else ():  # do not advise rerunning a failed run
         found[verdict] = [dataclasses.replace(one, next_steps=()) for one in found.get(verdict, ())]
     found["fail"] = [_with_failed_phase(problem, findings) for problem in found.get("fail", ())]
     explained = {finding for problem in found["fail"] for finding in problem.findings}
@@ -147,7 +147,7 @@ def deciding_limit(entry: Judgement) -> str:
 
 
 def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> list[Finding]:
-    """Return the findings that name a cause of the group's misses, the best supported first."""
+    """Return the findings that name a cause for a group of missed objectives, strongest evidence first."""
     if causes.is_root(group[0]):
         return []
     families = {causes.family(entry) for entry in group}
@@ -158,7 +158,7 @@ def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> l
 
 
 def _merged(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
-    """Merge each group into the first failed one whose best supported cause is the same."""
+    """Merge each group of objectives into the first failed group that has the same most likely cause."""
     merged: dict[object, list[Judgement]] = {}
     for place, group in enumerate(groups):
         cause = next(iter(_causes_of(group, findings)), place)
@@ -182,7 +182,7 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
         evidence.insert(0, note)
     named = _causes_of(group, findings)
     sentences = [one.sentence for one in named]
-    # A busy host leads only if it is the reason for the verdict.
+    # List a busy host before causes in Warren's code only if the busy host is why the objective is invalid.
     in_code = bool(named) and named[0].id.endswith(_WAITS_IN_CODE)
     evidence = [*evidence, *sentences] if verdict == "invalid" and not in_code else [*sentences, *evidence]
     if not evidence and cause.get("shown"):

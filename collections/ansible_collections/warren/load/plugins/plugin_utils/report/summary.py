@@ -31,7 +31,7 @@ if t.TYPE_CHECKING:
 SCREEN = 40  # the number of lines on one screen
 MOST_EVIDENCE = 4
 MOST_STEPS = 3
-MOST_FINDINGS = 3  # of a failed run, in which most findings are consequences of its problems
+MOST_FINDINGS = 3  # the most findings to show for a failed run, where most are only consequences of the failure
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
 # The facts that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {

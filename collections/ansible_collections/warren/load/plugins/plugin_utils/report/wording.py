@@ -63,7 +63,10 @@ def value_text(entry: Judgement) -> str:
 
 
 def worth_text(entry: Judgement) -> str:
-    """Return a value with its uncertainty, such as ``164 ms (96 to –, worth 102 calls)``. Empty if it has none."""
+    """Format a value with its confidence interval and effective sample size. Return "" if it has no uncertainty.
+
+    For example: ``164 ms (96 to –, worth 102 calls)``.
+    """
     text = str(entry.get("shown") or "")
     return text if "(" in text else ""
 

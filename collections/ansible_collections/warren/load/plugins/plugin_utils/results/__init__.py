@@ -12,8 +12,8 @@ import importlib.util
 
 
 def __getattr__(name: str) -> object:
-    # If the name is a submodule, raise AttributeError at once, so that Python goes on to import it.
-    # Loading _released.document first could cause a circular import.
+    # If `name` is a submodule of this package, raise AttributeError at once, so that Python goes on to import it.
+    # Searching _released.document for a submodule's name could cause a circular import.
     if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
         raise AttributeError(name)
     return getattr(importlib.import_module(f"{__package__.rpartition('.')[0]}._released.document"), name)

@@ -44,7 +44,9 @@ MEANING = {
 
 
 def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> list[AnatomyRow]:
-    """Return a row in seconds for each of STEPS, or [] unless the run waited once for its containers.
+    """Return the mean seconds of each stage from a create call to a running container.
+
+    Return [] unless the run waited exactly once for its containers.
 
     ``low`` and ``high`` bound the mean, and are None if it is unknown. ``timer`` is the period of the timer that the
     stage waits for, if any. The scheduler's period is measured; the workers are assumed to use Warren's defaults.

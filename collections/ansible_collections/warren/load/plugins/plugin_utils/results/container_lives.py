@@ -66,7 +66,7 @@ class Duty:
     rollouts: tuple[tuple[float, float, int], ...] = ()  # start, end, and the replica count afterwards
 
     def periods(self) -> t.Iterator[tuple[int, float, float]]:
-        """Yield (wanted containers, start, end) for each period between rollouts, which are judged separately."""
+        """Yield (wanted containers, start, end) for each period outside the resizes and rolling updates."""
         wanted, since = self.wanted, self.since
         for began, converged, replicas in self.rollouts:
             yield wanted, since, min(began, self.until)
@@ -309,7 +309,7 @@ def _least_running(
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
-            # A start just after a period begins may be clock error, if Warren already had a record of the container.
+            # If Warren knew the container before the period began, treat a start shortly afterwards as clock error.
             # A replacement container that was created later keeps its measured start time.
             duty = duties.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
@@ -399,7 +399,7 @@ def _pop_next_start(starts: list[float], end: float) -> float | None:
 
 
 def _unnoticed(lives: list[Life], deaths: list[Life], run: RunContainers) -> int:
-    """Count the containers that any poll showed as running more than NOTICED seconds after they had ended."""
+    """Count the containers that Warren still reported as running after it should have noticed that they had ended."""
     reported = {life.id: run["records"]["ran"].get(life.id, 0.0) for life in deaths}
     reported |= dict.fromkeys(run["running"], run["time"])
     return sum(life.end is not None and life.end < reported.get(life.id, 0.0) - NOTICED for life in lives)

@@ -28,7 +28,10 @@ STARVED = 0.5
 def marked(
     measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
-    """Mark the starved phases and steps in a copy of the measurements. ``clocks`` is Observations.clocks."""
+    """Return a copy of the measurements in which phases and steps that lacked CPU have the key ``cpu_shortage``.
+
+    ``clocks`` has each host's clock offset from the generator, and its uncertainty.
+    """
     waits = cpu_waits.of_rows([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
 
     def mark(phase: object) -> object:
@@ -71,7 +74,7 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
     if window is None:
         return ""
     # Workers that went down or lost their leader stay down, even if the host is idle afterwards.
-    # So if no worker is ready, use the worst period of CPU waits instead of the mean over the phase.
+    # If no worker is ready, judge by the worst period of CPU waits, and not by the mean over the phase.
     lost = phase.get("nodes_ready") == 0
     shares = {name: one.worst(window[1], NODE_DOWN_AFTER) if lost else one.mean(window) for name, one in waits.items()}
     starved = {name: share for name, share in shares.items() if share is not None and share >= STARVED}

@@ -35,7 +35,7 @@ from .process_figures import DISTURBED_LIMIT
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
-# A baseline of CPU waits needs at least this number and this fraction of samples that have no slow call.
+# Estimating the normal CPU wait takes at least this many samples without a slow call, and this fraction of all samples.
 MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2
 MIN_HEADROOM = 0.5
 READS_PER_CREATE = 10  # a create is assumed to wait for a CPU no longer than ten reads take
@@ -119,7 +119,7 @@ class Waits:
             waited, passed = self._sum(each)
             share = waited / passed
             if baseline is not None:
-                # Extra waiting can occur only in the part of the span that the baseline waiting leaves free.
+                # Divide by the part of the span that normal CPU waits leave free, where extra waits can occur.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
             shares += [0.0 if self._slept(span) else share] * span.get("calls", 1)
@@ -230,7 +230,10 @@ def _scheduler_work(measurements: Measurements) -> float | None:
 
 
 def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -> _Context:
-    """Return the context of a subtree. A subtree without a time window inherits its parent's context."""
+    """Return the time window and the answering manager for a part of the measurements.
+
+    A part without its own time window inherits its parent's.
+    """
     ends = [(value_at(node, start), value_at(node, end)) for start, end in WINDOWS]
     ends.append((first_sent, value_at(node, "last_running")))
     window = next(((start, end) for start, end in ends if start is not None and end is not None), None)

@@ -110,8 +110,8 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
 def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
     """Split outages into those that the fault caused and later ones.
 
-    If the fault silences a manager, it is blamed only for outages that start within SOON seconds, because such a fault
-    causes an outage at once or not at all.
+    A fault that silences a manager is blamed only for outages that start right after it, because such a fault causes an
+    outage at once or not at all.
     """
     since, within = float(fault["start"]), fault.get("uncertainty")
     begin = since - (BEFORE if within is None else within + finest)

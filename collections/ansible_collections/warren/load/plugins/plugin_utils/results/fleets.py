@@ -18,7 +18,7 @@ TOTALS = (*COUNTERS, "nodes", "registered", "containers", "states", "rss_bytes")
 
 
 def merged(fleets: Sequence[Mapping[str, object]]) -> Measurements:
-    """Sum the counters of all fleets. Other values are taken from the fleet that missed the most deadlines."""
+    """Sum the counters of all hollow worker processes. Take other values from the one with most missed deadlines."""
     if not fleets:
         return {}
     worst = max(fleets, key=lambda stats: value_at(stats, "missed_deadlines") or 0.0)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Turn the last check of the invariants into ``measurements.invariants``. PRIVATE to the collection."""
+"""Build ``measurements.invariants``: lost writes and unexpectedly changed containers. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ from .model import Measurements, Record
 
 
 def measured(records: Iterable[Record], measurements: Measurements) -> Measurements:
-    """Return the invariants as the objectives read them, or {} if they were not checked.
+    """Return the counts of lost writes and unexpectedly changed containers, or {} if the run did not check them.
 
-    Each check covers the run from its start, so the last one counts.
+    Each check covers the run from its start, so the last check is used.
     """
     steps = [step for record in records if tree_at(step := tree_at(record, "measurements"), "invariants")]
     last = tree_at(steps[-1], "invariants") if steps else {}
     if not count_at(last, "services"):
         return {}
     gap = {"complete": False, "coverage": "unreadable records in the run's journal"} if last.get("unreadable") else {}
-    # The cleanup also counts the missing services for which GetService gave no answer.
+    # The cleanup's count of lost services can be higher: it includes missing ones for which GetService gave no answer.
     lost = max(count_at(last, "creates_lost") or 0, count_at(steps[-1], "services_vanished") or 0)
     lost_writes = lost + (count_at(last, "deletes_lost") or 0)
     found = last | {"creates_lost": lost, "writes_lost": {"value": lost_writes, "unit": "services", **gap}}
-    # An earlier check may have seen a surplus that ended with its service.
+    # Take the maximum over all checks, because surplus containers disappear when their service is deleted.
     counts = [count for step in steps if (count := count_at(step, "invariants.containers_changed")) is not None]
     if counts:
         found["containers_changed"] = {"value": max(counts), "unit": "containers", **gap}

@@ -8,9 +8,9 @@ Records and containers are counted in full, so their figures are exact. Other re
 is the slope over the rounds, with a 95 % confidence interval. One round gives only the difference.
 
 A leak is reported (``grew``) only if the growth is statistically significant. For each resource, the chance of a false
-alarm in any process is limited to ``ALARM``, so the interval that must lie above 0 widens with the number of processes.
-The steps from round to round must also exceed those of a random walk. Finally, the growth must continue (see ``LATE``):
-a cache grows more and more slowly as it fills, which is reported as ``fills``.
+alarm in any process is limited to 1 %, so the interval that must lie above 0 widens with the number of processes. The
+steps from round to round must also exceed those of a random walk. Finally, the growth must continue in the later
+rounds: a cache grows more and more slowly as it fills, which is reported as ``fills``.
 """
 
 from __future__ import annotations
@@ -66,9 +66,9 @@ HELD = (
     Thing("containers", "containers", 1, 1),
     Thing("containers_known", "containers", 1, 1),
 )
-# Containers are counted exactly instead of fitting a slope, because each exists as long as its record does.
+# These resources are counted exactly, with no fitted slope, because a container exists as long as its record does.
 COUNTED = ("containers", "containers_known")
-# The resources behind each judged figure. A stopped container that containerd still knows also counts as leaked.
+# Maps each judged leak figure to the resources that it covers. Stopped containers that containerd keeps count too.
 JUDGED = {
     "heap": ("heap",),
     "goroutines": ("goroutines",),

@@ -17,7 +17,7 @@ class Measure:
     unit: str
     higher_is_better: bool = dataclasses.field(default=False, compare=False)
     primary: bool = dataclasses.field(default=False, compare=False)
-    """Whether the verdicts "no change" and "faster" need evidence on this measure."""
+    """Whether a comparison needs evidence on this measure before it can conclude "no change" or "faster"."""
     paths: tuple[str, ...] = dataclasses.field(default=(), compare=False)
     """The paths to try in the measurements. The first path with a value is used."""
     row: int = dataclasses.field(default=1000, compare=False)

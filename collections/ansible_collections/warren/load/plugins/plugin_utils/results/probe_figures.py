@@ -56,15 +56,16 @@ def _times(rate: Measurements, factor: int) -> Measurements:
 
 
 def added_to_waits(waited: Measurements, probed: list[Measurements], *, with_burst: bool = False) -> Measurements:
-    """Return the measurements of the wait for containers, with ``overall_scheduling_latency``.
+    """Return the measurements of the wait for containers, with ``overall_scheduling_latency`` added.
 
-    That is the latency of the probe services. The load's own latency includes the backlog of its burst, which grows
-    with the scale, so it counts only ``with_burst``, or if some of its containers were never placed.
+    The added value is the scheduling latency of the probe services, which are created one at a time. The latency of the
+    main load includes the backlog of its burst of creates, which grows with the scale. It therefore counts only if
+    ``with_burst`` is true, or if some of its containers were never placed.
     """
     own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
     period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
     # The confidence interval of a scheduling latency is one scheduler period wide.
-    # If that period was not measured, the longest wait of a probe service approximates it.
+    # If the scheduler's period was not measured, the longest scheduling latency of a probe service approximates it.
     longest = max(value_at(one, "scheduling_latency.max") or 0.0 for one in probed)
     for figure in own.values():
         coverage = figure.get("coverage")

@@ -229,7 +229,7 @@ def _words(name: str) -> str:
 
 
 def disturbance(resources: Measurements) -> Measurements:
-    """Return the audit's ``managers`` section, or {} unless a manager waited for a CPU beyond DISTURBED_LIMIT.
+    """Describe the managers' waits for a CPU, or return {} if none waited long enough for its host to count as busy.
 
     The wait includes time taken by other programs on the host and by other virtual machines (steal time).
     """

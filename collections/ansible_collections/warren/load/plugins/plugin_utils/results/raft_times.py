@@ -13,7 +13,7 @@ APPLY = "warren_raft_apply_duration_seconds"  # the time to write one entry to t
 
 
 def mean(manager: Measurements, histogram: str) -> float | None:
-    """Return the mean in ms during the run, or None if the manager has no such histogram or has restarted."""
+    """Return the mean in ms of a manager's Raft histogram during the run. None if it is missing, or after a restart."""
     gained = []
     for part in ("sum", "count"):
         series = tree_at(tree_at(manager, "metrics").get(f"{histogram}_{part}"))

@@ -139,9 +139,9 @@ def _worst(spreads: list[Row]) -> Row:
 
 
 def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
-    """Return a copy of ``figure`` with the gaps of all ``others``, which include it.
+    """Return a copy of one round's ``figure`` with the caveats of all rounds' figures, ``others``, added.
 
-    The gaps are incomplete data, lower bounds, missing calls, and the maximum of too few samples.
+    The caveats are incomplete data, lower bounds and missing calls. A ``max`` becomes the maximum over all rounds.
     """
     figure, others = dict(figure), list(others)
     if missing := [one for one in others if one.get("missing")]:

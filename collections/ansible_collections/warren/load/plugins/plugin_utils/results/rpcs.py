@@ -18,7 +18,7 @@ from .measurement import counts_at, tree_at
 from .model import Measurements
 
 GENERATOR, WORKERS = "generator", "hollow workers"
-FEWEST_SILENT = 2  # a read RPC counts as broken if it answered none of this many calls
+FEWEST_SILENT = 2  # a read RPC counts as broken if it was called at least this often and never answered
 
 
 class RpcRow(t.TypedDict):
@@ -32,7 +32,7 @@ class RpcRow(t.TypedDict):
     refused: int
     errors: dict[str, int]
     p50: float | None
-    p99: float | None  # None with too few calls
+    p99: float | None  # None if there were too few calls for a p99
     max: float | None
 
 
@@ -40,7 +40,7 @@ def measured(records: Iterable[object], hollow: Measurements, *, faults: bool = 
     """Return a row for each RPC and caller, and the number of refused calls. Return {} if no call was counted."""
     rows = [*_rows(GENERATOR, [tree_at(one, "rpcs") for one in records]), *_rows(WORKERS, [tree_at(hollow, "rpcs")])]
     for row in rows:
-        # Failed creates have their own objective, except in a run with faults.
+        # Do not count refused creates here: another objective covers them, except in a run with faults.
         if row["method"] == "CreateService" and not faults:
             row["refused"] = 0
     refusing = [row for row in rows if row["refused"]]

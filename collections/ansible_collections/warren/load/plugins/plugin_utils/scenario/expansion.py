@@ -146,7 +146,7 @@ def _link(steps: list[Step]) -> None:
 
 
 def _probing(steps: list[Step]) -> list[Step]:
-    """Return the steps that create probe services.
+    """Return the steps that create probe services: extra one-replica services that time the scheduler.
 
     A scenario that creates no services gets no probes, so that it stays read-only.
     A scenario with a fault gets none either, because the probes would measure the fault.

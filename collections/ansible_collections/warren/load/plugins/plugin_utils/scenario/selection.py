@@ -20,7 +20,7 @@ from . import files
 from .expansion import Derive, expand
 from .files import Scenario
 
-# Any two of these three settings determine the third.
+# Any two of the latency test's call count, rate and duration determine the third.
 LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}
 
 

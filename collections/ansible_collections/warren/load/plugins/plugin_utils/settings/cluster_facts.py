@@ -93,8 +93,8 @@ def _nodes(cluster: Cluster) -> NodeSettings:
 
 def _hosts(cluster: Cluster) -> HostSettings:
     public, around = cluster.public, cluster.around
-    # A host variable tells whether hosts-up created this host. A cloud inventory gives only our tagged hosts an id.
-    # Lima's inventory also lists other people's VMs, so for Lima the variable with the VM's owner is used.
+    # A host variable shows whether hosts-up created the host. In a cloud, it is the id that only our tagged hosts get.
+    # For Lima, check the variable that names the VM's owner, because the inventory also lists other people's VMs.
     mark = OWNER_MARKS.get(public.get("provider"))
     created_by_us = bool(mark and around.of(around.host).get(mark))
     # On the nodes of a cluster that we do not start, we only read memory usage, which needs no root.

@@ -49,8 +49,8 @@ def _has_running_nodes(folder: str) -> bool:
 def listing(former: str = OF_HOSTS) -> str:
     """Return shell code that lists the clusters that keep using ``former`` instead of the state folder in $state.
 
-    The code prints one line per cluster: MARK, then the name. It applies the rule of stays(), but counts a node as
-    running if its pid file exists. Modules check the folder again before they use it.
+    The code prints one line per cluster: a fixed prefix, then the name. It applies the rule of stays(), but counts a
+    node as running if its pid file exists. Modules check the folder again before they use it.
     """
     return (
         'has() { for one in "$1"/*/pid.json; do [ -f "$one" ] && return; done; false; }; '

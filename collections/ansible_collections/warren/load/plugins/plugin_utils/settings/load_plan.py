@@ -22,8 +22,8 @@ from .values import Public
 
 FEW_CALLS, MANY_CALLS = 1000, 3000  # default numbers of latency calls; more calls give a more precise p99
 BEFOREHAND = 2.0  # maximum seconds for the warm-up, and also for the calibration
-ARCHIVED = "127.0.0.1:5000/archived:latest"  # any name works: role containerd's registry serves only one image
-# Any two of these three settings determine the third.
+ARCHIVED = "127.0.0.1:5000/archived:latest"  # the image name is arbitrary: our local registry serves only one image
+# Any two of the latency test's call count, rate and duration determine the third.
 LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")
 
 

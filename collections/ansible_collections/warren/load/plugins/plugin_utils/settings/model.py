@@ -111,7 +111,7 @@ class Scale(t.TypedDict):
     dialect: str
 
 
-# The parts of Settings. Each is the result of one function in cluster_facts.py or load_plan.py.
+# Each class below is a part of Settings, returned by one function in cluster_facts.py or load_plan.py.
 
 
 class NodeSettings(t.TypedDict):

@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
 from .values import EMPTY, Public
 
-# Any two of these three settings determine the third.
+# Any two of the latency test's call count, rate and duration determine the third.
 LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}
 SERIES_ARGUMENTS = (
     *(f"{side}_binary{suffix}" for side in ("base", "new") for suffix in ("", "_sha256")),
@@ -64,7 +64,7 @@ def public_variables(
     extra_vars = typed_variables(loader, variables)
     given, unresolved = {}, []
     # A setting without its prefix counts only with -e. In an inventory, such a name is an unrelated variable.
-    # Unrelated variables are skipped, because they may fail to template here.
+    # Skip variables that are not our settings, because they may fail to template here.
     for name in (one for one in variables if one.startswith(PREFIX) or (one in SHORT_NAMES and one in extra_vars)):
         try:
             given[name] = templar.template(variables[name])

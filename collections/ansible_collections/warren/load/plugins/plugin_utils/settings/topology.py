@@ -19,8 +19,8 @@ from .inventory import FLEETS, NEAR, Surroundings, is_here, machine_of
 from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
-# SCALES has the cluster sizes of Warren's load testing guide, each with the sandbox's default API dialect.
-# Only sizes with one manager default to the dialect `containers`, because that dialect cannot have more managers.
+# The preset cluster sizes from Warren's load testing guide, each with the API version that the sandbox defaults to.
+# Only one-manager sizes default to the `containers` API (Warren v1.1 and later), which cannot have more managers.
 SCALES: dict[str, Scale] = {
     "small": {"services": 50, "replicas": 3, "managers": 1, "workers": 2, "dialect": "containers"},
     "medium": {"services": 200, "replicas": 3, "managers": 3, "workers": 5, "dialect": "tasks"},
@@ -222,7 +222,7 @@ class Cluster:
         return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
 
     def _fleets(self) -> dict[str, Fleet]:
-        """Return the fleet() of each host that runs hollow workers."""
+        """Return, by host, the process name, first worker number and count of the hollow workers that it runs."""
         hosts = [] if self.apart else self.fleet_hosts or [self.generator]
         return {host: fleet for host in hosts if (fleet := self.fleet(host))["count"]}
 

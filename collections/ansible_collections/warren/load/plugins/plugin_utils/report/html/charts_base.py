@@ -44,7 +44,7 @@ def _cell(cell: object) -> str:
 
 
 def marked(run: Run, title: str, *marks: str) -> str:
-    """Append the given caveats (``marks``, such as "simulator" or "hollow") to a title, if the run has them."""
+    """Append to a chart's title those of the caveats ``marks``, such as "simulator", that apply to the run."""
     words = {"simulator": "simulated", "hollow": "hollow workers"}
     own = [words[mark] for mark in marks if mark in (run.get("run.marks") or [])]
     return f"{title} ({', '.join(own)})" if own else title

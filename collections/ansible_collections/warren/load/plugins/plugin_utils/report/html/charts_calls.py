@@ -75,7 +75,7 @@ def _limits(run: Run) -> list[tuple[str, float]]:
 def percentiles(run: Run) -> Iterator[Chart]:
     """Chart the percentiles of the reads in each time bin, and the slowest write.
 
-    The maximum takes the place of the percentiles for which a typical bin has too few reads.
+    If a typical bin has too few reads for a percentile, the maximum is drawn instead.
     """
     reads = _answered(run, "reads", "polls")
     bins = [sorted(own) for own in run.binned(reads)]

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Latency, scheduler time, memory and CPU against the sizes of a capacity search. PRIVATE to the collection."""
+"""Chart latency, scheduler time, memory and CPU by load size in a capacity search. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
 
     from .series import Row, Run
 
-# For each chart: the title, the unit, and the labels of its measurements. A curve is fitted to the first one.
+# Each entry is a chart's title, unit, and measurement labels. A curve is fitted to the chart's first measurement.
 CHARTS = (
     ("Latency", "ms", {"latency_p50": "p50", "latency_p99": "p99"}),
     ("Scheduler time", "s", {"scheduler_time": "longest wait of a probe service"}),

@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import R
 from . import charts, plotly_js
 
 _TEMPLATES = Path(__file__).with_name("templates")
-# The objectives whose values head the page, if the run measured them.
+# The objectives that are shown as tiles at the top of the page, if the run measured them.
 _HEADLINE = (
     "api-latency-p50",
     "api-latency-p99",
@@ -101,7 +101,8 @@ def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
 def _headline(report: Report) -> list[Objective]:
     """Return the objectives for the tiles at the top of the page.
 
-    Those in _HEADLINE come first. Remaining tiles show other objectives that have a limit for the level "acceptable".
+    A fixed list of key objectives comes first. Remaining tiles show other objectives that have a limit for the level
+    "acceptable".
     """
     judged = {row.id: row for row in report.objectives if row.kind == "judged"}
     names = dict.fromkeys([*_HEADLINE, *(row.id for row in judged.values() if row.acceptable)])

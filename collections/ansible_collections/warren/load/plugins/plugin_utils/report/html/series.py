@@ -157,7 +157,7 @@ class Run:
         calls = Calls(re.sub(r"-(reads|deletes)$", "", name), kind, [], [])
         if "done_s" not in header:
             return calls
-        # The first release did not store the column origin_unix_s.
+        # Sample files from the first release lack the column origin_unix_s, so fall back to the time of the first call.
         fallback, zero = self.get(f"measurements.{name}.first_sent") or "nan", self.zero
         columns = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
         for origin, intended, sent, done, error, status in rows(path, *columns):
@@ -170,7 +170,7 @@ class Run:
                 continue
             if not error or status in ("created", "found"):
                 calls.answered.append((at, took))
-            elif kind != "polls" or "not the leader" not in error:  # outage polls write to followers on purpose
+            elif kind != "polls" or "not the leader" not in error:  # polls during a fault write to followers on purpose
                 calls.failed.append((at, took, error))
         return calls
 
@@ -261,7 +261,7 @@ class Run:
             name = str(event.get("step") or phase)
             if phase in PHASES and PHASES[phase].injects_fault:
                 continue
-            # The first release did not journal steps, so a step spans its first to its last event.
+            # Journals from the first release do not mark a step's start and end, so use a step's first and last event.
             if begins or (phase not in marked and name not in running):
                 running[name] = len(spans)
                 beside = phase in PHASES and PHASES[phase].beside == "must"
