@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import HEAR
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.validity import only_timeouts
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
-from ansible_collections.warren.load.plugins.module_utils.phases.invariants import EXCUSED
+from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import default_count
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watched

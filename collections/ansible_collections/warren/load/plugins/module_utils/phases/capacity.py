@@ -30,7 +30,7 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.trial import 
 from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import Vitals
 from ansible_collections.warren.load.plugins.module_utils.units import clock, some
 
-from .invariants import EXCUSED
+from .expected_services import EXCUSED
 from .observing import Observer, foreign, ready_workers
 from .retries import Retries
 

@@ -20,10 +20,15 @@ from .workload import Kind, Workload, workload
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-UPDATING_PHASES = ("scale", "rolling_update")
+OWN_TASKS = "tasks"  # the phase of a step that runs a user's tasks
+UPDATING_PHASES = ("scale", "rolling_update", OWN_TASKS)
 FAULT_PHASES = ("fault_target", "recovery")
 # The journal events for acknowledged creates and deletes that had no effect. ``services`` has the names by id.
 LOST, UNDELETED = "lost", "undeleted"
+# The journal event for a period in which containers may change: from ``since`` to ``until``, or, if that is null, to
+# the end of the next such period or of the run. If ``services`` is not null, only the services with those ids are
+# excused.
+EXCUSED = "excused"
 
 
 @dataclasses.dataclass
@@ -56,6 +61,7 @@ class Expected:
         self.services: dict[str, Service] = {}
         self.updates_began = math.inf
         self.faults = False
+        self.recovered = math.inf  # when the cluster recovered from the latest fault
         self._requested_fields: dict[str, dict[str, object]] = {}
         self._workloads: dict[str, list[tuple[range | None, Workload]]] = {}
         for event in events:
@@ -77,6 +83,8 @@ class Expected:
         elif kind in ("created", "found", "probed") and event["id"]:
             name, resent = event["service"], event.get("attempts") != 1
             self.services[event["id"]] = Service(name, event["id"], self._requested_fields.pop(name, {}), when, resent)
+        elif kind == EXCUSED and phase in FAULT_PHASES:
+            self.recovered = float(event["until"] or math.inf)
         elif kind in (LOST, UNDELETED):
             for service_id in event["services"]:
                 self.services.pop(service_id, None)

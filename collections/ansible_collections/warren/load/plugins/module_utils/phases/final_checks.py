@@ -9,6 +9,7 @@ import time
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
@@ -19,7 +20,7 @@ from .observing import ELECTION, nanoseconds
 from .record_watch import Changes
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Iterable, Mapping
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
@@ -37,7 +38,6 @@ class FinalChecks:
         self._cluster = cluster
         self._reporter = reporter
         self._wanted: Counter[str] = Counter()
-        self._edited: set[str] = set()
         self._replies: ReplySummary | None = None
         self.polled_at = 0.0
 
@@ -47,10 +47,10 @@ class FinalChecks:
         records = [one for one in containers if run_id_of(one.service_name)]
         Changes(self._reporter).take(records, self.polled_at)
         self._wanted = Counter(one.service_id for one in records if one.desired_state == "running")
-        self._edited = {
-            one.id for one in services if nanoseconds(one.updated_at) > nanoseconds(one.created_at) + EDITED_AFTER
-        }
-        listed = {one.id for one in services}
+        listed, unedited = {one.id for one in services}, {one.id: one for one in services if not _is_edited(one)}
+        if edited := listed - unedited.keys():
+            self._reporter.event(invariants.EDITED, ids=sorted(edited))
+        _compare(records, unedited)
         await lost_writes.find(self._cluster, self._reporter, listed, self.polled_at)
         try:
             _name, leader = await self._cluster.leader(max(1.0, min(ELECTION, self._reporter.time_left() / 2)))
@@ -62,5 +62,22 @@ class FinalChecks:
 
     def measurements(self) -> dict[str, object]:
         path, damaged = self._reporter.journal.path, Tally()
-        found = invariants.check(journal.read(path, damaged.of(path.name)), self._wanted, self.polled_at, self._edited)
+        found = invariants.check(journal.read(path, damaged.of(path.name)), self._wanted, self.polled_at)
         return {"invariants": {**found, "unreadable": damaged.rows()}, "replies": self._replies}
+
+
+def _is_edited(service: ServiceRecord) -> bool:
+    # The update may have gone to another leader, whose clock is behind.
+    updated = nanoseconds(service.updated_at)
+    return bool(updated) and abs(updated - nanoseconds(service.created_at)) > EDITED_AFTER
+
+
+def _compare(containers: Iterable[ContainerRecord], services: Mapping[str, ServiceRecord]) -> None:
+    """Count a wrong reply if a wanted container differs from its service in a field that the scheduler copies."""
+    for one in containers:
+        service = services.get(one.service_id)
+        for field in ("image", "env") if service and one.desired_state == "running" else ():
+            if getattr(one, field) != getattr(service, field):
+                defect = f"ListContainers returned container {one.id}, whose {field} is not that of {one.service_name}"
+                call_times.current().add_wrong("ListContainers", defect)
+                return

@@ -7,7 +7,8 @@
 - An acknowledged create or delete takes effect.
 
 Only the run's own actions excuse a change: deleting the service, a rollout, an update of the service by a user's step,
-and the periods that a fault or a capacity search journals as EXCUSED.
+and the periods that a fault or a capacity search journals as EXCUSED. A rollout that converged excuses only the stops
+that it asked for.
 """
 
 from __future__ import annotations
@@ -21,16 +22,12 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .container_ids import EVENT as CAME
 from .container_ids import RECORDS
-from .expected_services import LOST, UNDELETED
+from .expected_services import EXCUSED, LOST, OWN_TASKS, UNDELETED
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
 
-# The journal event for a period in which containers may change: from ``since`` to ``until``, or, if that is null, to
-# the end of the next such period or of the run. If ``services`` is not null, only the services with those ids are
-# excused.
-EXCUSED = "excused"
-OWN_TASKS = "tasks"  # the phase of a step that runs a user's tasks
+EDITED = "edited"  # the journal event with the ``ids`` of the services that were updated since their creation
 MOST_EXAMPLES = 3
 
 
@@ -65,7 +62,7 @@ class _History:
     """The services of a run, and the periods in which their containers may change."""
 
     def __init__(self, events: Iterable[Mapping[str, t.Any]], edited: Collection[str]) -> None:
-        self._edited = edited
+        self._edited = set(edited)
         self._own_tasks_began = math.inf
         self.services: dict[str, _Service] = {}
         self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # service names by id
@@ -92,6 +89,8 @@ class _History:
         elif kind == "delete":
             for service in filter(None, map(self.services.get, event["ids"])):
                 service.deleted = min(service.deleted, when)
+        elif kind == EDITED:
+            self._edited.update(event["ids"])
         elif kind == EXCUSED:
             for service_id in [None] if event["services"] is None else event["services"]:
                 periods, since = self._excused[service_id], float(event["since"])
@@ -115,7 +114,7 @@ class _History:
                 service.came.setdefault(container, at)
                 self._service_of[container] = service
         for container in event.get("ended", ()):
-            if container in self._service_of and container not in self._retired:
+            if container in self._service_of:
                 self._service_of[container].ended.setdefault(container, at)
 
     def _apply_rollout(self, event: Mapping[str, t.Any]) -> None:
@@ -130,10 +129,19 @@ class _History:
         elif kind == "retired":
             self._retired.update(container for ids in event["of"].values() for container in ids)
 
-    def is_excused(self, service_id: str, at: float) -> bool:
-        """Return whether the run itself may have changed the service's containers at that time."""
+    def ended(self, service_id: str) -> int:
+        """Return how many of the service's containers ended although the run did not cause that."""
+        times = self.services[service_id].ended
+        return sum(not self.is_excused(service_id, times[one], stop=True) for one in times.keys() - self._retired)
+
+    def is_excused(self, service_id: str, at: float, *, stop: bool = False) -> bool:
+        """Return whether the run itself may have changed the service's containers at that time.
+
+        For a ``stop``, a rollout counts only if it never converged: it may retire containers after its last poll.
+        """
         service = self.services[service_id]
-        periods = (*service.rollouts, *self._excused[None], *self._excused.get(service_id, ()))
+        rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
+        periods = (*rollouts, *self._excused[None], *self._excused.get(service_id, ()))
         if service_id in self._edited and at >= self._own_tasks_began:
             return True
         return at >= service.deleted or any(since <= at <= until for since, until in periods)
@@ -167,15 +175,12 @@ def check(
     for service_id, service in history.services.items():
         if service_id in history.writes[LOST]:
             continue
-        came, ended = (
-            sum(not history.is_excused(service_id, when) for when in times.values())
-            for times in (service.came, service.ended)
-        )
+        came = sum(not history.is_excused(service_id, when) for when in service.came.values())
         replicas = service.replicas if service.scaled_to is None else service.scaled_to
         surplus = 0 if history.is_excused(service_id, at) else wanted.get(service_id, 0) - replicas
         own = history.drops(service_id)
         drops += own
-        ended = max(ended, sum(change for _at, change in own if change > 0))
+        ended = max(history.ended(service_id), sum(change for _at, change in own if change > 0))
         extra = max(0, came - service.replicas, surplus)
         totals.update(changed=max(ended, extra), ended=ended, extra=extra)
         if ended or extra:

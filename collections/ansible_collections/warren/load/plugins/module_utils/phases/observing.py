@@ -95,7 +95,7 @@ class Observer:
         self._preferred_manager: str | None = None
         self._lists = {"services": ConfirmedList(), "nodes": ConfirmedList()}
         self._lists["containers"] = ConfirmedList(polled=not leader_only)
-        self._lengths: dict[str, int] = {}
+        self._replies: dict[str, bytes] = {}
         self._answered_by: set[str] = set()
         self.looks = 0
         self.time = 0.0
@@ -130,10 +130,13 @@ class Observer:
         A reply that is shorter than the previous one may be incomplete, so the call is repeated and the longer reply
         kept.
         """
-        reply = await self._fetch(method)
-        if len(reply) < self._lengths.get(method, 0):
-            reply = max(await self._fetch(method), reply, key=len)
-        self._lengths[method] = len(reply)
+        before, reply = self._replies.get(method, b""), await self._fetch(method)
+        if len(reply) < len(before) and len(after := await self._fetch(method)) >= len(reply):
+            comparable = method == "ListContainers" and len(self._answered_by) == 1 and len(after) > len(reply)
+            if comparable and _lacks_a_container(before, reply, after):
+                call_times.current().add_wrong(method, f"{method} lacked containers that it listed before and after")
+            reply = after
+        self._replies[method] = reply
         return reply
 
     async def _fetch(self, method: str) -> bytes:
@@ -170,6 +173,16 @@ class Observer:
 
     def _clamp_timeout(self, seconds: float) -> float:
         return max(LEAST, min(seconds, self._time_left()))
+
+
+def _lacks_a_container(*replies: bytes) -> bool:
+    """Return whether the second of three ListContainers replies lacks a container that is wanted in the other two.
+
+    Other records do not count, because a heartbeat can write one back just after the reconciler has deleted it.
+    """
+    before, between, after = (decoded("ListContainers", reply).containers for reply in replies)
+    first, last = ({one.id for one in records if one.desired_state == "running"} for records in (before, after))
+    return bool((first & last) - {one.id for one in between})
 
 
 def ready_workers(nodes: list[NodeRecord]) -> list[str]:

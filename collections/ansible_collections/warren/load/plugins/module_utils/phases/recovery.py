@@ -31,8 +31,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
 )
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .invariants import EXCUSED
+from .expected_services import EXCUSED
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
 from .record_watch import Changes
 from .retries import Retries
@@ -141,6 +142,7 @@ class Sightings:
         self.first_seen: dict[str, float] = {}
         self.absent_at: dict[str, float] = {}  # the time of the last poll before each record appeared
         self.running_at: dict[str, float] = {}  # when each container was first seen running on a ready node
+        self.stopped: set[str] = set()  # the containers that one poll saw wanted, and the next one did not
         self.status: dict[str, str] = {}
         self.changes: list[tuple[float, str, str]] = []  # (time, node, new status) for changes after the first poll
         self.ready: set[str] = set()
@@ -165,6 +167,8 @@ class Sightings:
         self.ready_most = max(self.ready_most, len(self.ready))
         if self.ready:
             self.ready_at = now
+        wanted = {one.id for one in self.records.values() if one.desired_state == "running"}
+        self.stopped |= wanted - {one.id for one in containers if one.desired_state == "running"}
         self.records = {one.id: one for one in containers if run_id_of(one.service_name) == self._run_id}
         self.ever.update(self.records)
         for name in self.running_at.keys() - self.records.keys():
@@ -221,18 +225,26 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over)
         if over.hit:
             until = time.time() if found["settled"] else None
-            period = {"since": over.first_hit - MARKER_DELAY, "until": until, "services": _affected(sightings, over)}
+            affected, on_manager = _affected(sightings, over), over.hit.keys() - sightings.status.keys()
+            # A new or restarted leader schedules before it has applied its log, so even an unchanged Warren may replace
+            # the containers of any service. That is reported, but excused.
+            stopped = {one.service_id for one in sightings.ever.values() if one.id in sightings.stopped}
+            if on_manager and (others := stopped - set(affected)):
+                reporter.problems.append(
+                    f"after the fault on a manager, Warren stopped containers of {many(len(others), 'service')} "
+                    "although none of their workers was seen down"
+                )
+            period = {
+                "since": over.first_hit - MARKER_DELAY,
+                "until": until,
+                "services": None if on_manager else affected,
+            }
             shared.write(reporter.phase, {"event": EXCUSED, **period})
         return found
 
 
-def _affected(sightings: Sightings, over: Over) -> list[str] | None:
-    """Return the ids of the services with a container on a worker that was hit or went down.
-
-    Return None if the fault hit a manager, which can affect every service.
-    """
-    if over.hit.keys() - sightings.status.keys():
-        return None
+def _affected(sightings: Sightings, over: Over) -> list[str]:
+    """Return the ids of the services with a container on a worker that was hit or went down."""
     nodes = {*over.hit, *sightings.down(over.lost)}
     return sorted({one.service_id for one in sightings.ever.values() if one.node_id in nodes})
 

@@ -145,9 +145,15 @@ class ReplyChecks(ReplyTally):
         if any(reply.method == "ListServices" for reply in recording.replies.kept):
             await lost_writes.look(self._cluster, self._reporter)
         expected = Expected(journal.read(self._reporter.journal.path))
+        marks = {name: self._reporter.run_dir / f"{journal.HIT}{name}" for name in self._cluster.managers}
+        hit = {name: mark.stat().st_mtime for name, mark in marks.items() if mark.exists()}
         # After a fault on a manager, any of them may be partitioned or replaying its log, so allow any lag.
-        hit = any((self._reporter.run_dir / f"{journal.HIT}{name}").exists() for name in self._cluster.managers)
-        self.check(recording, expected, math.inf if hit else await self._allowed_lag())
+        # Once the cluster has recovered, that no longer holds for a leader that was not hit itself.
+        if hit and (self._manager in hit or not max(hit.values()) <= expected.recovered <= recording.origin):
+            lag = math.inf
+        else:
+            lag = await self._allowed_lag()
+        self.check(recording, expected, math.inf if hit and lag else lag)
 
     async def _allowed_lag(self) -> float:
         try:

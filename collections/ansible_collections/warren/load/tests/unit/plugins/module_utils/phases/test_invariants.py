@@ -102,3 +102,17 @@ def test_lost_writes_are_counted_once_and_named():
 
 def test_damaged_events_are_skipped():
     assert changes([{"event": "records"}, {"t": 1, "event": "containers", "at": 1, "of": 5}, *REPLACED])[0] == 1
+
+
+@pytest.mark.parametrize(("retired", "converged", "ended"), [([], ["a"], 2), (["1", "2"], ["a"], 0), ([], [], 0)])
+def test_a_finished_rollout_excuses_only_the_stops_that_it_asked_for(retired, converged, ended):
+    events = [
+        *RUNNING,
+        {"t": 5, "event": "rollout", "replicas": {"a": 3}},
+        polled(6, 0, "1", "2"),
+        {"t": 6, "event": "retired", "of": {"a": retired}},
+        came(7, "3", "4", "5"),
+        polled(7, 3),
+        {"t": 8, "event": "rolled-out", "converged": converged},
+    ]
+    assert changes(events, wanted=3)[1] == ended

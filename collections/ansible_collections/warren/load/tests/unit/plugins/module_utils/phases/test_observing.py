@@ -9,9 +9,11 @@ import asyncio
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
 )
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
 
 from .conftest import DoubleClient
@@ -28,3 +30,18 @@ def test_a_list_without_a_message_is_no_answer(cluster):
         asyncio.run(Observer(cluster).services())
     cluster.clients["manager-2"] = DoubleClient(cluster, "manager-2")
     assert asyncio.run(Observer(cluster).services()) == []
+
+
+@pytest.mark.parametrize(
+    ("lists", "desired", "wrong"),
+    [(["ab", "a", "ab"], "running", 1), (["ab", "a", "ac"], "running", 0), (["ab", "a", "ab"], "shutdown", 0)],
+)
+def test_a_raw_reply_that_lacks_a_container_is_wrong(cluster, lists, desired, wrong):
+    def show(looks):
+        cluster.containers = {one: message("Container")(id=one, desired_state=desired) for one in lists[looks - 1]}
+
+    cluster.on_look, observer = show, Observer(cluster)
+    with call_times.recording() as calls:
+        for _poll in range(2):
+            asyncio.run(observer.reply("ListContainers"))
+    assert sum(calls.counts()["ListContainers"]["wrong"].values()) == wrong

@@ -282,3 +282,21 @@ def test_workers_that_send_heartbeats_are_not_waited_for(look, cluster, monkeypa
     look.hit("manager-1")
     look.over(lost=[], silent=True)
     assert look(lambda _looks: beating(cluster, "worker-1", "worker-2")).measurements["settled"]
+
+
+@pytest.mark.parametrize(("status", "findings"), [("ready", 1), ("down", 0)])
+def test_containers_replaced_on_healthy_workers_after_a_fault_on_a_manager_are_a_finding(
+    look, cluster, status, findings
+):
+    look.hit("manager-1", time.time() - 60)
+
+    def story(looks):
+        if looks == 2:
+            cluster.nodes[0].status = status
+        if looks == 4:
+            cluster.nodes[0].status = "ready"
+            next(iter(cluster.containers.values())).desired_state = "shutdown"
+            cluster.add_container(next(iter(cluster.services.values())))
+            look.over(lost=[], silent=False)
+
+    assert sum("containers of 1 service" in text for text in look(story).reporter.problems) == findings

@@ -6,18 +6,20 @@ from __future__ import annotations
 
 import asyncio
 import math
+import os
 import types
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.engine import replies
+from ansible_collections.warren.load.plugins.module_utils.engine import loop, replies
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import create
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import encoded_requests
 from ansible_collections.warren.load.plugins.module_utils.phases.confirmed_lists import ConfirmedList
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import Expected
-from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyTally
+from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyChecks, ReplyTally
 
 from .conftest import RUN_ID
 
@@ -153,3 +155,38 @@ def test_one_wrong_list_does_not_get_into_the_requests(wrong, position):
 
     encoded = asyncio.run(encoded_requests(types.SimpleNamespace(call=read), RUN_ID, {"UpdateService": 1}))
     assert encoded["UpdateService"] == [message("UpdateServiceRequest")(id="s1", replicas=3).SerializeToString()]
+
+
+def test_a_users_step_may_update_a_service():
+    events = [*JOURNAL, {"t": 15, "phase": "tasks", "event": "phase-begins"}]
+    reply = {"services": [SERVICE | {"replicas": 5}]}
+    assert checked("ListServices", {14: reply, 20: reply}, events=events) == ["has a wrong replicas field", ""]
+
+
+@pytest.mark.parametrize(
+    ("hit", "at", "until", "leader", "lag"),
+    [
+        ("manager-2", 10, 20, "manager-1", 0.0),
+        ("manager-2", 10, None, "manager-1", None),
+        ("manager-2", 10, 40, "manager-1", None),
+        ("manager-2", 25, 20, "manager-1", None),
+        ("manager-2", 10, 20, "manager-2", None),
+        ("manager-1", 10, 20, "manager-1", None),
+    ],
+)
+def test_after_recovery_a_leader_that_was_not_hit_may_not_lag(cluster, tmp_path, hit, at, until, leader, lag):
+    cluster.managers["manager-2"] = cluster.clients["manager-2"] = None
+    cluster.leader_name = leader
+    (tmp_path / f"hit-{hit}").touch()
+    os.utime(tmp_path / f"hit-{hit}", (at, at))
+    recording = Recording()
+    recording.origin = 30
+
+    async def main(stop):
+        with Reporter(tmp_path, "recovery", 10, stop) as reporter:
+            reporter.event("excused", since=5, until=until, services=None)
+            checks = ReplyChecks(cluster, "manager-1", reporter)
+            await checks.apply(recording)
+        return checks.summary()
+
+    assert loop.run(main)["lag_allowed"] == lag
