@@ -140,6 +140,7 @@ class Cleanup:
         self.hung = False  # whether the deletes were given up
         self.until = math.inf  # the monotonic time after which no write is sent
         self._late: set[str] = set()
+        self._empty_since = math.inf  # the first poll without a service, which stands in for the last delete
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers(self._deleted)
@@ -222,8 +223,10 @@ class Cleanup:
         # Warren would replace the containers of a claim, so they can be purged only once the claim is released.
         self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
+        if not self.services_left:
+            self._empty_since = min(self._empty_since, time.monotonic())
         for new in self.containers_left.keys() - self.containers.keys():
-            if self.last_delete and time.monotonic() - self.last_delete > LATE_RECORDS:
+            if time.monotonic() - (self.last_delete or self._empty_since) > LATE_RECORDS:
                 self._late.add(new)
             self.containers[new] = Known(
                 new, self.containers_left[new].service_id, self.containers_left[new].service_name

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
+from .await_pace import STANDSTILL
 from .convergence import Target, availability, by_service, time_to_converge
 from .observing import Observer, is_running, most_frequent
 from .record_watch import Changes
@@ -46,6 +47,8 @@ class Rollout:
         self._changes = Changes(reporter)
         self._records: dict[str, list[ContainerRecord]] = {}
         self._polled = self._origin = time.monotonic()
+        self._states: set[tuple[str, str, str]] | None = None
+        self._busy_at = time.monotonic()
         self._resolution = 0.0
         self._request_times: list[float] = []
         self._refused: dict[str, WarrenError] = {}  # by service id
@@ -64,7 +67,7 @@ class Rollout:
             if not waiting:
                 return ours
             text = f"{waiting} of {many(len(ours), 'service')} are not running their desired number of replicas"
-            if reason := self._reporter.stopped():
+            if reason := self._reporter.stopped() or self._standstill():
                 raise ValueError(f"nothing was changed, because {text} and {reason}")
             self._reporter.progress(0, len(ours), "rollouts", f"waiting: {text}")
             await self._pause()
@@ -80,6 +83,7 @@ class Rollout:
             target.start(self._records[target.id])
         self._reporter.event("rollout", replicas={one.id: one.replicas for one in targets})
         self._origin, started, self._resolution = time.monotonic(), time.time(), 0.0
+        self._busy_at = self._origin
         pending = iter(targets)
         sending = asyncio.gather(*(self._send(pending, method, request) for _sender in range(CONCURRENCY)))
         try:
@@ -139,7 +143,9 @@ class Rollout:
                 accepted = [one for one in targets if one.id not in self._refused]
                 ends = [one.converged[1] for one in accepted if one.converged]
                 done = sending.done() and len(ends) == len(accepted)
-                reason = reporter.stopped() or self._retries.gone()
+                if done or not sending.done():
+                    self._busy_at = time.monotonic()
+                reason = reporter.stopped() or self._retries.gone() or self._standstill()
                 waited = time.monotonic() - self._origin - max(ends, default=0.0)
                 over = bool(reason) or (done and (waited > stop_timeout or not any(one.stopping for one in targets)))
                 desired, running, _updated, stopping, _fewest = _totals(targets)
@@ -177,10 +183,22 @@ class Rollout:
         return True
 
     async def _poll(self) -> None:
+        previous, self._states = self._states, None  # after a failed poll, the wait for a change starts over
         records = [one for one in await self._observer.containers() if run_id_of(one.service_name) == self._run_id]
         self._polled = time.monotonic()
         self._changes.take(records, time.time())
         self._records = by_service(records)
+        self._states = {(one.id, one.desired_state, one.actual_state) for one in records}
+        # A pending container may be waiting for its image.
+        if self._states != previous or any(state[1:] == ("running", "pending") for state in self._states):
+            self._busy_at = self._polled
+
+    def _standstill(self) -> str | None:
+        """Return a reason to give up if the containers have stopped changing."""
+        # One pass of the scheduler scans all containers once for each service, which can take minutes.
+        timeout = max(STANDSTILL, 2 * len(self._records) * self._observer.last_time)
+        idle = self._polled - self._busy_at
+        return f"no container has changed for {idle:.0f} s" if idle >= timeout else None
 
     async def _pause(self) -> None:
         await self._reporter.pause(max(self._interval, (POLL_SHARE - 1) * self._observer.last_time))

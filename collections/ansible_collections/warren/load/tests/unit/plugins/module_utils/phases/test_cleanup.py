@@ -10,7 +10,8 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, OutcomeUnknown, Unreachable
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.engine import status
+from ansible_collections.warren.load.plugins.module_utils.engine import loop, status
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
 from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, purge, retries
 
@@ -390,3 +391,24 @@ def test_one_delete_that_hangs_does_not_hold_up_the_others(run_phase, cluster, m
     assert list(cluster.services) == ["s1"]
     assert (ran.measurements["services_left"], ran.measurements["containers_left_behind"]) == (0, 9)
     assert ran.reporter.problems[0].startswith("the deletes were given up with 1 service to go")
+
+
+@pytest.mark.parametrize(("has_service", "extends"), [(False, False), (True, True)])
+def test_late_records_are_no_progress_if_there_is_nothing_to_delete(
+    cluster, tmp_path, monkeypatch, has_service, extends
+):
+    monkeypatch.setattr(purge, "LATE_RECORDS", 0.0)
+    service, extended = cluster.add_service(f"wl-{RUN_ID}-0001"), []
+    if not has_service:
+        cluster.services.clear()
+
+    async def main(stop):
+        with Reporter(tmp_path, "cleanup", 10, stop) as reporter:
+            monkeypatch.setattr(reporter, "extend", lambda: extended.append(True))
+            cleaning = purge.Cleanup(cluster, OPTIONS, reporter)
+            await cleaning.look()
+            cluster.add_container(service).desired_state = "shutdown"
+            await cleaning.look()
+
+    loop.run(main)
+    assert bool(extended) == extends

@@ -13,7 +13,7 @@ import yaml
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
-from ansible_collections.warren.load.plugins.module_utils.phases import rolling_update, scale
+from ansible_collections.warren.load.plugins.module_utils.phases import rolling_update, rollout, scale
 from ansible_collections.warren.load.plugins.module_utils.phases.convergence import (
     Target,
     availability,
@@ -130,3 +130,13 @@ def test_nothing_is_sent_unless_there_is_something_to_measure(cluster, run_phase
     with pytest.raises(ValueError, match="changes no service"):
         run_phase(scale, scale.Options(RUN_ID, "initial"))
     assert cluster.writes == []
+
+
+@pytest.mark.parametrize(("pulling", "gave_up"), [(False, True), (True, False)])
+def test_a_rollout_ends_at_a_standstill(cluster, run_phase, monkeypatch, pulling, gave_up):
+    monkeypatch.setattr(rollout, "STANDSTILL", 0.05)
+    service = cluster.add_service(f"wl-{RUN_ID}-0001", 1)
+    cluster.add_container(service)
+    cluster.on_look = lambda looks: pulling and looks == 2 and cluster.add_container(service, state="pending")
+    ran = run_phase(scale, scale.Options(RUN_ID, "2", interval=0.01), 0.6)
+    assert ("no container has changed" in ran.reporter.ended_early) == gave_up
