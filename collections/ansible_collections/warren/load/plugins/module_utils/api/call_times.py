@@ -15,15 +15,13 @@ import time
 import typing as t
 from collections import Counter, defaultdict
 
-from .errors import NotFound, NotLeader, WarrenError, is_transient
+from .errors import NotFound, NotLeader, WarrenError, from_message, is_transient
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
 BUCKETS = 25  # histogram buckets per factor of e, so each bucket is 4 % wide
 SHORTEST = 1e-3  # shorter calls are recorded as taking this many ms
-# An error message ends with one of these status codes if the call timed out or lost its connection.
-TRANSIENT = ("(DEADLINE_EXCEEDED)", "(UNAVAILABLE)", "(CANCELLED)", "(INTERNAL)")
 MOST_TEXTS = 10  # maximum number of distinct error messages per RPC
 
 
@@ -70,7 +68,8 @@ class CallTimes:
         self._answered[method].update(map(_bucket, times))
         for text, count in errors.items():
             _count(self._failed[method], text, count)
-            if not judged and not text.endswith(TRANSIENT) and text.endswith(")"):
+            error = None if judged else from_message(text)
+            if error and not is_transient(error) and not isinstance(error, NotFound):
                 _count(self._refused[method], text, count)
 
     def add_hung(self, method: str, errors: Mapping[str, int]) -> None:

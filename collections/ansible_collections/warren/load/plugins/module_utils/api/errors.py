@@ -141,6 +141,13 @@ _NEVER_SENT = (
     "dns resolution",
     f"{_RESET} with error code 7",
 )
+# Words in the UNAVAILABLE and INTERNAL errors that gRPC or this collection raises for a broken connection.
+_TRANSPORT = re.compile(
+    r"connect|socket|stream|transport|channel|endpoint|http|tcp|tls|ssl|handshake|goaway|\bping|keepalive|\beof\b|pipe"
+    r"|peer|frame|recvmsg|sendmsg|closed|cancel|timed out|timeout|network|route|resol|nothing answers|no text",
+    re.IGNORECASE,
+)
+_MESSAGE = re.compile(r"(?:\w+: )?(.*) \(([A-Z_]+)\)")
 
 
 def _classify_text(details: str, method: str) -> WarrenError:
@@ -182,6 +189,18 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
         "PERMISSION_DENIED": PermissionDenied,
     }
     return kinds.get(code, Rejected)(details, code, method)
+
+
+def from_message(text: str) -> WarrenError | None:
+    """Return the error whose str() is ``text``, without its method, or None if the text has no gRPC status."""
+    match = _MESSAGE.fullmatch(text)
+    return classify(match[2], match[1]) if match else None
+
+
+def is_from_handler(text: str) -> bool:
+    """Return whether an error message has the status INTERNAL or UNAVAILABLE, but names no transport failure."""
+    error = from_message(text)
+    return error is not None and error.code in ("INTERNAL", "UNAVAILABLE") and not _TRANSPORT.search(error.details)
 
 
 def from_rpc(error: t.Any, method: str = "") -> WarrenError:

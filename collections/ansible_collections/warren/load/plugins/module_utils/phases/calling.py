@@ -204,10 +204,11 @@ class Calls:
         counts = self.closed.most_common()
         return [f"{why} {'once' if times == 1 else f'{times} times'} while calls were made" for why, times in counts]
 
-    def tally(self, *recordings: Recording) -> None:
-        """Add the calls to the run's table of RPCs."""
+    def tally(self, *recordings: Recording, judged: bool = False) -> None:
+        """Add the calls to the run's table of RPCs. For ``judged``, see CallTimes.add_many()."""
         for recording, name in itertools.product(recordings, self.mix):
-            tally(name, recording if len(self.mix) == 1 else recording.only(functools.partial(self._is_call_of, name)))
+            own = recording if len(self.mix) == 1 else recording.only(functools.partial(self._is_call_of, name))
+            tally(name, own, judged=judged)
 
     def _is_call_of(self, name: str, index: int) -> bool:
         return self.plan[index % len(self.plan)] == name

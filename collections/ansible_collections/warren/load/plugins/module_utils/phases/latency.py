@@ -135,7 +135,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     lag = recording.own_lag() if planned else []
     reporter.audit = {"generator": audit.report(lag, options.shares_host_with, short)}
     sender.conclude()
-    calls.tally(warmed, recording)
+    calls.tally(warmed)
+    calls.tally(recording, judged=True)
     await calls.settle(reporter, warmed, recording)
     found = {
         **mix_facts(calls),

@@ -243,7 +243,7 @@ def _measurements(
     until = max(recording.sent, default=0.0)
     parts = {stream: recording.only(lambda index, n=n: index % width == n) for n, stream in enumerate(streams)}  # type: ignore[misc]
     for (_name, method), part in parts.items():
-        tally(method, part)
+        tally(method, part, judged=method == WRITE)
     poll_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
     acknowledged = [
         (done, name) for (name, method), part in parts.items() if method == WRITE for done in _success_times(part)

@@ -11,7 +11,14 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError, is_transient
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    NoLeader,
+    NotFound,
+    NotLeader,
+    WarrenError,
+    is_transient,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 
 from .observing import is_running
@@ -31,7 +38,8 @@ if t.TYPE_CHECKING:
 
 ROUNDS = 3
 TIMEOUT = 5.0  # seconds for one call
-ATTEMPTS = 2  # an RPC is not called again after this many timeouts or lost connections in a row
+CONTROL_TIMEOUT = 1.0  # seconds for a call that shows that the manager is responsive
+ATTEMPTS = 2  # a read is not called again after this many timeouts or lost connections in a row
 MOST_SILENT = 3  # stop after this many such RPCs in a row, because the manager is then overloaded
 ABSENT = "wl-no-such-name"
 _LISTS = ("GetClusterInfo", "ListNodes", "ListSecrets", "ListVolumes", "ListIngresses", "ListTLSCertificates")
@@ -46,6 +54,8 @@ _LIST_OF = {
     "GetVolumeByName": "ListVolumes",
     "GetIngress": "ListIngresses",
 }
+# The control call for each read, if not ListNodes. A read of one record has its whole list as the control.
+_CONTROL_OF = {**_LIST_OF, "ListNodes": "GetClusterInfo", "GetClusterInfo": "GetClusterInfo"}
 # The fields that can change and change back between two lists.
 _VOLATILE = frozenset({"desired_state", "actual_state", "runtime_container_id", "error", "status", "last_heartbeat"})
 
@@ -71,17 +81,21 @@ async def check(
         "ListContainers": [one for one in containers if is_running(one)] or containers,
     }
     answered, checked, in_a_row, defects = 0, 0, 0, []
-    silent: set[str] = set()
-    for read in (one for one in _reads(lists) if leader.dialect.supports(one.method) and one.method not in silent):
+    silent: set[tuple[str, str]] = set()
+    for read in _reads(lists):
+        if not leader.dialect.supports(read.method) or (read.method, read.key) in silent:
+            continue
         if reporter.stopped() or in_a_row == MOST_SILENT:
+            reason = reporter.stopped() or f"the leader did not answer {MOST_SILENT} of them in a row"
+            reporter.problems.append(f"not all read RPCs were checked, because {reason}")
             break
         try:
-            records = await _call(leader, read)
+            records = await _call_or_count_as_hung(leader, read)
             answered, in_a_row = answered + 1, 0
             defect = await _defect(leader, read, records)
         except WarrenError as error:
             if is_transient(error):
-                silent.add(read.method)
+                silent.add((read.method, read.key))
                 in_a_row += 1
             continue
         checked += 1
@@ -113,6 +127,30 @@ def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
             if records := lists.get(_LIST_OF[method]):
                 listed = _fields(records[turn * (len(records) - 1) // (ROUNDS - 1)])
                 yield from (_Read(method, key, listed) for key in keys if key in listed)
+
+
+async def _call_or_count_as_hung(leader: Client, read: _Read) -> Sequence[object] | None:
+    """Call like _call(). The read hangs if it fails once more, between two control calls that are answered."""
+    try:
+        return await _call(leader, read)
+    except WarrenError as error:
+        if not (is_transient(error) and await _is_responsive(leader, read)):
+            raise
+    try:
+        return await _call(leader, read, 1)
+    except WarrenError as error:
+        if is_transient(error) and not isinstance(error, (NoLeader, NotLeader)) and await _is_responsive(leader, read):
+            call_times.current().add_hung(read.method, {str(error): 1})
+        raise
+
+
+async def _is_responsive(leader: Client, read: _Read) -> bool:
+    control = _CONTROL_OF.get(read.method, "ListNodes")
+    try:
+        await leader.call(control, message(METHODS[control].request)(), CONTROL_TIMEOUT)
+    except WarrenError:
+        return False
+    return True
 
 
 async def _call(leader: Client, read: _Read, attempts: int = ATTEMPTS) -> Sequence[object] | None:

@@ -375,7 +375,8 @@ class _ThroughputTest:
             reporter.problems.append(f"{missing_load}: {GAVE_UP}")
         reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with, missing_load)}
         reporter.problems += calls.closings()
-        calls.tally(warmed, recording)
+        calls.tally(warmed)
+        calls.tally(recording, judged=True)
         await calls.settle(reporter, warmed, recording)
         self.profile_if_slow = functools.partial(
             profile_if_slow, self._client, calls, recording, rate, probes, probed, options, reporter

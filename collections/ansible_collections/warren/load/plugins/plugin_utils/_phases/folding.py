@@ -34,6 +34,7 @@ class Observations:
     workers: Sequence[str] = ()  # the hosts that run containers
     has_hollow_workers: bool = False
     fault_target: str = ""
+    foreign: bool = False  # whether somebody else started the cluster
     managers: int = 0  # the number of managers in the inventory or the sandbox
     capture_errors: Sequence[str] = ()  # why requests for profiles did not reach the samplers
 

@@ -45,5 +45,11 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         # The run's claim (its lock on the cluster) needs releasing only if no cleanup did so and the cluster stays up.
         stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
         if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
-            state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": RELEASE_DEADLINE})
+            # With `keep`, this call also makes the final checks, without which the run cannot pass.
+            checking = state.plan and settings["keep"]
+            deadline = run.cleanup_deadline if checking else RELEASE_DEADLINE
+            state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})
+            if checking and state.release.get("failed"):
+                with run.phase("cleanup"):
+                    required(state.release)
     return state.cleanup

@@ -63,10 +63,12 @@ def fold(
         measurements |= phase.fold(folding)
     if seen.resources:
         measurements["resources"] = peaks.located(tree_at(measurements, "resources"), measurements)
+    # A foreign cluster may be behind a proxy, whose errors cannot be told from Warren's.
+    disturbed = seen.foreign or seen.fault_target or "capacity" in results or value_at(seen.resources, "ended")
     found = {
         "cost": _cost(folding),
         "hollow": {name: value for name, value in seen.hollow.items() if name != "rpcs"},
-        "rpcs": rpcs.measured(records.values(), seen.hollow, faults=bool(seen.fault_target)),
+        "rpcs": rpcs.measured(records.values(), seen.hollow, faults=bool(seen.fault_target), strict=not disturbed),
         "invariants": invariants.measured(records.values(), measurements),
         "replies": replies.measured(records.values()),
         "published": published_targets.measured(measurements),

@@ -119,6 +119,7 @@ class Outcome:
             workers=run.settings["container_hosts"],
             has_hollow_workers="hollow" in run.marks,
             fault_target=run.fault["role"] if run.fault else "",
+            foreign=not run.settings["ours"],
             managers=len(run.settings["managers"]),
             capture_errors=list(state.capture_errors.values()),
         )
@@ -159,6 +160,7 @@ class Outcome:
             *self._state.preflight.get("findings", []),
             self.variables.get("load_lock", {}).get("note"),
             *self.folded["problems"],
+            *self.records.get(RELEASE, {}).get("problems", []),
             self._state.profiles.get("msg"),
             *self.fault_notes,
         ]

@@ -10,6 +10,7 @@ from collections import Counter
 from collections.abc import Iterable
 
 from ansible_collections.warren.load.plugins.module_utils.api.call_times import milliseconds
+from ansible_collections.warren.load.plugins.module_utils.api.errors import is_from_handler
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import nearest_rank
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import PERCENTILES, supports
@@ -18,7 +19,6 @@ from .measurement import counts_at, tree_at
 from .model import Measurements
 
 GENERATOR, WORKERS = "generator", "hollow workers"
-FEWEST_SILENT = 2  # a read RPC counts as broken if it was called at least this often and never answered
 
 
 class RpcRow(t.TypedDict):
@@ -36,9 +36,15 @@ class RpcRow(t.TypedDict):
     max: float | None
 
 
-def measured(records: Iterable[object], hollow: Measurements, *, faults: bool = False) -> Measurements:
-    """Return a row for each RPC and caller, and the number of refused calls. Return {} if no call was counted."""
-    rows = [*_rows(GENERATOR, [tree_at(one, "rpcs") for one in records]), *_rows(WORKERS, [tree_at(hollow, "rpcs")])]
+def measured(
+    records: Iterable[object], hollow: Measurements, *, faults: bool = False, strict: bool = False
+) -> Measurements:
+    """Return a row for each RPC and caller, and the number of refused calls. Return {} if no call was counted.
+
+    With ``strict``, the statuses INTERNAL and UNAVAILABLE are refusals too, unless they report a transport failure.
+    """
+    callers = {GENERATOR: [tree_at(one, "rpcs") for one in records], WORKERS: [tree_at(hollow, "rpcs")]}
+    rows = [row for caller, tables in callers.items() for row in _rows(caller, tables, strict=strict)]
     for row in rows:
         # Do not count refused creates here: another objective covers them, except in a run with faults.
         if row["method"] == "CreateService" and not faults:
@@ -50,7 +56,7 @@ def measured(records: Iterable[object], hollow: Measurements, *, faults: bool = 
     return {"rows": rows, "refused": refused} if rows else {}
 
 
-def _rows(caller: str, tables: list[Measurements]) -> Iterable[RpcRow]:
+def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[RpcRow]:
     for method in sorted({name for table in tables for name in table if name in METHODS}):
         answered, failed, refused = (
             sum((Counter(counts_at(table, f"{method}.{key}")) for table in tables), Counter[str]())
@@ -59,14 +65,15 @@ def _rows(caller: str, tables: list[Measurements]) -> Iterable[RpcRow]:
         count, write = answered.total(), METHODS[method].write
         if not count + failed.total():
             continue
-        silent = not count and not write and failed.total() >= FEWEST_SILENT
+        if strict:
+            refused |= Counter({text: times for text, times in failed.items() if is_from_handler(text)})
         yield {
             "method": method,
             "caller": caller,
             "write": write,
             "calls": count + failed.total(),
             "failed": failed.total(),
-            "refused": failed.total() if silent else refused.total(),
+            "refused": refused.total(),
             "errors": dict([*refused.most_common(), *failed.most_common()]),
             "p50": _quantile(answered, PERCENTILES["p50"]),
             "p99": _quantile(answered, PERCENTILES["p99"]) if supports(count, PERCENTILES["p99"]) else None,

@@ -11,10 +11,12 @@ import types
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound
+from ansible_collections.warren.load.plugins.module_utils.api.errors import DeadlineExceeded, NotFound, NotLeader
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 from ansible_collections.warren.load.plugins.module_utils.phases import read_checks
+from ansible_collections.warren.load.plugins.plugin_utils.results import rpcs
 
 RUNNING = {"desired_state": "running", "actual_state": "running", "runtime_container_id": "r1"}
 
@@ -25,7 +27,7 @@ class Leader:
     dialect = Dialect.CONTAINERS
 
     def __init__(self, change=lambda *_call: None, tick=lambda _records: None):
-        self.change, self.tick = change, tick
+        self.change, self.tick, self.problems = change, tick, []
         self.records = {
             "Service": [message("Service")(id="s1", name="web", replicas=1, mode="replicated", env={"KEY": "private"})],
             "Container": [message("Container")(id="c1", service_id="s1", node_id="n1", **RUNNING)],
@@ -48,9 +50,9 @@ class Leader:
             raise NotFound("not found")
         return reply(**{reply.DESCRIPTOR.fields[0].name: found if method.startswith("List") else found[0]})
 
-    def check(self):
+    def check(self, stopped=None):
         listed = copy.deepcopy(self.records)
-        reporter = types.SimpleNamespace(stopped=lambda: None)
+        reporter = types.SimpleNamespace(stopped=lambda: stopped, problems=self.problems)
         return asyncio.run(read_checks.check(self, reporter, listed["Service"][-1:], listed["Container"]))
 
 
@@ -104,3 +106,37 @@ def test_services_may_share_a_name():
     leader = Leader()
     leader.records["Service"].append(message("Service")(id="s2", name="web"))
     assert leader.check()["wrong"] == 0
+
+
+def refused(fails, error=DeadlineExceeded):
+    """Return the refused calls of a leader whose calls end in ``error`` if ``fails(method, request, number)``."""
+    leader, numbers = Leader(), itertools.count()
+    answer = leader.call
+
+    async def call(method, request, timeout):
+        with call_times.timing(method):
+            if fails(method, request, next(numbers)):
+                raise error("late", "DEADLINE_EXCEEDED", method)
+            return await answer(method, request, timeout)
+
+    leader.call = call
+    with call_times.recording() as calls:
+        leader.check()
+    return {row["method"] for row in rpcs.measured([{"rpcs": calls.counts()}], {})["rows"] if row["refused"]}
+
+
+@pytest.mark.parametrize("calls", [2, 3, 100])
+def test_a_stall_of_the_manager_is_no_hung_call(calls):
+    assert not refused(lambda _method, _request, number: 2 <= number < 2 + calls)
+
+
+def test_a_read_hangs_if_other_calls_are_answered():
+    assert refused(lambda method, *_rest: method == "ListSecrets") == {"ListSecrets"}
+    assert refused(lambda method, request, _number: method == "GetService" and request.name) == {"GetService"}
+    assert not refused(lambda method, *_rest: method == "ListSecrets", NotLeader)
+
+
+def test_reads_that_were_left_out_are_reported():
+    leader = Leader()
+    leader.check(stopped="the deadline has passed")
+    assert leader.problems == ["not all read RPCs were checked, because the deadline has passed"]

@@ -11,7 +11,8 @@ from collections import Counter
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
+from ansible_collections.warren.load.plugins.module_utils.api import call_times
+from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected, Unreachable
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.phases import throughput
 
@@ -181,3 +182,17 @@ def test_planned_calls_stop_once_the_outcome_is_certain(run_phase, monkeypatch):
     assert ran.measurements["planned"]["unsent"] > 0
     assert "to send all calls anyway, set warren_load_give_up=false" in ran.reporter.problems[0]
     assert ran.reporter.ended_early is None
+
+
+def test_refusals_in_a_closed_loop_are_counted(run_phase, cluster, monkeypatch):
+    answer, error = cluster.answer, Rejected("busy", "RESOURCE_EXHAUSTED")
+
+    def refuse_some(method):
+        if len(cluster.measured) in range(20, 30):
+            raise error
+        return answer(method)
+
+    monkeypatch.setattr(cluster, "answer", refuse_some)
+    with call_times.recording() as calls:
+        run_phase(throughput, options())
+    assert calls.counts()["ListServices"]["refused"] == {str(error): 10}

@@ -10,6 +10,7 @@ import json
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run import conclude, steps, watch
+from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
 
 MODULES = "steps: [{phase: create}, {phase: await}, {phase: audit_writes}]"
@@ -269,3 +270,15 @@ def test_who_is_told_that_the_load_begins(run, workers, told):
     hosts += [{"host": f"worker-{number}", "managers": False} for number in range(workers)]
     found = watch.profilers_to_signal(run("load", {"cluster": {"profilers": hosts}}, profile=True))
     assert [each["host"] for each in found] == told
+
+
+def test_a_failed_check_of_kept_services_breaks_the_run(run):
+    tasks = Tasks(run(MODULES, keep=True))
+    tasks.host.answers["cleanup"] = failure("No leader.")
+    assert tasks.load_test().broken == {"cleanup": "No leader."}
+
+
+def test_the_problems_of_the_check_of_kept_services_are_reported(run):
+    tasks = Tasks(run(MODULES, keep=True))
+    tasks.host.answers["cleanup"] = {"measurements": {}, "problems": ["not checked"]}
+    assert "not checked" in Outcome(tasks.load_test()).findings
