@@ -5,7 +5,7 @@
 """What 1000 hollow nodes and 100 000 containers cost, and how that grows from a tenth of the containers.
 
 It runs load-custom.yml on the sandbox twice, with services of 10 containers. The simulator has one manager, ideal costs
-and the repair `placement`; the records of deleted services stay, as in Warren, so the cleanup has to purge them all.
+and the repair `placement`. The sandbox is wiped at the end, so the cleanup does not purge container records.
 The verdicts are about the simulator and do not count. Figures to hold:
 
 - all containers run, nothing is left, and the playbook ends within 30 min;

@@ -121,6 +121,7 @@ class HollowWorker:
         self.node_id = node_id
         self.behaviour = behaviour
         self.held: dict[str, Held] = {}
+        self.states: Counter[str] = Counter()  # the number of held containers in each state
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
         self._leaks_shutdowns = "leaked-shutdown" in behaviour.defects
@@ -128,6 +129,7 @@ class HollowWorker:
         self._last_reply: bytes | None = None
         self._empty_beat = Beat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
         self._full_beat: Beat | None = None  # cached, because encoding thousands of states costs more than sending them
+        self._acknowledged: Beat | None = None
 
     def observe(self, reply: bytes, now: float) -> None:
         """Apply an encoded ListContainersResponse: start, stop and forget containers to match the manager's records."""
@@ -181,11 +183,15 @@ class HollowWorker:
         return FAILED if self._random.random() < self.behaviour.fail_fraction else RUNNING
 
     def _hold(self, container_id: str, held: Held) -> None:
+        if before := self.held.get(container_id):
+            self.states[before.state] -= 1
+        self.states[held.state] += 1
         self.held[container_id] = held
         self._full_beat = None
 
     def _forget(self, container_id: str) -> None:
-        self.held.pop(container_id, None)
+        if before := self.held.pop(container_id, None):
+            self.states[before.state] -= 1
         self._full_beat = None
         # The manager may have silently dropped the last status, so make the next poll recheck every record.
         self._last_reply = None
@@ -223,6 +229,9 @@ class HollowWorker:
 
     def acknowledged(self, beat: Beat) -> None:
         """Mark the states in an acknowledged heartbeat as reported, and forget the containers reported as stopped."""
+        if beat is self._acknowledged:  # the cached heartbeat was sent again, so no state has changed
+            return
+        self._acknowledged = beat
         for container_id, state in beat.states.items():
             held = self.held.get(container_id)
             if held is None or held.state != state:
@@ -503,10 +512,7 @@ class Fleet:
 
     def stats(self) -> dict[str, t.Any]:
         """Return the contents of the stats file: counters since startup, Unix time, CPU seconds and memory in bytes."""
-        states: dict[str, int] = {}
-        for worker in self.workers:
-            for held in worker.held.values():
-                states[held.state] = states.get(held.state, 0) + 1
+        states = dict(sum((worker.states for worker in self.workers), Counter[str]()))
         return {
             "time": time.time(),
             "pid": os.getpid(),
