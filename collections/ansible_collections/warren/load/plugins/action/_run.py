@@ -36,7 +36,7 @@ SLEEP = 1.0  # seconds between checks that ansible-playbook is still running
 
 
 class ActionModule(ProgressAction):
-    """Runs one stage of a load test, and gives the stage access to Ansible through the interface _run.host.Host."""
+    """Runs one stage of a load test, and lets the stage run modules and use Ansible's other services."""
 
     relays_captures = True
 

@@ -13,4 +13,5 @@ class ActionModule(ProgressAction):
     phase = "cleanup"
     runs_in_check_mode = True
     deadline_moves = True
-    takes_lease_back = True  # run even if the work folder's lease was revoked, because every cleanup reuses the folder
+    # All cleanups share one work folder, so run even if an earlier cleanup's permission to use it (lease) was revoked.
+    takes_lease_back = True

@@ -62,7 +62,7 @@ class ActionModule(ControllerAction):
         return {**result, "refused": reason[:LONGEST].rstrip(".: ")}
 
     def _run_command(self) -> dict[str, object]:
-        """Run COMMAND, and retry on a prompt timeout: the first sudo on a slow host may outlast Ansible's wait."""
+        """Run the command that finds the host's folders. Retry if sudo times out, as it may on a slow host."""
         # Send the command the way modules are sent: sudo may require a terminal, and pipelining provides none.
         piped = ansible_compat.pipelines(self)
         command, data = ("/bin/sh", COMMAND.encode()) if piped else (COMMAND, None)

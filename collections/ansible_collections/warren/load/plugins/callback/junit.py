@@ -309,7 +309,7 @@ class CallbackModule(CallbackBase):
     def _record_stage(self, result: t.Any, failure: str = "") -> bool:
         """Record the phases that a stage of role load has logged. Return whether one of them explains ``failure``."""
         state, stage = State(), result.task.args.get("stage")
-        # Steps can run at the same time, so the new logs may also be those of other tasks.
+        # Steps can run at the same time, so a newly logged phase may belong to another task.
         failed = result.result.get("phase") if failure else None
         for phase, log in state.phases.items():
             if self._logged.get(phase) == log:

@@ -97,7 +97,7 @@ SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "pre
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Matches the warning that Ansible prints for every host unless `interpreter_python = auto_silent` is set.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
-SIGNS = (3.0, 10.0, 30.0)  # a task is reported as still running after these seconds, then once a minute
+SIGNS = (3.0, 10.0, 30.0)  # task ages in seconds at which "still running" is printed; after that, once a minute
 FEW = 3  # maximum hosts to list by name; beyond this, only the count is shown
 # Result keys to hide when a task fails: Ansible's bookkeeping, and data that our tasks pass to each other.
 BESIDE = (

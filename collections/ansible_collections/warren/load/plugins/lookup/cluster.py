@@ -42,7 +42,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-# The settings are cached by host: Ansible forks a worker for each task and host, and they cannot change within a task.
+# Caching the settings by host is safe: Ansible forks a worker for each task, and settings do not change within one.
 _cache: dict[str, Settings] = {}
 
 

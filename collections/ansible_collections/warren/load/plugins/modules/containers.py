@@ -224,7 +224,7 @@ def main() -> None:
     except containerd.ContainerdError as error:
         if image:
             module.fail_json(msg=f"The image {image} cannot be pulled: {error}.")
-        # Containers keep running while containerd is down, so count their shims.
+        # Containers keep running while containerd is down, so count their shim processes instead.
         left = len(containers.shims(set(module.params["ids"])))
         counts = {"running": left, "stopped": 0, "left": left, "orphans": {}, "orphans_left": 0}
         module.exit_json(changed=False, silent=str(error), **counts)

@@ -108,7 +108,7 @@ def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
 
 
 def _put_in_user_folder(dest: str, content: bytes, check_mode: bool) -> bool:
-    """Like put(), but write one file to a user's existing folder, without marking it as ours. Raises OSError."""
+    """Write a file to a user's existing folder, with no marker file, and return whether it changed. Raises OSError."""
     if os.path.isfile(dest) and not os.path.islink(dest) and os.stat(dest).st_uid == os.geteuid():
         with open(dest, "rb") as stream:
             if stream.read() == content:

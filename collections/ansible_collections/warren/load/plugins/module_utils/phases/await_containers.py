@@ -40,8 +40,8 @@ LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's durat
 DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
 HOPELESS = 60.0  # seconds without a ready worker before giving up; Warren takes 40 s to mark a worker down
-CLOCKS = 5.0  # seconds by which a duration may exceed the total wait, to allow for clock skew
-ATTEMPTS = 3  # give up after this many failed attempts per container
+CLOCKS = 5.0  # seconds by which a container's measured time may exceed the whole wait, to allow for clock skew
+ATTEMPTS = 3  # stop waiting once every service has had this many failed containers per replica
 COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
     *("created_unix_s", "not_running_unix_s", "running_unix_s"),
@@ -49,7 +49,7 @@ COLUMNS = (
 
 
 class _Scheduler(t.TypedDict):
-    """The scheduler's ticks, and how fast it placed the containers."""
+    """Measurements of Warren's scheduler: its periodic passes (ticks), and how fast it placed the containers."""
 
     ticks: int
     largest: int
@@ -184,7 +184,7 @@ class _ContainerTracker:
 
     @property
     def pulling(self) -> int:
-        """The number of containers that wait on a node where no container of their image has run or ended yet."""
+        """The number of waiting containers whose node may still be pulling their image, as it has not run there."""
         wanted = (one for one in self.records.values() if one.desired_state == "running")
         return sum((one.node_id, one.image) not in self._pulled for one in wanted)
 
@@ -293,7 +293,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     rows = _tick_rows(wanted, stamps, sightings)
     scheduler = _scheduler_summary(wanted, stamps, sightings)
     creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
-    # If the rate-limited creates took half of the scheduler's time or more, the rate limit determined its speed.
+    # If rate-limited creates took at least half as long as scheduling, the scheduling rate only reflects that limit.
     if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:
         scheduler["rate"]["capped"] = CAP
     sentences = []

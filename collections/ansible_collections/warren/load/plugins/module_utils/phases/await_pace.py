@@ -14,28 +14,33 @@ from ansible_collections.warren.load.plugins.module_utils.engine.reporter import
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-STANDSTILL = 90.0  # seconds without a placement before giving up: three times the critical scheduler latency
-STALL = 20.0  # seconds without progress before asking for profiles
-LATE = 60.0  # seconds over which the pace is measured before asking for profiles
-HOPELESS = 120.0  # seconds over which the pace is measured before giving up
-MARGIN = 1.5  # the pace is too slow if the rest would take this multiple of the time left
+# Give up if no container is placed for this many seconds (three times the scheduler's critical latency).
+STANDSTILL = 90.0
+STALL = 20.0  # seconds without container progress before Warren is profiled
+LATE = 60.0  # profile Warren if containers have started too slowly over this many seconds
+HOPELESS = 120.0  # give up if containers have started too slowly over this many seconds
+MARGIN = 1.5  # progress is too slow if the remaining containers would need this multiple of the time left
 CAPTURE_INTERVAL = 45.0  # seconds between requests for profiles
 MOST_CAPTURES = 3
 
 
 class Pace:
-    """Follows the polls of a wait for ``expected`` containers, and asks for profiles while it is in trouble."""
+    """Tracks progress towards ``expected`` running containers, and has Warren profiled if progress is too slow."""
 
     def __init__(self, expected: int, reporter: Reporter) -> None:
         self._expected, self._reporter = expected, reporter
-        # The time of each poll, and the highest sum of placed and running containers so far: restarts are no progress.
+        # Each entry is a poll's time and the highest sum of placed and running containers so far.
+        # Keeping the highest sum means that a restarted container does not count as progress.
         self._polls: list[tuple[float, int]] = []
         self._captures: list[float] = []
         self._most_placed = 0
         self._began = self._busy_at = self._pulling_at = time.monotonic()
 
     def reason_to_give_up(self, running: int, placed: int, pulling: int) -> str | None:
-        """Record a poll, and return a reason to give up, or None. ``pulling`` containers may lack their image."""
+        """Record a poll's container counts, and return a reason to stop waiting, or None.
+
+        ``pulling`` is the number of containers whose node may still be pulling their image.
+        """
         now = time.monotonic()
         done = min(running, self._expected) + min(placed, self._expected)
         self._polls.append((now, max(done, self._polls[-1][1]) if self._polls else done))
@@ -60,7 +65,7 @@ class Pace:
         return None
 
     async def wait_for_capture(self) -> None:
-        """Wait until the last capture has ended, so that it does not overlap the calls that are timed next."""
+        """Wait until Warren is no longer being profiled, so that profiling does not slow the next timed calls."""
         if self._captures:
             await self._reporter.pause(max(0.0, self._captures[-1] + CAPTURE_LEAD + CAPTURE_SECONDS - time.monotonic()))
 
@@ -71,7 +76,10 @@ class Pace:
             self._reporter.request_capture("containers")
 
     def _time_needed(self, window: float) -> float:
-        """Return the seconds that the rest takes at the pace of the last ``window`` seconds, or 0 if unknown."""
+        """Estimate the seconds until all containers run, at the pace of the last ``window`` seconds.
+
+        The result is 0 if the polls do not yet cover ``window`` seconds.
+        """
         now, done = self._polls[-1]
         earlier = next((poll for poll in reversed(self._polls) if now - poll[0] >= window), None)
         if earlier is None:

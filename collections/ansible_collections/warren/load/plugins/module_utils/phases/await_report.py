@@ -56,7 +56,7 @@ class SchedulerTicks(t.TypedDict):
 
 
 def tick_length(seconds: float) -> float:
-    """Return the seconds per timeline row: the smallest multiple of ROW that fits ``seconds`` in MOST_TICKS rows."""
+    """Return the seconds per timeline row: the default, or the smallest multiple that keeps the table short enough."""
     return ROW * max(1, math.ceil(seconds / ROW / MOST_TICKS))
 
 
@@ -86,12 +86,13 @@ def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], runni
 def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[float]) -> SchedulerTicks:
     """Group container placements into scheduler ticks, and return ``{count, largest, placing, rows}``.
 
-    ``placed`` has a (time, service id, node) per container, and ``running`` is as for ticks(). The scheduler visits
-    services in id order, so a new tick starts when that order restarts, or after a pause.
+    ``placed`` has a (time, service id, node) per container, and ``running`` the time at which each was first seen
+    running. The scheduler visits services in id order, so a new tick starts when that order restarts, or after a pause.
 
-    ``rows`` describes the first MOST_TICKS ticks as ``{t, duration, containers, services, nodes, running}``. ``t`` is
-    the tick's start in seconds since the first create, ``nodes`` counts its containers per node, and ``running`` is the
-    total at its end. ``placing`` is the mean time in seconds from the start of a tick to a container's placement.
+    ``rows`` describes the earliest ticks, up to a fixed number, as ``{t, duration, containers, services, nodes,
+    running}``. ``t`` is the tick's start in seconds since the first create, ``nodes`` counts its containers per node,
+    and ``running`` is the total at its end. ``placing`` is the mean time in seconds from the start of a tick to a
+    container's placement.
     """
     groups: list[list[tuple[float, str, str]]] = []
     for one in sorted(placed, key=lambda each: each[0]):

@@ -36,7 +36,7 @@ async def calibrate(
 ) -> dict[str, t.Any] | None:
     """Call the null server for ``seconds`` and return the timings, or None if ``seconds`` is 0 or calibration fails.
 
-    The calls use the run's arrival pattern. The rate is clamped to RATES, and ``reply_bytes`` is capped at MOST_BYTES.
+    The calls use the run's arrival pattern. ``rate`` and ``reply_bytes`` are clamped to fixed limits.
     """
     if not seconds:
         return None

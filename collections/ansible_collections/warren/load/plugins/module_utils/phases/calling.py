@@ -45,10 +45,10 @@ if t.TYPE_CHECKING:
 LEADER_PATIENCE = 15.0  # seconds to wait for a leader to be found
 LATE = 1.0  # seconds by which sending may overrun the schedule (plus 5 %) before a shortfall is reported
 HOPELESS = 0.2  # once this fraction of the planned calls has failed or gone unanswered, p95 and p99 cannot pass
-TOLERANCE = 0.98  # fraction of the required measuring time that is enough, because call rates are rounded
+TOLERANCE = 0.98  # a measurement may be as short as this fraction of the required time, because call rates are rounded
 COLUMNS = (*engine.COLUMNS, "method")
 _BREAKDOWN_KEYS = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
-# TAIL is the fraction of calls that count as the slowest. It includes the calls that set the lower bound of p99.
+# TAIL is the fraction of calls that count as the slowest, large enough to cover p99's confidence interval.
 # TAIL_SPANS is the maximum number of periods with slow calls that slow_spans() returns.
 TAIL, TAIL_SPANS = 0.02, 30
 SLOWEST = 10  # number of slowest calls that are listed in the results
@@ -75,7 +75,7 @@ class SlowCall(t.TypedDict):
 
 @dataclasses.dataclass(frozen=True)
 class CallOptions:
-    """The options of the ``calls`` doc fragment: which methods to call, on what schedule, and on which manager.
+    """The options shared by the modules that time calls: which methods to call, on what schedule, and on which manager.
 
     Times are in seconds. ``window`` is the shortest measurement that covers all of the server's periodic work, and
     ``clock_factor`` is the speed-up of its timers. Measuring starts after ``calibration`` seconds of calls to a null
@@ -205,7 +205,7 @@ class Calls:
         return [f"{why} {'once' if times == 1 else f'{times} times'} while calls were made" for why, times in counts]
 
     def tally(self, *recordings: Recording, judged: bool = False) -> None:
-        """Add the calls to the run's table of RPCs. For ``judged``, see CallTimes.add_many()."""
+        """Add the calls to the run's per-RPC statistics. ``judged`` means that an objective covers their errors."""
         for recording, name in itertools.product(recordings, self.mix):
             own = recording if len(self.mix) == 1 else recording.only(functools.partial(self._is_call_of, name))
             tally(name, own, judged=judged)
@@ -264,7 +264,7 @@ class Calls:
 
 
 def tally(method: str, recording: Recording, *, judged: bool = True) -> None:
-    """Add the timed calls of one RPC to the run's table of RPCs. For ``judged``, see CallTimes.add_many()."""
+    """Add one RPC's calls to the run's statistics. ``judged`` means that an objective covers their errors."""
     call_times.current().add_many(method, recording.answered().service_time(), recording.failures(), judged=judged)
 
 
@@ -317,7 +317,7 @@ def slow_spans(recording: Recording) -> list[SlowSpan]:
 
 
 def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[SlowCall]:
-    """Return the SLOWEST calls with the longest response times. ``method`` maps a call's index to its method name."""
+    """Return the few calls with the longest response times. ``method`` maps a call's index to its method name."""
     columns = (recording.index, recording.intended, recording.done, recording.outcome)
     found = heapq.nlargest(SLOWEST, zip(*columns, strict=True), key=lambda call: call[2] - call[1])
     return [
@@ -370,7 +370,7 @@ def totals(
     replied, errors = recording.answered(), Counter(recording.failures())
     answered = len(replied)
     withheld = max(0, calls - len(recording) - len(recording.unanswered))
-    # Calls that were not sent because too many had failed are missing through the server's fault too.
+    # Calls left unsent because too many earlier ones failed also count as missing through the server's fault.
     held_back = 0 if recording.gave_up else withheld
     missing = max(0, calls - answered - held_back)
     response_time: list[float] = []

@@ -52,7 +52,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 
-# Includes released names that are defined in other files.
+# Some of these names moved to other files, and are re-exported because earlier releases had them here.
 __all__ = [
     "ASK_AGAIN",
     "DISCARD_TIMEOUT",
@@ -73,7 +73,7 @@ __all__ = [
 ]
 
 
-DISCARD_TIMEOUT = 60.0  # seconds for the timed deletes if the cluster is discarded anyway
+DISCARD_TIMEOUT = 60.0  # time limit in seconds for deleting services on a cluster that is about to be discarded
 
 
 @dataclasses.dataclass(frozen=True)
@@ -145,7 +145,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     cleanup.progress(now=True)
     left = _left(cleanup, options)
     reporter.event("cleaned", services_left=left["services_left"], containers_left=left["containers_left"])
-    # Whether Warren leaves the records behind is unknown until its reconciler has run.
+    # Until Warren's reconciler has run, it is unknown whether deleted services' container records are left behind.
     unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
     return {
         **found,
@@ -170,7 +170,10 @@ async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) ->
 
 
 def _containers(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> dict[str, object]:
-    """Return the module's return value ``containers``. ``journaled_at`` is 0 if the last poll is not in the journal."""
+    """Return the history of the run's containers, for the module's result.
+
+    ``journaled_at`` is the Unix time of the last poll if the journal already has that poll, and otherwise 0.
+    """
     now = journaled_at or time.time()
     if not journaled_at:
         Changes(reporter).take(cleanup.containers_left.values(), now)
@@ -203,7 +206,7 @@ async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> Non
 
 
 async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
-    """Remove the added nodes and the claims, and report what could not be removed."""
+    """Remove the nodes that a capacity search added, release the cluster's reservations, and report what remains."""
     try:
         await added_nodes.remove(cluster, options.owns)
     except WarrenError as error:
@@ -228,7 +231,7 @@ async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporte
 
 
 def _found(cleanup: Cleanup, options: Options) -> dict[str, int]:
-    """Count what the first poll found. The counts of a single run leave out probe services."""
+    """Count the services and container records at the start of the cleanup. For a single run, omit probe services."""
     probes = cleanup.probes if options.one_run else set()
     records = (one for one in cleanup.containers_left.values() if one.id not in probes)
     return {
@@ -239,7 +242,7 @@ def _found(cleanup: Cleanup, options: Options) -> dict[str, int]:
 
 
 def _left(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
-    """Count what was removed and what is left. What goes away with a discarded cluster is not left."""
+    """Count the services and records removed and remaining. Those on a cluster to be discarded are counted apart."""
     names = [service.name for service in cleanup.services.values()]
     names += [one.service_name for one in cleanup.containers.values()]
     probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()

@@ -32,7 +32,7 @@ class ConfirmedList:
     def __init__(self, *, polled: bool = False) -> None:
         self._polled = polled
         self._ids: set[str] | None = None
-        self.omitted: set[str] = set()  # the ids that the last read first lacked, though listed before and after
+        self.omitted: set[str] = set()  # ids that one reply omitted, although an earlier and a later reply listed them
 
     async def read(self, fetch: Callable[[], Awaitable[list[_Item]]]) -> list[_Item]:
         """Fetch the list. If in doubt, refetch until two non-empty reads agree, and return the union of all reads.

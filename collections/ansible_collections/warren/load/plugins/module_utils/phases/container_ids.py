@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord
 
 EVENT = "containers"
-RECORDS = "records"  # the journal event that record_watch.py writes
+RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
 # The name of the cleanup playbook's folder, whose journal lists containers that appeared after their run was killed.
 CLEANUP = "cleanup"
 

@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 
 Bounded = dict[str, t.Any]  # a measured value with lower and upper bounds, but no sample count
 # Between two polls at most this many seconds apart, a starting replica is assumed to replace a stopped one at once.
-# An outage shorter than HANDOVER could not be measured anyway, because workers report a start up to 5 s late.
+# A shorter outage between two replicas could not be measured anyway: workers report a start up to 5 s late.
 HANDOVER = 1.0
 
 

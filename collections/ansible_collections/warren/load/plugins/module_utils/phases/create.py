@@ -219,7 +219,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 
 def _planned_time(creates: int, rate: float) -> float:
-    """Return the scheduled duration of ``creates`` creates, with one full interval each, or 0 without a rate."""
+    """Return the seconds that ``creates`` creates should take at the configured rate, or 0 if the rate is unlimited."""
     return creates / rate if rate else 0.0
 
 

@@ -64,7 +64,7 @@ def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]
 
 
 class Poller:
-    """Polls containers inside ``async with``. It first waits INTERVAL seconds, so fast creates are undisturbed."""
+    """Polls containers inside ``async with``. The first poll is delayed, so a short create phase is undisturbed."""
 
     def __init__(self, cluster: Cluster, run_id: str, reporter: Reporter) -> None:
         self._run_id = run_id

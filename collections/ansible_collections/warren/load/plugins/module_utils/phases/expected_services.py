@@ -23,11 +23,11 @@ if t.TYPE_CHECKING:
 OWN_TASKS = "tasks"  # the phase of a step that runs a user's tasks
 UPDATING_PHASES = ("scale", "rolling_update", OWN_TASKS)
 FAULT_PHASES = ("fault_target", "recovery")
-# The journal events for acknowledged creates and deletes that had no effect. ``services`` has the names by id.
+# These journal events list, by id, the services whose acknowledged create or delete had no effect.
 LOST, UNDELETED = "lost", "undeleted"
-# The journal event for a period in which containers may change: from ``since`` to ``until``, or, if that is null, to
-# the end of the next such period or of the run. If ``services`` is not null, only the services with those ids are
-# excused.
+# This journal event marks a period (``since`` to ``until``) in which container changes are not violations.
+# A period whose ``until`` is null lasts until the end of the next excused period, or of the run.
+# If the event lists service ids in ``services``, only the containers of those services may change.
 EXCUSED = "excused"
 
 

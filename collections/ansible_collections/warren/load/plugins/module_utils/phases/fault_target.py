@@ -48,7 +48,7 @@ class Chosen(t.TypedDict):
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Choose ``count`` nodes with the given ``role`` (one of ROLES) to receive a fault of this ``kind`` in turn.
+    """Choose ``count`` nodes with the given ``role``, such as leader, to receive a fault of this ``kind`` in turn.
 
     ``hit`` lists the nodes that already received the fault. With ``anyway``, a reason to refuse the fault is only
     reported. ``beside`` is the folder of a create phase's journal: if it is set, the choice is made ``after`` seconds

@@ -28,7 +28,9 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord, ServiceRecord
     from .reply_checks import ReplySummary
 
-EDITED_AFTER = 100_000_000  # ns; Warren reads the clock twice when it creates a service
+# A service counts as edited if its creation and update times differ by more than this many nanoseconds.
+# Even a new service's two timestamps differ slightly, because Warren reads the clock once for each.
+EDITED_AFTER = 100_000_000
 
 
 class FinalChecks:
@@ -67,13 +69,13 @@ class FinalChecks:
 
 
 def _is_edited(service: ServiceRecord) -> bool:
-    # The update may have gone to another leader, whose clock is behind.
+    # Use the absolute difference, because a later leader with a slower clock may have stamped the update.
     updated = nanoseconds(service.updated_at)
     return bool(updated) and abs(updated - nanoseconds(service.created_at)) > EDITED_AFTER
 
 
 def _compare(containers: Iterable[ContainerRecord], services: Mapping[str, ServiceRecord]) -> None:
-    """Count a wrong reply if a wanted container differs from its service in a field that the scheduler copies."""
+    """Count a wrong reply if a container that should run has a different image or environment than its service."""
     for one in containers:
         service = services.get(one.service_id)
         for field in ("image", "env") if service and one.desired_state == "running" else ():

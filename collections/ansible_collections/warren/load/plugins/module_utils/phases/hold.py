@@ -83,7 +83,7 @@ class Options:
 
 @dataclasses.dataclass(frozen=True)
 class _Batch:
-    """The Cleanup options that select the services to delete in one churn cycle."""
+    """The options that tell the cleanup code which services to delete in one cycle of service replacement."""
 
     names: frozenset[str]
     outstanding: int = 16
@@ -380,7 +380,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started = time.time()
     await asyncio.gather(hold.watch(), hold.churn())
     duration = hold.elapsed
-    reporter.ended_early = None  # a purge that gave up did not end the hold
+    reporter.ended_early = None  # even if a purge of container records gave up, the load was held to the end
     if duration < options.seconds:
         reporter.end_early()
     hold.say(f"{hold.rows[-1]['running'] if hold.rows else 0} containers running")

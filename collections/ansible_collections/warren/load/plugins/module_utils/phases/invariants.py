@@ -7,8 +7,8 @@
 - An acknowledged create or delete takes effect.
 
 Only the run's own actions excuse a change: deleting the service, a rollout, an update of the service by a user's step,
-and the periods that a fault or a capacity search journals as EXCUSED. A rollout that converged excuses only the stops
-that it asked for.
+and the periods that a fault or a capacity search marks as excused in the journal. A completed rollout excuses only the
+container stops that it asked for.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ class _Service:
     """The history of a service. Times are Unix times."""
 
     name: str
-    replicas: int  # as created
+    replicas: int  # the replica count at the service's creation
     scaled_to: int | None = None
     deleted: float = math.inf
     rollouts: list[tuple[float, float]] = dataclasses.field(default_factory=list)
@@ -135,9 +135,10 @@ class _History:
         return sum(not self.is_excused(service_id, times[one], stop=True) for one in times.keys() - self._retired)
 
     def is_excused(self, service_id: str, at: float, *, stop: bool = False) -> bool:
-        """Return whether the run itself may have changed the service's containers at that time.
+        """Return whether the run itself may have changed the service's containers at Unix time ``at``.
 
-        For a ``stop``, a rollout counts only if it never converged: it may retire containers after its last poll.
+        Set ``stop`` if the change is a stopped container. A resize or update then excuses it only if it never finished,
+        because an unfinished one may stop containers after its last poll.
         """
         service = self.services[service_id]
         rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
@@ -205,7 +206,7 @@ def _describe(service: _Service, ended: int, extra: int) -> str:
 
 
 def _peak(changes: list[tuple[float, int]]) -> int:
-    """Return the highest running total of the timed changes."""
+    """Return the peak of a count that starts at 0 and follows the (time, increment) pairs in ``changes``."""
     peak = total = 0
     for _at, change in sorted(changes):
         total += change

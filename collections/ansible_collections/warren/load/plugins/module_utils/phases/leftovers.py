@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord
 
 
-# Seconds to wait for the first purged record (the canary) to change, which a real worker may prevent by resetting it.
+# Seconds to wait for Warren to act on the first purged record; a real worker may keep resetting the record's state.
 CANARY_TIMEOUT = 60.0
 # If a record vanishes within this many seconds of a delete, it counts as removed by Warren, even during its purge.
 SOON = 10.0
@@ -76,7 +76,7 @@ class Leftovers:
             elif before is None and self._deleted_at is None:
                 self._orphaned.add(one.id)
             elif before is None:
-                # A new record of a deleted service was created just before the delete, and so was meant to run.
+                # A deleted service's record that is first seen now was created just before the delete, to be run.
                 before = True
             stopped = before and not _should_run(one) and one.actual_state != "failed"
             if stopped and one.id not in self._reported:
@@ -103,7 +103,7 @@ class Leftovers:
                 self._canary = wanted[-1] if wanted else None
             canary = self._present.get(self._canary or "")
             passed = canary is None or not _should_run(canary)
-            # After the first purged record changes, wait one more poll: the reconciler may still be at work.
+            # After the first purged record changes, wait one more poll, in case Warren's reconciler is still mid-pass.
             done = (self._reconciler_ran and not self._warren_active) or self._since_delete() >= CANARY_TIMEOUT
             self.waiting = self._canary is not None and not done
             self._reconciler_ran = passed

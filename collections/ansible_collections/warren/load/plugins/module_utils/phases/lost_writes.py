@@ -30,12 +30,12 @@ TIMEOUT = 5.0  # seconds for each GetService
 
 
 def journaled(events: Iterable[Mapping[str, t.Any]]) -> dict[str, str]:
-    """Return the names of the services whose create is known to be lost, by id."""
+    """Return the names, by id, of the services that the journal records as acknowledged by Warren but never stored."""
     return {key: name for event in events if event.get("event") == LOST for key, name in event["services"].items()}
 
 
 async def look(cluster: Cluster, reporter: Reporter) -> None:
-    """List the leader's services, and journal the lost writes. Do nothing if the leader does not answer."""
+    """List the leader's services, and journal acknowledged writes that had no effect. Do nothing if the list fails."""
     asked = time.time()
     with contextlib.suppress(WarrenError):
         _name, leader = await cluster.leader(LEADER_TIMEOUT)
@@ -43,7 +43,7 @@ async def look(cluster: Cluster, reporter: Reporter) -> None:
 
 
 async def find(cluster: Cluster, reporter: Reporter, listed: Collection[str], listed_at: float) -> None:
-    """Journal the lost writes that a list of service ids reveals.
+    """Journal the acknowledged creates and deletes that had no effect, judging by the service ids in ``listed``.
 
     ``listed_at`` is the Unix time at which the list was requested. Writes that were in flight since then are ignored.
     """
@@ -61,10 +61,10 @@ async def find(cluster: Cluster, reporter: Reporter, listed: Collection[str], li
                     confirmed[kind][one.id] = one.name
                 if reporter.stopped():
                     break
-    except WarrenError as error:  # without an answer, the list counts as a wrong reply
+    except WarrenError as error:  # if GetService cannot confirm a lost write, the service list counts as a wrong reply
         reporter.retries[str(error)] += 1
     if confirmed[LOST]:
-        # A step beside this one may have deleted a service in the meantime.
+        # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.
         now = Expected(journal.read(reporter.journal.path)).services
         confirmed[LOST] = {
             one: name for one, name in confirmed[LOST].items() if one in now and now[one].delete_sent > time.time()

@@ -119,7 +119,7 @@ class Observer:
             return list(getattr(decoded(method, await self._fetch(method)), field))
 
         items = await self._lists[field].read(fetch)
-        # Another manager may lag, so only the replies of a single one can contradict each other.
+        # Count an omission as a wrong reply only if one manager sent all the replies, because another may lag.
         if self._lists[field].omitted and len(self._answered_by) == 1:
             call_times.current().add_wrong(method, f"{method} lacked {field} that it listed before and after")
         return items
@@ -176,7 +176,7 @@ class Observer:
 
 
 def _lacks_a_container(*replies: bytes) -> bool:
-    """Return whether the second of three ListContainers replies lacks a container that is wanted in the other two.
+    """Return whether the second of three ListContainers replies omits a container that the other two say should run.
 
     Other records do not count, because a heartbeat can write one back just after the reconciler has deleted it.
     """

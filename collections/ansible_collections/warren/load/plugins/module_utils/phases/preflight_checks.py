@@ -353,7 +353,7 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
 
 
 def _clocks(wanted: Wanted) -> Iterator[str]:
-    """Yield a warning for each host whose clock offset from the generator certainly exceeds CLOCKS."""
+    """Yield a warning for each host whose clock is certainly too far ahead of or behind the load generator's."""
     hosts = [answer["host"] for answer in wanted.hosts if "host" in answer and "clock_offset" in answer["host"]]
     base = next((host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0})
     for host in hosts:

@@ -198,7 +198,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         figures = LiveFigures()
 
         def progress(done: int) -> None:
-            # Report a total of 0 (unknown), because a concurrent step decides when polling stops.
+            # Report the progress total as 0 (unknown), because a concurrent step decides when polling stops.
             # The progress text says "refused or failed" because followers refuse every write, which is not an error.
             text = f"{done} polls of {many(len(managers), 'manager')}{figures.percentiles()}"
             reporter.progress(done, 0, "polls", f"{text}, {figures.errors} refused or failed")

@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 
 SPACING = 3.0  # default seconds between probe services, on Warren's clock
 MOST = 40  # default maximum number of probe services per window
-ENOUGH = 20  # with fewer probe services than this, possibly none meets the scheduler's longest wait
+ENOUGH = 20  # fewer probe services than this may all miss the scheduler's longest wait
 EXTRA = 2  # maximum number of extra probes that are created to find the scheduler's longest wait
 CLOCK_SLACK = 5.0  # seconds by which a wait on the leader's clock may exceed the wait measured on this host
 
@@ -62,7 +62,7 @@ def default_count(seconds: float, clock_factor: float = 1.0) -> int:
 
 
 def probing_time(seconds: float, clock_factor: float = 1.0) -> float:
-    """Return for how much of a window probes are created, so that the last is usually placed before it ends."""
+    """Return for how long to create probe services, so that the last is usually placed within ``seconds``."""
     return max(seconds - SCHEDULER_TICK / clock_factor, 0.9 * seconds)
 
 
@@ -111,7 +111,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
 
 
 def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Add the number of scheduler ticks that the measurement covered to its description, if their period is known."""
+    """Add the number of scheduler ticks covered to the description of the measurement window in ``calls``, if known."""
     period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
     if period and (window := calls.get("window")):
         before = window["sees"]

@@ -46,8 +46,8 @@ POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, on War
 FINAL_POLL_INTERVAL = 0.2
 POLL_PAUSE = 20  # pause for this multiple of the last polls' duration, so that polling adds little load
 LONGEST_POLL_PAUSE = 5.0  # maximum seconds of the pause that follows slow polls
-MOST_REPEATED = 40  # maximum number of unmeasured probes per capture
-BACKLOG = 2  # unplaced probes that keep the scheduler busy during a capture; more would delay the next step
+MOST_REPEATED = 40  # maximum number of unmeasured probe services to create each time Warren is profiled
+BACKLOG = 2  # unplaced probe services that keep the scheduler busy while it is profiled; more would delay the next step
 
 
 def check_probes(count: int, image: str) -> None:
@@ -142,10 +142,10 @@ class ProbeServices:
         return measurements(self._probes)
 
     async def repeat(self, end: float, slow_create: float | None) -> None:
-        """After finish(), create and delete unmeasured probes until the monotonic time ``end``, for a capture.
+        """Create and delete unmeasured probe services while Warren is profiled, until the monotonic time ``end``.
 
-        If ``slow_create`` is given, a create that takes that many seconds is followed by the next without a pause.
-        Otherwise probes are created only to keep the scheduler busy.
+        Call this after finish(). If ``slow_create`` is given, a create that takes that many seconds is followed by the
+        next without a pause. Otherwise probes are created only to keep the scheduler busy.
         """
         self._closing.clear()
         self._pending.clear()

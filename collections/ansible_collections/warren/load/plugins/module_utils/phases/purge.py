@@ -61,7 +61,7 @@ ASK_AGAIN = 20.0
 # A purged record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
 REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
 DELETE_ATTEMPTS = 5  # give up on a service after this many deletes that were acknowledged or refused
-# Records that appear this many seconds after the last delete do not count as progress, because they may never stop.
+# Records that appear this many seconds after the last delete are no progress, since Warren may create them forever.
 LATE_RECORDS = 30.0
 # Give up once deletes have had neither an answer nor an effect for this many seconds, although lists are answered.
 HUNG_TIMEOUT, HUNG_TIMEOUT_DISCARDING = 90.0, 25.0
@@ -131,16 +131,16 @@ class Cleanup:
         self._steps_taken = 0
         self._ids, self._deleted = _journaled_ids(journal.read(reporter.journal.path), options)
         self._never_listed = self._ids - self._deleted.keys()
-        self._attempts: Counter[str] = Counter()  # the deletes of each service that got an answer
+        self._attempts: Counter[str] = Counter()  # the number of answered delete calls, by service id
         self._acknowledged: set[str] = set()
         self.undeleted: set[str] = set()  # the services that the last poll listed after their delete was acknowledged
-        self._unanswered: Counter[str] = Counter()  # the errors of unanswered deletes since a service last went away
+        self._unanswered: Counter[str] = Counter()  # errors of the unanswered deletes since a service last disappeared
         self._unanswered_since = math.inf
-        self._last_unanswered: dict[str, float] = {}  # by service id
-        self.hung = False  # whether the deletes were given up
+        self._last_unanswered: dict[str, float] = {}  # when each service's last unanswered delete was sent, by id
+        self.hung = False  # whether the cleanup gave up because DeleteService calls hang
         self.until = math.inf  # the monotonic time after which no write is sent
         self._late: set[str] = set()
-        self._empty_since = math.inf  # the first poll without a service, which stands in for the last delete
+        self._empty_since = math.inf  # when a poll first found no service left; used if this cleanup deleted none
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers(self._deleted)
@@ -149,7 +149,7 @@ class Cleanup:
         self.services_left: set[str] = set()
         self.claims: set[str] = set()  # services that only mark the cluster as reserved by a run
         self.containers_left: dict[str, ContainerRecord] = {}
-        self.claim_records = 0  # the containers of claims, which ask for none
+        self.claim_records = 0  # container records of the services that reserve the cluster, which should have none
         self.orphans = 0
         self.failed_once: set[str] = set()
         self.forced: set[str] = set()
@@ -168,13 +168,14 @@ class Cleanup:
             if not (self.left or leader):
                 await self._read(self._leader)
         except WarrenError:
-            self._unanswered.clear()  # an outage is not the fault of DeleteService
+            # If listing fails too, the cluster is down, so the deletes do not count as hanging.
+            self._unanswered.clear()
             raise
         if before - self.services_left:
             self._unanswered.clear()
         timeout = HUNG_TIMEOUT_DISCARDING if self.leftovers.discarding else HUNG_TIMEOUT
         hanging = time.monotonic() - self._unanswered_since if self._unanswered else -math.inf
-        if hanging >= timeout / 2:  # early enough for deletes to be in flight during the capture
+        if hanging >= timeout / 2:  # profile Warren at half the timeout, while deletes are still being sent
             self.deletes.report_hanging()
         if hanging >= timeout and not self.hung:
             self.hung = True
@@ -220,7 +221,7 @@ class Cleanup:
         records = [
             one for one in await observer.containers() if self._options.owns(one.service_name) or one.service_id in ours
         ]
-        # Warren would replace the containers of a claim, so they can be purged only once the claim is released.
+        # Skip the containers of a service that reserves the cluster: Warren would replace them while it exists.
         self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
         if not self.services_left:
@@ -274,7 +275,7 @@ class Cleanup:
 
     @property
     def undeletable(self) -> set[str]:
-        """The ids of the services that still exist after DELETE_ATTEMPTS deletes, or all of them if deletes hang."""
+        """The ids of the services that survived every allowed delete attempt, or all that remain if deletes hang."""
         return {one for one in self.services_left if self.hung or self._attempts[one] >= DELETE_ATTEMPTS}
 
     @property

@@ -40,12 +40,12 @@ ROUNDS = 3
 TIMEOUT = 5.0  # seconds for one call
 CONTROL_TIMEOUT = 1.0  # seconds for a call that shows that the manager is responsive
 ATTEMPTS = 2  # a read is not called again after this many timeouts or lost connections in a row
-MOST_SILENT = 3  # stop after this many such RPCs in a row, because the manager is then overloaded
+MOST_SILENT = 3  # stop after this many RPCs in a row get no answer, because the manager is then overloaded
 ABSENT = "wl-no-such-name"
 _LISTS = ("GetClusterInfo", "ListNodes", "ListSecrets", "ListVolumes", "ListIngresses", "ListTLSCertificates")
 _BY_NAME = ("GetSecretByName", "GetVolumeByName", "GetIngress", "GetTLSCertificate")
-# The list that each read is compared with. Secrets and certificates are not read back: they are never the run's own,
-# and their Get calls return key material.
+# This maps each read RPC to the list RPC whose reply it is compared with.
+# Secrets and certificates are not read back: they are never the run's own, and their Get calls return key material.
 _LIST_OF = {
     "GetService": "ListServices",
     "GetContainer": "ListContainers",
@@ -54,14 +54,14 @@ _LIST_OF = {
     "GetVolumeByName": "ListVolumes",
     "GetIngress": "ListIngresses",
 }
-# The control call for each read, if not ListNodes. A read of one record has its whole list as the control.
+# When a read gets no answer, this RPC (default: ListNodes) tests whether the manager still answers other calls.
 _CONTROL_OF = {**_LIST_OF, "ListNodes": "GetClusterInfo", "GetClusterInfo": "GetClusterInfo"}
-# The fields that can change and change back between two lists.
+# These fields of a record can change and change back between two list calls.
 _VOLATILE = frozenset({"desired_state", "actual_state", "runtime_container_id", "error", "status", "last_heartbeat"})
 
 
 class _Read(t.NamedTuple):
-    """A call to make. With ``listed``, it asks for that record by its field ``key``."""
+    """A read RPC to call. If ``listed`` holds a record from a list, the call looks it up by its field ``key``."""
 
     method: str
     key: str = ""
@@ -112,7 +112,7 @@ async def check(
 
 
 def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
-    """Yield the calls. Each round reads back the first, the middle or the last record of the latest ``lists``."""
+    """Yield the read calls to check. Each round looks up the first, middle or last record of each list in ``lists``."""
     for turn in range(ROUNDS):
         yield from map(_Read, _LISTS)
         yield from (_Read(method, "name") for method in _BY_NAME)
@@ -130,7 +130,7 @@ def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
 
 
 async def _call_or_count_as_hung(leader: Client, read: _Read) -> Sequence[object] | None:
-    """Call like _call(). The read hangs if it fails once more, between two control calls that are answered."""
+    """Call a read RPC. Count it as hanging if it keeps getting no answer while the manager answers other calls."""
     try:
         return await _call(leader, read)
     except WarrenError as error:
@@ -200,14 +200,14 @@ async def _defect(leader: Client, read: _Read, records: Sequence[object] | None)
         return f"with {read.key}={wanted} lacks {listed.get('id')}, which is listed"
     if defect := _difference(got, listed, before, _VOLATILE):
         return defect
-    # Only a state differs, so read it again, right between two lists.
+    # At most a fast-changing field differs, so read the record again between two list calls, and compare all three.
     got = _find(await _call(leader, read), listed)
     after = _find(await _call(leader, whole_list), listed)
     return _difference(got, before, after, frozenset() if before == after else _VOLATILE) if got and after else ""
 
 
 def _difference(got: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
-    """Describe the first field in which ``got`` differs from both lists although they agree, or return ""."""
+    """Describe the first field on which ``before`` and ``after`` agree but ``got`` differs, or return ""."""
     for name in sorted({*got, *before} - ignored):
         value, expected = got.get(name), before.get(name)
         if value != expected == after.get(name):

@@ -44,7 +44,7 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord, NodeRecord
 
-FAULT_OVER = journal.FAULT_OVER  # deprecated
+FAULT_OVER = journal.FAULT_OVER  # a deprecated alias, kept for existing imports
 
 LOAD_OVER, HIT = "load-over", journal.HIT
 LOOK_SHARE = 20  # polling uses at most 1/20 of the time
@@ -142,7 +142,7 @@ class Sightings:
         self.first_seen: dict[str, float] = {}
         self.absent_at: dict[str, float] = {}  # the time of the last poll before each record appeared
         self.running_at: dict[str, float] = {}  # when each container was first seen running on a ready node
-        self.stopped: set[str] = set()  # the containers that one poll saw wanted, and the next one did not
+        self.stopped: set[str] = set()  # containers that were meant to run at one poll, but not at the next
         self.status: dict[str, str] = {}
         self.changes: list[tuple[float, str, str]] = []  # (time, node, new status) for changes after the first poll
         self.ready: set[str] = set()
@@ -226,8 +226,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         if over.hit:
             until = time.time() if found["settled"] else None
             affected, on_manager = _affected(sightings, over), over.hit.keys() - sightings.status.keys()
-            # A new or restarted leader schedules before it has applied its log, so even an unchanged Warren may replace
-            # the containers of any service. That is reported, but excused.
+            # After a fault on a manager, stopped containers of any service are reported but are not violations.
+            # Even stock Warren may replace containers then, because a new leader schedules before applying its log.
             stopped = {one.service_id for one in sightings.ever.values() if one.id in sightings.stopped}
             if on_manager and (others := stopped - set(affected)):
                 reporter.problems.append(

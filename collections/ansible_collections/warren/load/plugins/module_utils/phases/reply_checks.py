@@ -138,7 +138,7 @@ class ReplyChecks(ReplyTally):
         self._reporter = reporter
 
     async def apply(self, recording: Recording) -> None:
-        """Run check(), allowing for how far this manager may lag behind the leader.
+        """Mark the calls with wrong replies, allowing for how far this manager may lag behind the leader.
 
         Decoding the replies is slow, so do not call this while calls are being timed.
         """
@@ -147,8 +147,8 @@ class ReplyChecks(ReplyTally):
         expected = Expected(journal.read(self._reporter.journal.path))
         marks = {name: self._reporter.run_dir / f"{journal.HIT}{name}" for name in self._cluster.managers}
         hit = {name: mark.stat().st_mtime for name, mark in marks.items() if mark.exists()}
-        # After a fault on a manager, any of them may be partitioned or replaying its log, so allow any lag.
-        # Once the cluster has recovered, that no longer holds for a leader that was not hit itself.
+        # After a fault on a manager, any manager may be partitioned or replaying its log, so allow any lag.
+        # Once the cluster has recovered, a leader that the fault did not hit must be up to date again.
         if hit and (self._manager in hit or not max(hit.values()) <= expected.recovered <= recording.origin):
             lag = math.inf
         else:
@@ -186,7 +186,7 @@ class _CallTimes:
     def span(self, reply: Reply) -> tuple[float, float]:
         """Return when the first call with this reply finished and when the last was sent, as Unix times.
 
-        The first time is moved later by CLOCK_SLACK and the second earlier, to allow for clock error.
+        The first time is moved slightly later and the second slightly earlier, to allow for clock error.
         """
         recording, rows = self._recording, self.rows(reply)
         first, last = min(map(recording.done.__getitem__, rows)), max(map(recording.sent.__getitem__, rows))

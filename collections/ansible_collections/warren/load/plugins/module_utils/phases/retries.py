@@ -25,7 +25,7 @@ T = t.TypeVar("T")
 
 PAUSE = 0.5  # seconds between two attempts
 GONE_TIMEOUT = 30.0  # seconds to wait for a stopped manager to be restarted
-SILENT_TIMEOUT = 60.0  # seconds to wait for any answer, with patient=False
+SILENT_TIMEOUT = 60.0  # seconds to wait for any answer if nothing will restart the managers
 
 
 class Phase(t.Protocol):
@@ -63,8 +63,8 @@ class Retries:
     """Retries a read with ``await retries(read)``, and counts each failure in the phase's ``retries``.
 
     A loop that polls anyway calls failed() and answered() instead, and stops when gone() returns a reason. With
-    ``patient=False``, a refused connection is final, and so is a silence of SILENT_TIMEOUT; use that if nothing
-    restarts the managers.
+    ``patient=False``, a refused connection is final, and so is a long silence; use that if nothing restarts the
+    managers.
     """
 
     def __init__(self, phase: Phase, *, patient: bool = True) -> None:

@@ -51,7 +51,7 @@ class Rollout:
         self._busy_at = time.monotonic()
         self._resolution = 0.0
         self._request_times: list[float] = []
-        self._refused: dict[str, WarrenError] = {}  # by service id
+        self._refused: dict[str, WarrenError] = {}  # the error of each request that Warren refused, by service id
 
     async def services(self) -> list[ServiceRecord]:
         """Wait until each of the run's services runs all its replicas, and return them. Raise ValueError on timeout."""
@@ -183,19 +183,20 @@ class Rollout:
         return True
 
     async def _poll(self) -> None:
-        previous, self._states = self._states, None  # after a failed poll, the wait for a change starts over
+        # If this poll fails, the timer that detects a standstill starts over.
+        previous, self._states = self._states, None
         records = [one for one in await self._observer.containers() if run_id_of(one.service_name) == self._run_id]
         self._polled = time.monotonic()
         self._changes.take(records, time.time())
         self._records = by_service(records)
         self._states = {(one.id, one.desired_state, one.actual_state) for one in records}
-        # A pending container may be waiting for its image.
+        # A pending container counts as activity, because its node may be pulling the image.
         if self._states != previous or any(state[1:] == ("running", "pending") for state in self._states):
             self._busy_at = self._polled
 
     def _standstill(self) -> str | None:
         """Return a reason to give up if the containers have stopped changing."""
-        # One pass of the scheduler scans all containers once for each service, which can take minutes.
+        # Allow more time on a large cluster: a scheduler pass scans all containers per service, and can take minutes.
         timeout = max(STANDSTILL, 2 * len(self._records) * self._observer.last_time)
         idle = self._polled - self._busy_at
         return f"no container has changed for {idle:.0f} s" if idle >= timeout else None

@@ -187,7 +187,7 @@ class Sender:
 
 @dataclasses.dataclass(frozen=True)
 class Options(CallOptions):
-    """The schedule that all ``generators`` share: ``calls`` at ``rate`` per second. This one has index ``place``."""
+    """All ``generators`` share ``calls`` calls at ``rate`` per second. ``place`` is this generator's index."""
 
     calls: int = 1
     rate: float = 1.0

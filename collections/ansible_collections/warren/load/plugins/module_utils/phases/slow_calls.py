@@ -1,11 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Ask for profiles when calls miss their limits. PRIVATE to the collection.
+"""Have Warren profiled when calls miss their latency limits. PRIVATE to the collection.
 
-Profiling costs the server time, so the calls of a latency measurement are not profiled. They are sent again afterwards.
-So are probe services. The load's creates and deletes cannot be repeated, so they are profiled as soon as the calls so
-far clearly miss a limit.
+Profiling costs the server time, so the calls of a latency measurement are not profiled. Instead, those calls and the
+probe services are repeated afterwards, with profiling on. The load's creates and deletes cannot be repeated, so they
+are profiled as soon as the calls so far clearly miss a limit.
 """
 
 from __future__ import annotations
@@ -38,9 +38,9 @@ if t.TYPE_CHECKING:
     from .calling import CallOptions, Calls
     from .probe_services import ProbeServices
 
-MOST_ROUNDS = 3  # a stall that recurs every 30 s falls into one of this many captures
-LEAST_SLOW = 3  # fewer slow calls than this are not worth a capture
-DEVIATIONS = 3  # standard deviations by which the count of slow calls must exceed what a limit allows
+MOST_ROUNDS = 3  # maximum profiling rounds; enough to catch a stall that recurs every 30 s
+LEAST_SLOW = 3  # Warren is not profiled for fewer slow calls than this
+DEVIATIONS = 3  # profile only if the slow calls exceed their allowed number by this many standard deviations
 
 
 def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
@@ -55,9 +55,9 @@ def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
 
 
 class SlowCalls:
-    """Asks once for profiles, when the median or the p99 of the calls so far clearly exceeds its limit in ms.
+    """Has Warren profiled once, when the median or the p99 of the calls so far clearly exceeds its limit in ms.
 
-    One stall is not enough, however many calls it delays: it is over before a capture can start.
+    One stall is not enough, however many calls it delays: it is over before profiling can start.
     """
 
     def __init__(self, reporter: Reporter, family: str, p50: float | None, p99: float | None = None) -> None:
@@ -82,7 +82,7 @@ class SlowCalls:
                 return
 
     def request_capture(self) -> None:
-        """Ask for profiles now, unless that was done before or there is no limit."""
+        """Ask for Warren to be profiled now, unless that was already requested or the calls have no latency limit."""
         if self._limits:
             self._limits = {}
             self._reporter.request_capture(self._family)
@@ -150,7 +150,10 @@ def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -
 
 
 def _missed_by_probes(probed: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
-    """Return the families whose limits the probe services missed and, for creates, the seconds that count as slow."""
+    """Return which limits the probe services missed ("containers", "creates"), and the seconds of a slow create.
+
+    The seconds are None unless the creates missed a limit.
+    """
     if not probed:
         return [], None
     limits, longest, rate = (
@@ -168,7 +171,7 @@ def _missed_by_probes(probed: Mapping[str, t.Any] | None, reporter: Reporter) ->
 
 
 def _senders(reporter: Reporter) -> int:
-    """Return the number of the load's concurrent creates. The probes' rate is multiplied by it before it is judged."""
+    """Return how many creates the load sent concurrently. The probe services' create rate is scaled by this number."""
     begun = (one for one in journal.read(reporter.journal.path) if one.get("event") == journal.BEGINS)
     loads = (one.get("options") or {} for one in begun if one.get("phase") == "create")
     return max((min(load.get("concurrency", 1), load.get("services", 1)) for load in loads), default=1)
@@ -177,7 +180,10 @@ def _senders(reporter: Reporter) -> int:
 async def _repeat(
     client: Client, calls: Calls, rate: float, capture: tuple[float, float], options: CallOptions, reporter: Reporter
 ) -> float:
-    """Send the calls again until the end of ``capture``, in monotonic time. Return the ms of the slowest one in it."""
+    """Repeat the calls while Warren is profiled, and return the slowest response time during profiling, in ms.
+
+    ``capture`` is the start and end of profiling, in monotonic time.
+    """
     with contextlib.suppress(WarrenError):
         async with calls.through(client, options.timeout, Retries(reporter, patient=False)) as call:
             begin, end = (moment - time.monotonic() for moment in capture)

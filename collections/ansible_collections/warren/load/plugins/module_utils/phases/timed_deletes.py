@@ -40,7 +40,8 @@ class TimedDeletes:
         self._reads: TimedReads | None = None
         self._deletes: list[_Delete] = []
         self._origin, self._start = time.time(), time.monotonic()
-        limit = reporter.limits.get("delete-p99") if reporter.phase != "settle" else None  # settle is not judged by it
+        # The limit on delete latency does not apply to the settle phase.
+        limit = reporter.limits.get("delete-p99") if reporter.phase != "settle" else None
         self._slow = SlowCalls(reporter, "cleanup", None, limit)
         self._hanging = False
 
@@ -71,7 +72,7 @@ class TimedDeletes:
                 self._slow.add(1e3 * (self._deletes[-1].done - sent))
 
     def report_hanging(self) -> None:
-        """Ask once for profiles, because the deletes get no answer."""
+        """Ask for Warren to be profiled, at most once, because DeleteService calls get no answer."""
         if not self._hanging:
             self._hanging = True
             self._reporter.request_capture("cleanup")

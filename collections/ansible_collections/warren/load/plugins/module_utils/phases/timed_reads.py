@@ -42,13 +42,13 @@ TIMEOUT = 10.0  # seconds for one read
 # The most service records per second that reads should make a manager decode (about 4 % of a core).
 RECORDS_PER_SECOND = 5000
 MIN_RATE, MAX_RATE = 2.0, 25.0  # reads per second
-# Warren keeps working on a read that has timed out, so unlimited reads would bury a manager that cannot keep up.
+# Limit the reads in flight: Warren keeps working on timed-out reads, which would overwhelm a slow manager.
 MOST_PENDING = 30
 CONNECT_ATTEMPTS = 3
 STOP_POLL = 0.1  # seconds between checks for a stop while waiting for the last reads
 # If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
-# After a slow read, reading continues for at least MIN_SECONDS and MIN_READS, so that one stall cannot dominate.
-# The extra reads do not hide a server that is always slow, because they are slow too.
+# After a slow read, reading continues for a minimum time and number of reads, so that one stall cannot dominate.
+# Extra reads after a slow one cannot hide a server that is always slow, because they are slow too.
 SLOW = 0.05  # seconds: the target for median latency in Warren's load testing guide
 MIN_SECONDS, MIN_READS = 1.0, 10
 

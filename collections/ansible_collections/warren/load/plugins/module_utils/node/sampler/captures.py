@@ -65,7 +65,7 @@ class Captures:
         return "+".join(families), min(LONGEST, max(float(seconds) for _reason, seconds in new))
 
     def needs_heap(self, process: str, kind: str, rss: float) -> bool:
-        """Return whether a process with ``rss`` bytes has exceeded its limit, or grown much since the last capture."""
+        """Return whether a process's ``rss`` bytes both exceed its limit and have grown much since any last capture."""
         limit = self._memory_limits.get(kind, float("inf")) * (1 << 20)
         if rss <= max(limit, GROWTH * self._captured_rss.get(process, 0)):
             return False
