@@ -78,7 +78,8 @@ def integration(session: nox.Session) -> None:
     files = sorted((ROOT / TESTS).glob("integration/test_*.py"), key=lambda file: (file.stem not in SLOW_FILES, file))
     spread = ["-n3", "--dist=loadfile", "--no-loadscope-reorder"]
     names = [str(file.relative_to(ROOT)) for file in files]
-    pytest(session, *spread, *names, "-m=not long", "--basetemp=.cache/integration")
+    # The journeys run several playbooks each, and take 10 minutes on a busy machine.
+    pytest(session, *spread, *names, "-m=not long", "--basetemp=.cache/integration", timeout=2 * TIMEOUT)
 
 
 @nox.session(python=False, tags=["test"])
