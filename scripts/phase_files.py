@@ -103,7 +103,7 @@ def runtime() -> str:
 def declared() -> str:
     """Return a TypedDict of the declared settings that model.py does not have, and the settings' names by type."""
     model = (SETTINGS_PACKAGE / "model.py").read_text(encoding="utf-8")
-    derived = re.findall(r"(?m)^    (\w+):", model.partition("# The parts of Settings")[2])
+    derived = re.findall(r"(?m)^    (\w+):", model.split("# Each class below is a part of Settings")[1])
     types = {}
     for name, setting in SETTINGS.items():
         kind = TYPES.get(setting.kind, "str")

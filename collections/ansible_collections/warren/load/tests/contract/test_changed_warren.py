@@ -113,7 +113,7 @@ def test_a_second_batch_does_not_end_the_first(tmp_path):
 
 def test_replaced_containers_fail(tmp_path):
     results = changed("replace=3", tmp_path)
-    assert "containers-stable" in failed(results) <= {"containers-stable", "containers-running"}
+    assert failed(results) - {"containers-running"} == {"containers-stable"}
     assert "stopped or failed" in findings(results)["containers-changed"]
 
 
@@ -204,7 +204,7 @@ def test_a_napping_scheduler_delays_the_probes(tmp_path):
 
 def test_collected_containers_fail(tmp_path):
     results = changed("collect=10", tmp_path)
-    assert "containers-stable" in failed(results) <= {"containers-stable", "containers-running"}
+    assert failed(results) - {"containers-running"} == {"containers-stable"}
 
 
 def test_a_stale_get_is_a_wrong_reply(tmp_path):

@@ -128,12 +128,13 @@ def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable
     top = groups[0]
     counts = [sum(dump[stack] for stack in top) for dump in dumps]
     site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
-    site["state"], site["dump"] = next(iter(top)).state, counts.index(max(counts))
+    usual = top.most_common(1)[0][0]
+    site["state"], site["dump"] = usual.state, counts.index(max(counts))
     holder = None
     if site["state"] == RAFT:
         holder = _applier([dump for dump, count in zip(dumps, counts, strict=True) if count])
     elif site["state"] == LOCK or (site["state"], kind) == (IDLE, "calls"):  # a channel can serve as a lock
-        holder = _holder(dumps, counts, next(iter(top)).key)
+        holder = _holder(dumps, counts, usual.key)
     if holder:
         site["holder"] = holder
     yield site

@@ -87,7 +87,7 @@ def index(rows: list[Row], notes: list[str], found: Found, first_create: float |
         for row in rows
     ]
     return {
-        "captures": t.cast("list[Capture]", captures),
+        "captures": t.cast(list[Capture], captures),
         "overhead": [_overhead(process, rows) for process, _rows_by_moment in by_process(rows)],
         "findings": found.findings,
         "growth": list(found.growth),

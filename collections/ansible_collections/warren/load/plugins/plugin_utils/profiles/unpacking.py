@@ -102,7 +102,7 @@ def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[st
         item = result.get("item")
         host = str(item["host"]) if isinstance(item, dict) and "host" in item else "a host"
         if "rows" in result:
-            rows += [{**row, "host": host} for row in t.cast("list[Capture]", result["rows"])]
+            rows += [{**row, "host": host} for row in t.cast(list[Capture], result["rows"])]
             notes += texts_at(result, "unavailable")
             continue
         reason = " ".join(str(result.get("msg") or "the host did not answer").split()).rstrip(".")

@@ -28,6 +28,7 @@ class MeasuredValue(t.TypedDict):
     n: t.NotRequired[int | None]
     effective: t.NotRequired[int]  # the number of independent samples that the n samples are equivalent to
     largest: t.NotRequired[float]
+    max: t.NotRequired[float]  # the largest sample, if there are too few for this percentile
     at_least: t.NotRequired[bool]  # the value is only a lower bound
     coverage: t.NotRequired[str]
     complete: t.NotRequired[bool]
