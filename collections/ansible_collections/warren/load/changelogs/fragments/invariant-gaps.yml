@@ -1,6 +1,7 @@
 ---
 bugfixes:
-  - Refusals during warm-ups, closed loops and the reads of a fault run fail ``calls-refused``. So do the statuses ``INTERNAL`` and ``UNAVAILABLE`` from an undisturbed cluster that the run started.
+  - Refusals during warm-ups, closed loops and the reads of a fault run fail ``calls-refused``.
+  - The statuses ``INTERNAL`` and ``UNAVAILABLE`` count as refusals if the run started the cluster and did not disturb it.
   - A single stall of the leader, or a leader change, no longer counts as a refused or hung call.
   - A container that stops during a rollout fails ``containers-stable`` unless the rollout asked for that.
   - A ``tasks`` step that updates a service no longer causes wrong replies or replaced containers to be reported.
