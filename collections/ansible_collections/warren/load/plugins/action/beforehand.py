@@ -83,7 +83,7 @@ class ActionModule(ControllerAction):
         return {"changed": False, "needed": needed, "free": free}
 
     def _objectives(self, path: str) -> str:
-        """Return why the objectives file cannot be read, or an empty string. Module judge checks its content."""
+        """Return why the objectives file cannot be read, or an empty string. The `judge` module checks its content."""
         try:
             objectives_file.load(path, self._loader.get_text_file_contents)
         except ObjectiveError as error:

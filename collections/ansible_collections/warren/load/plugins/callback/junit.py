@@ -307,7 +307,7 @@ class CallbackModule(CallbackBase):
         self._write()
 
     def _record_stage(self, result: t.Any, failure: str = "") -> bool:
-        """Record the phases that a stage of role load has logged. Return whether one of them explains ``failure``."""
+        """Record the phases that a stage of the `load` role logged. Return whether one explains ``failure``."""
         state, stage = State(), result.task.args.get("stage")
         # Steps can run at the same time, so a newly logged phase may belong to another task.
         failed = result.result.get("phase") if failure else None

@@ -203,7 +203,7 @@ class Trials:
         return failures
 
     async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
-        """Time API calls at one load size. Return the result row, and whether it fails too clearly to need a rerun."""
+        """Time API calls at one load size. Return the result row, and True if the size clearly failed."""
         options = self._options
         seconds = min(options.seconds, MOST_PLANNED / shape.rate)
         calls = latency.Options(

@@ -176,9 +176,9 @@ class Recording:
 
         A call that failed, or was not sent because the server was silent, counts as at least ``timeout`` seconds.
 
-        ``stalled(begin, end)`` returns how long the generator was stalled in that period. If it is given, all delay
-        that the generator may have added is subtracted: its send lag, and its stalls at either end of the call. If
-        stalls took up half the timeout or more, a failure is not blamed on the server.
+        Pass ``stalled`` to subtract the generator's own delay: its send lag and its stalls during the call.
+        ``stalled(begin, end)`` must return the seconds that the generator was stalled in that period.
+        A failed call is not blamed on the server if the generator was stalled for half the timeout or more.
         """
         waits = [(intended, timeout) for _index, intended in self.unanswered]
         columns = zip(self.intended, self.ready, self.done, self.outcome, strict=True)

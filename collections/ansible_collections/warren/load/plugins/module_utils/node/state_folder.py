@@ -314,7 +314,7 @@ def _is_ours(entry: os.DirEntry[str]) -> bool:
 def _holds_only_ours(path: str, depth: int = 2) -> bool:
     """Return whether a folder contains only our own entries, directly or in subfolders up to ``depth`` levels down.
 
-    Such a folder was created only as a parent of our marked folders or certificate pins.
+    If so, we created the folder only to hold those entries.
     """
     try:
         with os.scandir(path) as entries:

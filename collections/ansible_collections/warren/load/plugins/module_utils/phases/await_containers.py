@@ -444,7 +444,7 @@ class _Times:
         return statistics.median_high(self.gaps) if self.gaps else None
 
     def keep_running(self, taken: float, earliest: float, waited: float) -> None:
-        """Record that a container took between ``earliest`` and ``taken`` seconds from create to running."""
+        """Record a container's time from create to running: at least ``earliest`` and at most ``taken`` seconds."""
         self.keep(self.to_running, taken, waited)
         if len(self.earliest) < len(self.to_running):
             self.earliest.append(min(earliest, taken))

@@ -19,7 +19,7 @@ STANDSTILL = 90.0
 STALL = 20.0  # seconds without container progress before Warren is profiled
 LATE = 60.0  # profile Warren if containers have started too slowly over this many seconds
 HOPELESS = 120.0  # give up if containers have started too slowly over this many seconds
-MARGIN = 1.5  # progress is too slow if the remaining containers would need this multiple of the time left
+MARGIN = 1.5  # progress is too slow if the estimated time to finish exceeds the time left by this factor
 CAPTURE_INTERVAL = 45.0  # seconds between requests for profiles
 MOST_CAPTURES = 3
 

@@ -32,7 +32,7 @@ MOST_EXAMPLES = 3
 
 
 class Invariants(t.TypedDict):
-    """The violations of the invariants. The documentation of module cleanup describes each field."""
+    """The violations of the invariants. The documentation of the `cleanup` module describes each field."""
 
     services: int
     containers_changed: int | None

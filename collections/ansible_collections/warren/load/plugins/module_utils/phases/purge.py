@@ -221,7 +221,7 @@ class Cleanup:
         records = [
             one for one in await observer.containers() if self._options.owns(one.service_name) or one.service_id in ours
         ]
-        # Skip the containers of a service that reserves the cluster: Warren would replace them while it exists.
+        # Skip the containers of our lock service, because Warren replaces them until that service is deleted.
         self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
         if not self.services_left:

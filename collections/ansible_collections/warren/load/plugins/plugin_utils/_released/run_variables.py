@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The `load_*` variables that role load offered in earlier releases. Their values are now derived from the Run."""
+"""The `load_*` variables that the `load` role offered in earlier releases, now derived from the Run."""
 
 from __future__ import annotations
 

@@ -3,6 +3,6 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """One load test, from its checks to its verdict.
 
-run.py has the class Run, which owns the state and the errors. Each task of role load calls one stage, which is a
+run.py has the class Run, which owns the state and the errors. Each task of the `load` role calls one stage, which is a
 function that stages.py lists and that takes the Run. A stage reaches the task's host through host.py.
 """

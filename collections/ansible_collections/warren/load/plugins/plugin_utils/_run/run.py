@@ -172,7 +172,7 @@ class Run:
 
     @property
     def judge_arguments(self) -> dict[str, object]:
-        """The arguments of module judge that say which objectives apply."""
+        """The arguments that tell the `judge` module which objectives apply."""
         return {
             "objectives": self.objectives,
             "changes": self.objective_changes,

@@ -10,7 +10,7 @@ import typing as t
 from collections.abc import Callable, Mapping
 
 T = t.TypeVar("T")
-# Role load defines its variables from earlier releases with defaults that call the lookup warren.load._released.
+# The `load` role defines its variables from earlier releases with defaults that call the lookup warren.load._released.
 # If such a variable's untemplated value does not mention warren.load._released, a playbook has overridden it.
 RELEASED_DEFAULT = "warren.load._released"
 
@@ -33,7 +33,7 @@ class Variables:
         return self._raw[name]
 
     def is_overridden(self, name: str) -> bool:
-        """Return whether a playbook has set a variable of role load, replacing the role's default."""
+        """Return whether a playbook has set a variable of the `load` role, replacing the role's default."""
         return name in self._raw and not (isinstance(self._raw[name], str) and RELEASED_DEFAULT in self._raw[name])
 
     def group(self, name: str) -> list[str]:
@@ -57,7 +57,7 @@ Owner = t.TypeVar("Owner", bound=HasVariables)
 
 
 def overridable(variable: str) -> Callable[[Callable[[Owner], T]], functools.cached_property[T]]:
-    """Make a cached property whose value a playbook can override by setting ``variable`` of role load."""
+    """Make a cached property whose value a playbook can override by setting ``variable`` of the `load` role."""
 
     def decorate(compute: Callable[[Owner], T]) -> functools.cached_property[T]:
         @functools.wraps(compute)

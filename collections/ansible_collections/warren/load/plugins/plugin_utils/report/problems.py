@@ -108,7 +108,8 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]
         covered = (*first.objectives, *(name for one in undecided for name in one.objectives))
         return (dataclasses.replace(first, objectives=covered, findings=(*first.findings, *failed)), *others)
-    for verdict in ("invalid", "inconclusive") if found.get("fail") else ():  # do not advise rerunning a failed run
+    # Invalid and inconclusive objectives advise another run, which is pointless if a different objective failed.
+    for verdict in ("invalid", "inconclusive") if found.get("fail") else ():
         found[verdict] = [dataclasses.replace(one, next_steps=()) for one in found.get(verdict, ())]
     found["fail"] = [_with_failed_phase(problem, findings) for problem in found.get("fail", ())]
     explained = {finding for problem in found["fail"] for finding in problem.findings}

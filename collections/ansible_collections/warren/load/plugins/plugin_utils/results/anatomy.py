@@ -107,7 +107,7 @@ def _clock_uncertainty(environment: Row) -> float:
 
 
 def _split_bounds(total: Span, most: t.Mapping[str, float]) -> dict[str, Span]:
-    """Return bounds for each of several stages, given the bounds of their ``total`` and each stage's maximum."""
+    """Return how short and how long each stage can have been, given their ``total`` time and each one's maximum."""
     low, high = (max(0.0, end) for end in total)
     found = {}
     for name, limit in most.items():

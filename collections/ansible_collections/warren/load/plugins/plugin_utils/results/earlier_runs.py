@@ -21,10 +21,9 @@ TAKEN = 3
 
 
 def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> list[dict[str, float]]:
-    """Return ``{containers, await, cleanup}`` for the latest runs that started real containers. Times are in seconds.
+    """Return a row for each recent run with real containers: their number, and the seconds of await and cleanup.
 
-    ``at_hand`` selects the runs in which the image had (True) or had not (False) been pulled already. None selects
-    both.
+    With ``at_hand=True``, use only runs whose image was already pulled. With False, use only the other runs.
     """
     found: list[dict[str, float]] = []
     home = run_folder(results_dir, "")

@@ -69,7 +69,7 @@ def start(
 
     Returns its pid, and the id of the run whose sampler it replaced ("" if none). If ``images`` lists the run's
     container images, the sampler also records container events. ``at_hand`` says whether those images were already
-    pulled, and is stored for collect(). ``memory_limits`` and ``peers`` are the options of module sampler. Raises
+    pulled, and is stored for collect(). ``memory_limits`` and ``peers`` are the options of the `sampler` module. Raises
     SupervisionError.
     """
     replaced = stop(folder)
