@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     cleanup,
     create,
     latency,
+    purge,
     settle,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watched
@@ -230,7 +231,8 @@ def leftover_verdict(results):
 @pytest.mark.parametrize(("discard", "leftovers"), [(True, "not judged"), (False, "fail")])
 def test_deletes_that_hang_are_one_failure(tmp_path, monkeypatch, discard, leftovers):
     for name in ("WRITE_DEADLINE", "HUNG_TIMEOUT", "HUNG_TIMEOUT_DISCARDING"):
-        monkeypatch.setattr(cleanup, name, 0.5)
+        monkeypatch.setattr(purge, name, 0.5)
+    monkeypatch.setattr(cleanup, "WRITE_DEADLINE", 0.5)
     results = changed("hung-delete=6", tmp_path, discard=discard)
     assert (failed(results) - {"no-leftover"}, leftover_verdict(results)) == ({"calls-refused"}, leftovers)
     assert results["judgement"]["summary"].startswith("fail: Refused or hung calls")
