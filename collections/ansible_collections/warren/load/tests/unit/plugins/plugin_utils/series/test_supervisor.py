@@ -9,6 +9,10 @@ import os
 import signal
 import subprocess
 import sys
+import tempfile
+from pathlib import Path
+
+import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, supervisor
 
@@ -23,9 +27,15 @@ PLAYBOOK = """
 """
 
 
-def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, monkeypatch):
-    temporary, log = tmp_path / "tmp", tmp_path / "run.log"
-    temporary.mkdir()
+@pytest.fixture
+def temporary():
+    """A folder with a short path: Ansible creates a Unix socket in TMPDIR, and tmp_path can be too long for that."""
+    with tempfile.TemporaryDirectory(dir="/tmp") as name:
+        yield Path(name)
+
+
+def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, temporary, monkeypatch):
+    log = tmp_path / "run.log"
     monkeypatch.setenv("TMPDIR", str(temporary))
     monkeypatch.setenv("HCLOUD_TOKEN", "s3cret-of-the-cloud")
     monkeypatch.setenv("ANSIBLE_STDOUT_CALLBACK", "default")
@@ -35,7 +45,8 @@ def test_a_run_receives_secrets_and_no_file_holds_them(tmp_path, monkeypatch):
     def heard(line):
         lines.append(line)
         if "received" in line:  # the run is in progress
-            leaks.update(path.name for path in tmp_path.rglob("*") if path.is_file() and b"s3cret" in path.read_bytes())
+            paths = [*tmp_path.rglob("*"), *temporary.rglob("*")]
+            leaks.update(path.name for path in paths if path.is_file() and b"s3cret" in path.read_bytes())
 
     arguments = ["--inventory=localhost,", "--connection=local", "--extra-vars=api_password=s3cret-typed"]
     job = {"playbook": str(tmp_path / "play.yml"), "arguments": arguments, "log": str(log)}
