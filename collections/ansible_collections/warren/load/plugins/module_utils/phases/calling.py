@@ -263,7 +263,7 @@ class Calls:
             await reporter.pause(ENQUEUE_TIMEOUT + ENQUEUE_SLACK)
 
 
-def tally(method: str, recording: Recording, *, judged: bool = True) -> None:
+def tally(method: str, recording: Recording, *, judged: bool) -> None:
     """Add one RPC's calls to the run's statistics. ``judged`` means that an objective covers their errors."""
     call_times.current().add_many(method, recording.answered().service_time(), recording.failures(), judged=judged)
 

@@ -25,7 +25,7 @@ from .container_ids import RECORDS
 from .expected_services import EXCUSED, LOST, OWN_TASKS, UNDELETED
 
 if t.TYPE_CHECKING:
-    from collections.abc import Collection, Iterable, Mapping
+    from collections.abc import Iterable, Mapping
 
 EDITED = "edited"  # the journal event with the ``ids`` of the services that were updated since their creation
 MOST_EXAMPLES = 3
@@ -61,8 +61,8 @@ class _Service:
 class _History:
     """The services of a run, and the periods in which their containers may change."""
 
-    def __init__(self, events: Iterable[Mapping[str, t.Any]], edited: Collection[str]) -> None:
-        self._edited = set(edited)
+    def __init__(self, events: Iterable[Mapping[str, t.Any]]) -> None:
+        self._edited: set[str] = set()
         self._own_tasks_began = math.inf
         self.services: dict[str, _Service] = {}
         self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # service names by id
@@ -160,15 +160,12 @@ class _History:
         return found
 
 
-def check(
-    events: Iterable[Mapping[str, t.Any]], wanted: Mapping[str, int], at: float, edited: Collection[str] = ()
-) -> Invariants:
+def check(events: Iterable[Mapping[str, t.Any]], wanted: Mapping[str, int], at: float) -> Invariants:
     """Count the violations in a run's journal.
 
     ``wanted`` is the number of containers that Warren meant to run for each service id, at Unix time ``at``.
-    ``edited`` has the ids of the services that were updated since their creation.
     """
-    history = _History(events, edited)
+    history = _History(events)
     totals: Counter[str] = Counter()
     examples: dict[str, list[str]] = {kind: list(names.values()) for kind, names in history.writes.items()}
     examples["containers"] = []

@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
+from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 
 from .calling import describe
 from .methods import WRITES
@@ -142,10 +143,7 @@ def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -
     for method, times in waits.items():
         times.sort()
         kind = "write" if method in WRITES else "api"
-        measured += [
-            (f"{kind}-latency-{name}", times[math.ceil(rank * len(times)) - 1])
-            for name, rank in (("p50", 0.5), ("p99", 0.99))
-        ]
+        measured += [(f"{kind}-latency-{name}", quantile(times, q)) for name, q in (("p50", 0.5), ("p99", 0.99))]
     return max((limits[name] for name, ms in measured if name in limits and ms >= limits[name]), default=None)
 
 

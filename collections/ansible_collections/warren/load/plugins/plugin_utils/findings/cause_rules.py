@@ -128,7 +128,7 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
         return share * min(1.0, total) * (0.1 if state == "running" else 1.0)
     if kind != "calls":
         return 0.0
-    timed = {*tree_at(evidence.measurements, "latency.mix"), *tree_at(evidence.measurements, "throughput.mix")}
+    timed = evidence.timed_methods()
     if family == "containers":  # blame an RPC for late containers only if it is almost always in progress
         constant = total >= 0.8 and site.get("rpc") not in timed and state != "running"
         return 0.9 * share if constant and _is_held_up(evidence) else 0.0
@@ -180,7 +180,7 @@ def _command(site: Measurements) -> str:
     words = ["ansible-playbook", "warren.load.profile_view"]
     for name, value in options.items():
         words += ["-e", f"{name}={value}" if shlex.quote(value) == value else json.dumps({name: value})]
-    return f"See the {'stacks' if options['view'] == 'stacks' else 'lines'}: {shlex.join(words)}"
+    return f"See the {'stacks' if view == 'stacks' else 'lines'}: {shlex.join(words)}"
 
 
 def _pattern(function: str) -> str:

@@ -111,6 +111,10 @@ class Evidence:
         """Return the rows of the sampled processes of the given kinds, or of all kinds."""
         return [row for kind in kinds or ("managers", "workers", "others") for row in self.table(f"resources.{kind}")]
 
+    def timed_methods(self) -> set[str]:
+        """Return the RPCs that the latency and throughput steps timed."""
+        return {*tree_at(self.measurements, "latency.mix"), *tree_at(self.measurements, "throughput.mix")}
+
     def counts(self, path: str) -> dict[str, int]:
         """Return the non-zero entries of the ``{text: count}`` at a path, largest first."""
         pairs = counts_at(self.measurements, path).items()

@@ -14,7 +14,6 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     counts_at,
     text_at,
     texts_at,
-    tree_at,
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
@@ -49,7 +48,7 @@ def writes(evidence: Evidence) -> Iterator[Finding]:
 
 def rpcs(evidence: Evidence) -> Iterator[Finding]:
     """Report the RPCs that refused calls or were slow, except those that an objective already covers."""
-    judged = {*tree_at(evidence.measurements, "latency.mix"), *tree_at(evidence.measurements, "throughput.mix")}
+    judged = evidence.timed_methods()
     overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # slow calls are expected in such runs
     for row in evidence.table("rpcs.rows"):
         method, own = text_at(row, "method"), row["caller"] == GENERATOR

@@ -30,7 +30,6 @@ if t.TYPE_CHECKING:
 
 SCREEN = 40  # the number of lines on one screen
 MOST_EVIDENCE = 4
-MOST_STEPS = 3
 MOST_FINDINGS = 3  # the most findings to show for a failed run, where most are only consequences of the failure
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
 # The facts that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.

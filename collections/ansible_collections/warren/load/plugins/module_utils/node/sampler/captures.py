@@ -22,6 +22,8 @@ import threading
 import time
 from collections.abc import Callable
 
+from ansible_collections.warren.load.plugins.module_utils.files import replacing
+
 from . import metrics_page
 
 REQUESTS = "capture-requests"  # the controller appends a "<reason> <seconds>" line to request profiles
@@ -166,9 +168,8 @@ class Captures:
             self._saved_bytes += len(content)
             if self._saved_bytes > MOST_BYTES:
                 raise ValueError(f"this host's profiles exceed {MOST_BYTES >> 20} MB")
-            with open(f"{path}.part", "wb") as stream:
+            with replacing(path) as stream:
                 stream.write(content)
-            os.replace(f"{path}.part", path)
         except (OSError, ValueError) as error:
             self.note(process, error)
             return False

@@ -86,9 +86,10 @@ def test_a_rollout_must_end_with_exactly_its_replicas():
 
 def test_a_users_step_is_excused_only_for_the_services_that_it_updated():
     events = [*RUNNING, {"t": 5, "phase": "tasks", "event": "phase-begins"}, came(11, "3"), polled(12, 3)]
-    assert check(events, {"a": 3}, 50, edited={"a"})["containers_changed"] == 0
+    edited = {"t": 50, "event": "edited", "ids": ["a"]}
+    assert check([*events, edited], {"a": 3}, 50)["containers_changed"] == 0
     assert check(events, {"a": 3}, 50)["containers_changed"] == 1
-    assert check(REPLACED, {"a": 2}, 50, edited={"a"})["containers_changed"] == 1
+    assert check([*REPLACED, edited], {"a": 2}, 50)["containers_changed"] == 1
 
 
 def test_lost_writes_are_counted_once_and_named():
