@@ -38,11 +38,14 @@
     aws_hosts_ssh_from: "{{ aws_hosts_facts.ssh_from }}"
     aws_hosts_plan: "{{ aws_hosts_facts.plan }}"
     aws_hosts_tags: "{{ aws_hosts_facts.tags }}"
-  vars:
-    aws_hosts_facts: >-
-      {{ lookup('warren.load.cloud_hosts', machines=aws_hosts_found.instances, _elsewhere=aws_hosts_elsewhere, _network=aws_hosts_network,
-         _capacity=aws_hosts_limits.limits | combine({'images': aws_hosts_images.images | default([])}),
-         ssh_from=[aws_hosts_address.content | default('') | trim ~ '/32']) }}
+  # The loop runs the lookup once. A variable would run it at each use, with a later expiry each time.
+  loop: >-
+    {{ query('warren.load.cloud_hosts', machines=aws_hosts_found.instances, _elsewhere=aws_hosts_elsewhere, _network=aws_hosts_network,
+       _capacity=aws_hosts_limits.limits | combine({'images': aws_hosts_images.images | default([])}),
+       ssh_from=[aws_hosts_address.content | default('') | trim ~ '/32']) }}
+  loop_control:
+    loop_var: aws_hosts_facts
+    label: "{{ aws_hosts_facts.name }}"
 
 - name: Check that the hosts belong to you
   ansible.builtin.fail:

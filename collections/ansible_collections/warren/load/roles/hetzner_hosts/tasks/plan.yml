@@ -64,9 +64,13 @@
       types: "{{ hetzner_hosts_types.hcloud_server_type_info | default([]) }}"
       networks: "{{ hetzner_hosts_networks.hcloud_network_info | default([]) }}"
       zone: "{{ hetzner_hosts_zones[hetzner_hosts_settings.place] | default('eu-central') }}"
-    hetzner_hosts_facts: >-
-      {{ lookup('warren.load.cloud_hosts', machines=hetzner_hosts_found.hcloud_server_info, pricing=hetzner_hosts_pricing.json.pricing | default({}),
-         _capacity=hetzner_hosts_limits, _network=hetzner_hosts_network, ssh_from=[hetzner_hosts_own_address ~ '/32']) }}
+  # The loop runs the lookup once. A variable would run it at each use, with a later expiry each time.
+  loop: >-
+    {{ query('warren.load.cloud_hosts', machines=hetzner_hosts_found.hcloud_server_info, pricing=hetzner_hosts_pricing.json.pricing | default({}),
+       _capacity=hetzner_hosts_limits, _network=hetzner_hosts_network, ssh_from=[hetzner_hosts_own_address ~ '/32']) }}
+  loop_control:
+    loop_var: hetzner_hosts_facts
+    label: "{{ hetzner_hosts_facts.name }}"
 
 - name: Check that the hosts belong to you
   ansible.builtin.fail:
