@@ -27,8 +27,8 @@ _WORDS = (
 _SECRET_NAME = rf"{_WORDS}|_(?:pass|pwd|pw|psk)$"
 # Name suffixes for information about a secret, such as its location or length, rather than the secret itself.
 _METADATA_SUFFIX = r"_(file|path|dir|prompt|method|length|count|expiry|name)$"
-# Matches the end of an API error message (see api/errors.py).
-# Error messages are used as the keys of error counts, and must not be mistaken for the names of secrets.
+# Matches the parenthesised status that ends an API error message (see api/errors.py).
+# API error messages are used as dictionary keys for error counts, and must not be mistaken for names of secrets.
 _ERROR = r" \([A-Za-z_]+\)$"
 # Warren RPCs whose names contain "Secret" or "Token". The text after `DeleteSecret:` is an error, not a secret.
 CALLS = ("CreateSecret", "DeleteSecret", "ListSecrets", "GetSecretByName", "GenerateJoinToken")
@@ -51,7 +51,7 @@ _ASSIGNMENT = (
     rf"{_BLANKS}"
 )
 # Matches a value that has an upper-case letter, a lower-case letter and a digit.
-# Without `=` or `:` after a name such as `password`, only such mixed text is masked, because other text is often prose.
+# If no `=` or `:` follows a name such as `password`, mask only mixed-case text with a digit, to spare ordinary prose.
 _MIXED = (
     r"""(?-i:(?=[^\s"',;]{0,400}?[a-z])(?=[^\s"',;]{0,400}?[A-Z])(?=[^\s"',;]{0,400}?\d)"""
     r"""(?:[^\s"',;\\]|\\(?!\\{0,16}["'])){8,400})"""
@@ -242,8 +242,8 @@ def _long_lines(value: str) -> list[str]:
 def _partly_masked(value: str) -> set[str]:
     """Return the partly masked variants of a secret that may appear in text from a host.
 
-    Hosts do not know the secret values and mask by pattern, which may stop at any space or punctuation mark. Hosts also
-    collapse whitespace.
+    A host does not know the secret values, so it masks by pattern and may mask a secret only up to a space or
+    punctuation mark. A host also collapses whitespace.
     """
     found = set()
     for form in (value, " ".join(value.split()), json.dumps(value)[1:-1]) if len(value) <= _LONGEST_PARTIAL else ():

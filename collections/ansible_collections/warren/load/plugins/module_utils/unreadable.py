@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Counts records that a parser could not read. Unlike an irrelevant record, each one is a gap in the evidence.
+"""Counts the records that a parser could not read, because each one may hide something that the run should report.
 
 Parsers report these records to a Tally, whose rows are stored under ``unreadable`` in the measurements and reported as
 findings. A value that depends on unreadable records is marked as incomplete, so it can fail but not pass.

@@ -28,7 +28,7 @@ else:
 
     @contextlib.asynccontextmanager
     async def timeout(delay: float) -> AsyncIterator[None]:
-        """Cancel the block after ``delay`` seconds and raise TimeoutError."""
+        """Cancel the ``async with`` block after ``delay`` seconds and raise TimeoutError."""
         task, expired = asyncio.current_task(), False
 
         def expire() -> None:

@@ -33,10 +33,10 @@ class Request:
 
 
 class Call:
-    """A call in flight. Awaiting it returns the encoded reply or raises a WarrenError. Only one task may await it.
+    """An RPC call in flight. Awaiting the call returns the encoded reply or raises a WarrenError.
 
-    This is not an asyncio.Future, because a future reports completion one event loop iteration later. ``deadline`` is
-    in event loop time.
+    Only one task may await a call. ``deadline`` is in event loop time. Call is not an asyncio.Future, because a future
+    reports completion one event loop iteration later.
     """
 
     __slots__ = ("deadline", "error", "granted", "left", "over", "refusals", "reply", "request", "sent_at", "then")

@@ -20,8 +20,8 @@ from .errors import NotFound, NotLeader, WarrenError, from_message, is_transient
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
-BUCKETS = 25  # histogram buckets per factor of e, so each bucket is 4 % wide
-SHORTEST = 1e-3  # shorter calls are recorded as taking this many ms
+BUCKETS = 25  # latency histogram resolution: each bucket is about 4 % (1/25) wider than the previous one
+SHORTEST = 1e-3  # minimum recorded latency in ms; faster calls are rounded up to it
 MOST_TEXTS = 10  # maximum number of distinct error messages per RPC
 
 
@@ -63,7 +63,8 @@ class CallTimes:
     def add_many(self, method: str, times: Iterable[float], errors: Mapping[str, int], *, judged: bool = True) -> None:
         """Record calls that were timed elsewhere: the ms of each answered call, and the count of each error.
 
-        If ``judged`` is true, another objective already covers these errors, so they are not also counted as refusals.
+        Pass ``judged=True`` if another objective already checks these errors. Otherwise, permanent errors are also
+        counted as calls that Warren refused.
         """
         self._answered[method].update(map(_bucket, times))
         for text, count in errors.items():
@@ -73,7 +74,7 @@ class CallTimes:
                 _count(self._refused[method], text, count)
 
     def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
-        """Count a call's timeouts and connection errors as refusals by Warren, after retrying the call has failed."""
+        """Count the timeouts and connection errors of a call that never succeeded on retry as calls Warren refused."""
         for text, count in errors.items():
             _count(self._refused[method], text, count)
 

@@ -93,7 +93,7 @@ class Cluster:
             raise ValueError("no manager is known: set warren_load_endpoint, or put hosts into the group managers")
         cluster = cls(managers, security, Dialect.CONTAINERS)
         refusals: list[Unreachable] = []
-        for manager in managers:  # sequentially, because all managers share one pin file
+        for manager in managers:  # connect one at a time, because all connections update the same certificate pin file
             try:
                 cluster.resolved[manager.name] = await asyncio.to_thread(
                     resolve, manager.api_address, security, min(timeout, 5.0)
@@ -275,8 +275,9 @@ class Cluster:
     async def create_service(self, request: t.Any, deadline_s: float = 30.0) -> Created:
         """Create a service exactly once, even if the leader changes.
 
-        If the outcome is unknown, look up the service's name, which must be unique, on the current leader. Once
-        Warren's enqueue timeout has passed and a later write is acknowledged, a missing service can no longer appear.
+        If a create's outcome is unknown, look up the service by its name, which must be unique, on the current leader.
+        The lookup first waits out Warren's enqueue timeout and makes another write. After that write is acknowledged,
+        the original create can no longer take effect.
         """
         end = time.monotonic() + deadline_s
         attempts = 0

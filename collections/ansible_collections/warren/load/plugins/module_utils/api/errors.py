@@ -198,7 +198,10 @@ def from_message(text: str) -> WarrenError | None:
 
 
 def is_from_handler(text: str) -> bool:
-    """Return whether an error message has the status INTERNAL or UNAVAILABLE, but names no transport failure."""
+    """Return whether an error message comes from Warren's RPC handler rather than from a broken connection.
+
+    Only the statuses INTERNAL and UNAVAILABLE, which can have either cause, are considered; others give False.
+    """
     error = from_message(text)
     return error is not None and error.code in ("INTERNAL", "UNAVAILABLE") and not _TRANSPORT.search(error.details)
 

@@ -44,7 +44,7 @@ _ERROR_NAMES = (
 ERRORS = _ERROR_NAMES.split()  # HTTP/2 error names, indexed by error code
 PROTOCOL_ERROR, REFUSED_STREAM, CANCEL = 1, 7, 8
 WINDOW_MAX = STREAM_MAX = 2**31 - 1
-# A connection takes no new calls beyond this stream id, because it is about to run out of ids.
+# The highest stream id for new calls on a connection, shortly before HTTP/2 runs out of stream ids.
 STREAM_LAST = STREAM_MAX - (1 << 21)
 WINDOW_DEFAULT = 65535
 WINDOW_GIVEN = WINDOW_MAX  # our receive window: bytes that a server may send before it needs a WINDOW_UPDATE
@@ -107,7 +107,8 @@ def _require(condition: object, violation: str) -> None:
 class _ReplyTemplate(t.NamedTuple):
     """The byte layout of a typical three-frame reply (HEADERS, DATA, trailers).
 
-    ``layout`` unpacks a reply into the stream id of each frame, the message, and the bytes that must equal ``fixed``.
+    ``layout`` is a struct that splits a reply into its stream ids, its message and its constant bytes. A reply matches
+    the template if those constant bytes equal ``fixed``.
     """
 
     layout: struct.Struct
@@ -268,7 +269,7 @@ class Connection(asyncio.Protocol):
         self._leftover = data[position:]
 
     def _read_fast_path(self, data: bytes, position: int) -> int:
-        """Fast path: complete calls whose replies have the same layout as the last successful reply.
+        """Complete the calls whose replies have the same byte layout as the last successful reply, without parsing.
 
         Return the offset after the last reply handled. The regular frame handlers would give the same result.
         """

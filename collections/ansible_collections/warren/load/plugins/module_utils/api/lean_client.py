@@ -245,7 +245,7 @@ class LeanClient:
     # --- deadlines
 
     def _schedule_check(self, deadline: float) -> None:
-        """Schedule the next check for timed-out and cancelled calls at ``deadline``, or sooner if that is far off."""
+        """Schedule the next check for timed-out and cancelled calls at ``deadline``, but within LOOK_PERIOD seconds."""
         if self._check_timer:
             self._check_timer.cancel()
         loop = asyncio.get_running_loop()

@@ -19,11 +19,11 @@ HEARTBEAT = 5.0
 NODE_DOWN_AFTER = 30.0  # seconds without a heartbeat before a node counts as down
 METRICS_TICK = 15.0
 HEALTH_CHECK = 30.0  # default interval of container health checks
-MINUTE = 60.0  # not a Warren timer; other software on the hosts often runs once a minute
+MINUTE = 60.0  # the period of non-Warren jobs on the hosts, which often run once a minute
 NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # worst case until a silent node is marked down
 CYCLES = 4  # a latency measurement must cover this many cycles of the longest timer
 # The minimum seconds of a latency measurement, by test scale.
-# In a small cluster, the slowest timer that matters is the one that refreshes Warren's metrics.
+# Small clusters need a shorter measurement: their slowest relevant timer is the one that refreshes Warren's metrics.
 WINDOWS = {"small": CYCLES * METRICS_TICK}
 WINDOW = CYCLES * HEALTH_CHECK  # the minimum seconds of a latency measurement at all scales except "small"
 # The intervals, in seconds, of the periodic work that could cause recurring stalls.

@@ -30,8 +30,8 @@ NOT_FOR_LACK_OF_CPU = ("crash", "replies", "refusals", "memory", "creates")
 CPU_WAIT_LIMIT = 20.0  # maximum percent of the time that a manager may wait for a CPU held by other programs
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
-# Warren's load testing guide sets targets for the numbers of nodes, services and containers.
-# Maps each target to (the search dimension that varies it, the variable that sets it in other searches).
+# For the node, service and container counts that Warren's load testing guide sets targets for, this table gives a pair.
+# The pair is the capacity search dimension that varies the count, and the Ansible variable that otherwise sets it.
 TARGETS = {
     "nodes": ("nodes", "warren_load_workers"),
     "services": ("services", "warren_load_services"),

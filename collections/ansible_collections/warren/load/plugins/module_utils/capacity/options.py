@@ -74,7 +74,7 @@ class Options:
 
     @property
     def largest(self) -> int:
-        """The size at which the search stops growing."""
+        """The largest load size that the capacity search may try."""
         largest = self.max_size or MAX_SIZES[self.dimension]
         heaviest = max(kind.replicas for kind in workload(self.kinds, self.image, self.replicas).kinds)
         each = {"services": heaviest, "replicas": self.services}.get(self.dimension)
@@ -88,7 +88,7 @@ class Options:
 
     @property
     def first(self) -> int:
-        """The size at which the search starts."""
+        """The first load size that the capacity search tries."""
         return min(self.largest, self.start or FIRST_SIZES.get(self.dimension) or getattr(self, self.dimension))
 
     def journaled(self) -> dict[str, t.Any]:

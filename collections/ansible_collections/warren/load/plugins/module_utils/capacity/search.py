@@ -15,7 +15,7 @@ if t.TYPE_CHECKING:
 # The unit of each search dimension.
 DIMENSIONS = {"services": "services", "replicas": "replicas", "nodes": "nodes", "rate": "calls/s"}
 # Each step of the search multiplies the load size by this factor.
-# Small steps let Warren recover quickly from an overload, and leave a gap that two bisections narrow to 10 %.
+# A small growth factor keeps overloads brief, and two bisections then find the capacity to within 10 %.
 GROWTH = math.sqrt(2)
 PRECISION = 1.1  # bisection stops when the size that failed is within this factor of the size that passed
 
@@ -26,11 +26,12 @@ def next_size(
     """Return the next load size to try, or None if the search is done.
 
     ``holds`` is the largest size that passed, or 0 if none has, and ``fails_at`` is the smallest size that failed.
-    ``landmarks`` are the sizes that objectives use as limits. Any that lie between those two sizes when bisection ends
-    are tried too, so that their objectives can be judged.
 
-    ``near`` means that a measurement at the last size came close to its limit. The next step is then small enough to
-    need no bisection, because an overload can slow Warren down permanently.
+    ``landmarks`` are the sizes that objectives use as limits. After bisection, any landmark between ``holds`` and
+    ``fails_at`` is tried too, so that its objective can be judged.
+
+    ``near`` means that a measurement at the last size came close to its limit. The size then grows by only 10 %, which
+    needs no bisection and avoids a heavy overload that could slow Warren down permanently.
     """
     if fails_at is None:
         larger = math.floor(holds * PRECISION) if near else _rounded(holds * GROWTH)

@@ -39,10 +39,10 @@ if t.TYPE_CHECKING:
 
 Data = dict[str, t.Any]
 
-# A load size fails if the cluster makes no progress for one of these timeouts, in seconds on Warren's clock.
-# The second, shorter timeout applies while the workers' calls are failing.
+# A load size fails if the cluster makes no progress for STANDSTILL seconds on Warren's clock.
+# While the workers' calls to the managers are failing, the shorter timeout HOPELESS applies instead.
 STANDSTILL, HOPELESS = NODE_DOWN_WITHIN, 4 * HEARTBEAT
-# The minimum timeout in wall-clock seconds, because clock_factor does not speed up processes or the network.
+# The minimum timeout in real seconds: speeding up the simulator's clock does not speed up processes or the network.
 SHORTEST_WAIT = 4.0
 RECOVERY_FACTOR = 2  # wait this many times longer for progress when checking that an overloaded cluster recovers
 NEAR = 0.7  # a value above this fraction of its limit counts as close to the limit
@@ -98,7 +98,7 @@ class Trials:
         """
         since, removes_nodes = time.time(), shape.nodes < self._load.nodes + self._fleets.added
         row = await self._try(shape, reporter, recovery)
-        # Excuse replaced containers if the search itself removed or overloaded their workers.
+        # Do not blame Warren for replacing containers if the search itself removed or overloaded their workers.
         if removes_nodes or reporter.stopped() or any(one["cause"] in OVERLOAD for one in row["failures"]):
             self._disturbed_at = time.time()
             reporter.event(EXCUSED, since=since, until=None, services=None)
@@ -185,7 +185,10 @@ class Trials:
     def _worker_failures(
         self, shape: Shape, state: _PollResult, before: Snapshot, after: Snapshot, when: str
     ) -> list[Failure]:
-        """Return the failures of heartbeats, nodes, containers and scheduling that a poll and two snapshots show."""
+        """Return the heartbeat, node, container and scheduling failures at one load size.
+
+        ``state`` is the latest poll of the cluster. ``before`` and ``after`` are the hollow workers' statistics.
+        """
         total = sum(self._load.replicas.values())
         waiting = state.not_running - state.unplaced
         texts = {
@@ -266,7 +269,7 @@ def _failure(cause: str, evidence: str, of: str = WARREN) -> Failure:
 
 
 def _wrong_answers(timed: Data) -> list[Failure]:
-    """Return the failures that no busy host can cause: wrong replies and refused calls."""
+    """Return the failures for wrong replies and refused calls, which, unlike timeouts, a busy host cannot explain."""
     failures, replies = [], timed["replies"]
     if replies["wrong"]:
         text = f"{replies['wrong']} of {replies['checked']} replies were wrong: {replies['examples'][0]}"

@@ -17,7 +17,7 @@ if t.TYPE_CHECKING:
 
 # The maximum number of reply timestamps to keep in a timeline.
 # The kept timestamps are evenly spaced by reply count rather than by time.
-# Spacing by count keeps interpolation accurate even when a stalled server sends many replies at once.
+# Spacing timestamps by reply count keeps interpolation accurate when a stalled server sends many replies at once.
 MARKS = 300
 
 

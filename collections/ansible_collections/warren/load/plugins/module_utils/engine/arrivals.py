@@ -76,7 +76,7 @@ def _time_fraction(kind: str, share: float) -> float:
     if kind == "ramp":
         return math.sqrt(share)
     if kind == "steps":
-        # Step k sends k times as many calls as step 1, so use the number of calls in step 1 as the unit.
+        # Step k has k times the calls of step 1, so count the calls that are due in multiples of step 1's calls.
         due = share * STEPS * (STEPS + 1) / 2
         for step in range(1, STEPS + 1):
             if due <= step:

@@ -54,7 +54,7 @@ __all__ = [
 LEAD = 0.02  # seconds between calling open_loop() and offset 0, so that the first call is not late
 WATCH_PERIOD = 0.25  # seconds between progress reports and checks for a stop
 AGAIN = 0.01  # seconds to pause after a failed call, so that instant connection failures do not cause a busy loop
-# A call skipped at the in-flight limit is blamed on the server if the oldest call has waited this many seconds.
+# If the oldest call in flight has waited this many seconds, calls skipped for lack of a slot are blamed on the server.
 UNANSWERED = 1.0
 
 
@@ -142,8 +142,9 @@ class _TimedCaller:
     async def make(self, index: int, intended: float | None = None, following: Iterator[int] | None = None) -> None:
         """Make and record call number ``index``, which was due at ``intended`` (by default, when it is sent).
 
-        A LeanClient call (api.call.Call) starts the next call in ``following`` from its completion callback, as long as
-        calls are sent immediately and succeed. Waking this task for each call would cost an event loop iteration.
+        ``following`` yields the numbers of further calls to make. With LeanClient, each call's completion callback
+        starts the next call, which saves the event loop iteration needed to wake this task. The chain ends when a call
+        fails or cannot be sent immediately.
         """
         call, clock, start, queued = self._call, self._clock, self._start, self._recording.queued
         keep_reply = self._recording.replies.keep
@@ -162,7 +163,7 @@ class _TimedCaller:
                 index, ready = after, now
                 try:
                     then, reply = reply.then, call(index)
-                    # Reuse reply.then: referring to go_on by name would create a reference cycle that leaks replies.
+                    # Pass the callback on via reply.then: naming go_on here would form a cycle that leaks replies.
                     reply.then = then
                     if not reply.over:
                         return

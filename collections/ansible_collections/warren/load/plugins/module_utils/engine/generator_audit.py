@@ -29,7 +29,7 @@ RUN_DELAY_LIMIT = 200.0  # limit on the time spent waiting for a CPU, in ms per 
 PRESSURE_LIMIT = 75.0  # limit on the percentage of time in which some task on the host waited for a CPU
 RUN_DELAY_HIGH = 50.0  # ms per second; above this, CPU wait is reported as a likely cause of send lag
 PRESSURE_HIGH = 25.0
-STEAL_HIGH = 2.0  # percent of CPU time taken by the hypervisor
+STEAL_HIGH = 2.0  # steal time (percent of CPU taken by the hypervisor) above which it is reported as a cause of delay
 STALL_PERIOD = 0.005  # seconds between checks that the event loop is responsive
 SHORTEST_STALL = 0.001  # seconds; shorter delays are normal event loop work
 

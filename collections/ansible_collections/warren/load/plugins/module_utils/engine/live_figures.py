@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
     from .calls import Recording
 
 SAMPLE = 200  # maximum calls sampled per progress poll, so that the cost does not grow with the call rate
-BUCKETS = 50  # histogram buckets per factor of e, so each bucket is 2 % wide
+BUCKETS = 50  # latency histogram resolution: each bucket is about 2 % (1/50) wider than the previous one
 SHARES = {"p50": 0.5, "p99": 0.99}
 
 
@@ -85,5 +85,5 @@ def final_text(recording: Recording) -> str:
 
 
 def _supported(samples: int) -> dict[str, float]:
-    """Return the statistics to show, with the maximum in place of a percentile that needs more samples."""
+    """Return the latency statistics to show. A percentile with too few samples is replaced by the maximum."""
     return dict(pair if supports(samples, pair[1]) else ("max", 1.0) for pair in SHARES.items()) if samples else {}

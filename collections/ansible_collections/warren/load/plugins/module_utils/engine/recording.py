@@ -46,7 +46,7 @@ class Recording:
         self.clock_error = 0.0  # maximum error of `origin` relative to the journal's clock, in seconds
         self.sending = 0.0  # seconds from the start until the last call was sent
         self.duration = 0.0
-        # Answered closed-loop calls wait in this flat list (index, sent, done, index, ...) until flush() stores them.
+        # A flat buffer of answered closed-loop calls (index, sent, done, index, ...), which flush() stores in bulk.
         self.queued: list[float] = []
         self.replies = Replies()  # replies to answered LeanClient calls, kept for validation
         self._text_indexes: dict[str, int] = {}
@@ -202,8 +202,8 @@ class Recording:
 def stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
     """Return how many seconds the generator was stalled while a call was merely waiting for the server.
 
-    Such stalls cannot have delayed the call. A stall counts only if the generator had enough time to send the request
-    before the stall, and to read the reply after it.
+    Such stalls cannot have delayed the call. A stall is included only if the generator had enough time to send the
+    request before the stall, and to read the reply after the stall.
     """
     start, end = ready, done
     while start < end and (missing := EDGE - (start - ready - stalled(ready, start))) > 0:

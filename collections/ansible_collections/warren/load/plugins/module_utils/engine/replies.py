@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 MAX_BYTES = 16 << 20
 MAX_REPLIES = 4000  # maximum distinct replies to store, which bounds the time to decode them
 RECENT = 3  # a new reply is compared with this many stored replies of the same length
-# This factor favours keeping a reply whose length has not been seen before, such as an empty or short list.
+# This factor makes sampling 100 times likelier to keep a reply of a new length, such as an unusually short list.
 NEW_LENGTH = 0.01
 FRAME = 5  # size of the prefix before a gRPC message, in bytes
 

@@ -56,7 +56,7 @@ class Reporter:
         self.audit: dict[str, t.Any] = {}
         self.returned: dict[str, t.Any] = {}
         self.ended_early: str | None = None
-        self.limits: dict[str, float] = {}  # each objective's limit; a phase that exceeds a limit requests profiles
+        self.limits: dict[str, float] = {}  # limits by objective; exceeding one triggers profiling of the managers
         self._requested: dict[str, float] = {}  # when profiles were last requested for each group of related objectives
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)

@@ -21,7 +21,7 @@ _LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}
 def resumed(
     run_id: str, events: Iterable[Mapping[str, t.Any]], scenario: str, asked: Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
-    """Return the result of each finished step of a built-in scenario. ``asked`` describes the services to create."""
+    """Return the results of the steps that a killed run of a built-in scenario finished; see finished_steps()."""
     if scenario not in _LAST_PHASE:
         raise ValueError(
             f"Run {run_id} cannot be resumed: only runs of {' and '.join(_LAST_PHASE)} can be resumed, and this is a "
@@ -38,8 +38,9 @@ def finished_steps(
     """Return the result of each step that a killed run finished, by step key.
 
     ``events`` are the run's journal entries, and ``steps`` are the scenario's steps, from Schedule.resumable.
-    A step that creates services also has the key ``asked``, which describes the services now requested. If a step lacks
-    the flags ``creates`` and ``awaits``, as in earlier releases, they follow from its phase.
+
+    For a step that creates services, ``step["asked"]`` holds the requested service settings, which must match those in
+    the journal. The step flags ``creates`` and ``awaits`` are optional, and are derived from the phase if missing.
 
     Raises ValueError if the run cannot be resumed.
     """

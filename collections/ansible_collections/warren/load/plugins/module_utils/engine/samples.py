@@ -116,8 +116,9 @@ _cell = functools.lru_cache(maxsize=1000)(cell)
 def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Callable[[Recording], None]:
     """Return a callback that takes a recording, and appends a CSV row to ``table`` for each newly finished call.
 
-    A row consists of the optional cell ``before``, calls.COLUMNS, and the cells from ``what(index)``. The callback runs
-    while other calls are being timed, so it is optimised to take about 1 µs per row.
+    Each row has the cell ``before`` (if given), the call's timing columns (calls.COLUMNS), and the cells that
+    ``what(call number)`` returns. The callback runs while other calls are being timed, so it is optimised to take about
+    1 µs per row.
     """
     kept = 0
 

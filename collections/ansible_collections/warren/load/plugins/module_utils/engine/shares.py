@@ -27,7 +27,7 @@ from .replies import Reply
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-READY, SENT = "ready", "sent"  # the stages at which a load engine waits for the controller
+READY, SENT = "ready", "sent"  # stages before and after sending, at which a generator waits for the controller
 # The controller writes these files to tell a waiting load engine when to start, and how each generator fared.
 START, OUTCOME = "shared-start.json", "shared-outcome.json"
 LARGEST = 512 * untrusted.MEGABYTE  # maximum uncompressed size of one generator's results: about 5 million calls
@@ -53,7 +53,7 @@ def part_file(place: int) -> str:
 def samples_file(step: str, place: int) -> str:
     """Return the file name of one generator's samples.
 
-    The name must not end in -samples.csv: the merged samples already hold these calls, which would then count twice.
+    The name must not end in -samples.csv, or these calls would be counted twice: here and in the merged samples file.
     """
     return f"{step}-generator-{place + 1}.csv"
 

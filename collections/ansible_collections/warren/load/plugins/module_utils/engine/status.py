@@ -114,7 +114,7 @@ class Lease:
         return float("inf") if self._deadline is None else self._since + self._deadline - self._clock()
 
     def extend(self) -> None:
-        """Restart the deadline from now."""
+        """Postpone the phase's deadline by restarting its countdown from now."""
         self._since, self._extended = self._clock(), True
 
     def ended(self) -> str | None:

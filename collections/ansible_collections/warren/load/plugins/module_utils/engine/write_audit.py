@@ -46,7 +46,7 @@ class Write:
 
         Such a retry is sent no sooner than ``settles`` seconds after the first attempt.
         """
-        # The number of attempts is unknown if the journal has no outcome for the create.
+        # A create with no outcome in the journal may have been retried, because its attempts were not logged.
         return self.seconds >= settles and (self.attempts > 1 or self.said == AMBIGUOUS)
 
 

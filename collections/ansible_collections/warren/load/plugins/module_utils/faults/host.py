@@ -113,7 +113,7 @@ class ClockStep(Kind):
     def undo(self, plan: Plan) -> str:
         wrong = _wall_clock_offset() - plan["difference"]
         # A time service such as NTP may have corrected the clock already.
-        # Leave the clock alone if its error is at least as close to 0 as to the injected offset.
+        # Do not step the clock back if that would leave it no closer to the correct time.
         if abs(wrong - plan["offset"]) >= abs(wrong):
             return f"the clock of {plan['name']} was right already"
         _set_clock(_now() - plan["offset"])

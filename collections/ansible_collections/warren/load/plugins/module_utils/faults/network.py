@@ -105,7 +105,7 @@ class Cut(Kind):
         gone = 0
         for family in FAMILIES:
             # Each ip command deletes one rule, so repeat it until it fails.
-            # Bound the loop, with room for the fault's rules and for duplicates left by an interrupted attempt.
+            # Limit the deletions to a count that covers the fault's rules and any duplicates from an interrupted try.
             for _turn in range(8 * len(plan["ports"]) + 8):
                 if _ip(family, "rule", "del", "pref", str(plan["preference"])) is not None:
                     break

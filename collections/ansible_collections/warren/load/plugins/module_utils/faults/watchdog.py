@@ -43,7 +43,7 @@ from .kind import Ask, FaultError, Kind, Plan
 APPLIED = "Applied"
 FAILED = "Failed: "
 GOING = ("arming", "armed", "active")
-LOOK = 0.1  # seconds between polls of the lease, and thus the longest delay before an undo starts
+LOOK = 0.1  # seconds between the watchdog's checks of whether the fault should end
 TRIES = 60  # attempts that the watchdog makes to undo a fault, one second apart
 PATIENCE = 20.0  # seconds that the watchdog gets to undo the fault and exit before it is killed
 READY_TIMEOUT = 30.0  # seconds for the watchdog to apply the fault; allocating a lot of memory is slow
@@ -55,9 +55,13 @@ class State:
     """The saved record of a fault.
 
     Times are Unix seconds on the host. ``ended`` is ``began`` plus the elapsed monotonic time, so clock steps do not
-    affect it. ``state`` is arming (not applied yet), armed (the watchdog is running), active, undone, or failed (not
-    fully applied, and rolled back). ``undone_by`` is told (by a signal), deadline, lease, cleanup or restart. ``error``
-    says why an undo failed.
+    affect it.
+
+    ``state`` is "arming" (not applied yet), "armed" (the watchdog is running), "active", "undone" or "failed" (not
+    fully applied, and rolled back).
+
+    ``undone_by`` is "told" (by a signal), "deadline", "lease", "cleanup" or "restart". ``error`` says why an undo
+    failed.
     """
 
     id: str

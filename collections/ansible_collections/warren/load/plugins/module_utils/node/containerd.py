@@ -92,7 +92,7 @@ def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], N
             tasks[words[0]] = STATES[words[2]]
         else:
             bad.append(line)
-    # A container without a task is stopped, unless a line was unparsable: that line could be the container's task.
+    # Assume that a container with no listed task is stopped, unless an unparsable line of ctr output may be its task.
     found = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
     if unreadable is not None:
         for line in [*(name for name in names if name and name not in found), *bad]:
@@ -101,7 +101,7 @@ def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], N
 
 
 def present(address: str) -> dict[str, str]:
-    """Return container states like look(), including containers that containerd has dropped but whose shim runs."""
+    """Return ``running`` or ``stopped`` by container id, including unlisted containers whose shim still runs."""
     known = look(address, ENDING)
     return {one: RUNNING if runs else STOPPED for one, runs in containers.started_by(address).items()} | known
 
@@ -171,7 +171,7 @@ def left_of(address: str, ids: Iterable[str], patience: float) -> dict[str, str]
     while True:
         found = {container: state for container, state in present(address).items() if container in wanted}
         states = {(container, found.get(container)) for container in wanted}
-        if states - seen:  # returning to an earlier state does not count as progress
+        if states - seen:  # only a container state not seen before counts as progress
             seen |= states
             last_progress = time.monotonic()
         if not found or time.monotonic() >= last_progress + patience:
@@ -189,7 +189,7 @@ def _await_pulls(address: str, wanted: set[str]) -> None:
     last_progress = 0.0
     while time.monotonic() < end and wanted - look(address, ENDING).keys():
         pulls = _active_pulls(address)
-        # The key of a snapshot that is being unpacked contains a space, so take the first two words of the line.
+        # Take the first two words of the line as the snapshot's key, because these keys contain a space.
         keys = [" ".join(pull.split()[:2]) for pull in pulls if pull.startswith(UNPACKED)]
         seen = pulls + (ask(address, "snapshots", "usage", *keys, lenient=True).splitlines() if keys else [])
         now = time.monotonic()
@@ -197,7 +197,7 @@ def _await_pulls(address: str, wanted: set[str]) -> None:
             before, last_progress = seen, now
         elif not seen or now > last_progress + STILL:
             return
-        time.sleep(PAUSE)  # also wait after the last pull, while the container is created
+        time.sleep(PAUSE)  # after the last pull, this pause lets the worker create the container
 
 
 def remove(address: str, ids: Iterable[str]) -> set[str]:
@@ -241,7 +241,7 @@ def _delete_in_batches(address: str, wanted: list[str]) -> None:
 
 def _delete_batch(address: str, ids: list[str]) -> None:
     """Kill and delete one batch of containers, sequentially."""
-    # Extend the timeout by one second for each container in all the batches that can run concurrently.
+    # Concurrent batches slow each other down, so add one second to the timeout for each container in any of them.
     patience = ENDING + SIDE_BY_SIDE * len(ids)
     # If one container fails, ctr continues with the rest but exits non-zero, hence lenient=True.
     ask(address, "tasks", "delete", "--force", *ids, patience=patience, lenient=True)

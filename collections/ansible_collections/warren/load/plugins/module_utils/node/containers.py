@@ -69,7 +69,7 @@ def started_by(address: str) -> dict[str, bool]:
     return {
         _option_value(words, "-id"): pid in children
         for pid, words in _shims(processes).items()
-        # Skip nested pid namespaces: a host in such a namespace runs another containerd at the same socket path.
+        # Skip shims in nested pid namespaces: they belong to another containerd with the same socket path.
         if os.path.realpath(_option_value(words, "-address")) == os.path.realpath(address) and not _is_nested(pid)
     }
 

@@ -34,7 +34,7 @@ STATE = "warren.db"
 LOG = "raft-log.db"
 HEAP = re.compile(r"^# HeapAlloc = (\d+)\r?\n", re.MULTILINE)
 OBJECTS = re.compile(r"^# HeapObjects = (\d+)\r?\n", re.MULTILINE)
-# A bbolt file has two meta pages, each a 16-byte header and then this struct. The one with the higher txid is current.
+# The layout of a bbolt meta page after its 16-byte header. Of the two meta pages, the higher txid is current.
 META = struct.Struct("<IIIIQQQQQ")  # magic, version, page size, flags, root (page, sequence), free list, pages, txid
 PAGE = struct.Struct("<QHHI")  # the header of a bbolt page: id, flags, element count, overflow
 MAGIC = 0xED0CDAED

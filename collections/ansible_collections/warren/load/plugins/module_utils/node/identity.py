@@ -67,7 +67,7 @@ def running_record(pid_file: str) -> Record | None:
 def mark(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
     """Return the environment variable that identifies a program we started, even if its pid file is lost.
 
-    The value includes a hash of the arguments, because child processes inherit the variable but have other arguments.
+    Child processes inherit the variable, so its value includes a hash of the arguments to tell them from the program.
     The hash omits argv[0], because a script's command line starts with its interpreter.
     """
     return {MARK: f"{len(argv) - 1}:{_digest(argv[1:])}:{os.path.realpath(pid_file)}"}
@@ -94,9 +94,9 @@ def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
 
 
 def marked_nodes(folder: str) -> list[str]:
-    """Return the names of the subfolders of ``folder`` that belong to a program that we started and that still runs.
+    """Return the names of the subfolders of ``folder`` that hold the pid file of a running program that we started.
 
-    Each program's environment variable WARREN_LOAD_PROCESS names its pid file, so even a deleted subfolder is found.
+    The pid file's path is read from the program's environment, so a subfolder is listed even if it was deleted.
     """
     pid_files = filter(None, map(_marked_pid_file, process_table.pids()))
     folders = {os.path.dirname(pid_file) for pid_file in pid_files}

@@ -57,7 +57,7 @@ def cursor(where: str) -> str:
     last = [*READ, "--lines=1", "--show-cursor"]
     if found := CURSOR.findall(commands.output([*last, _unit_option(where)], PATIENCE)):
         return str(found[-1])  # use the last match, because the entry's text could look like a cursor line
-    # With --show-cursor, journalctl 252 also fails for a unit without entries, so query again without that option.
+    # journalctl 252 fails with --show-cursor if the unit has no entries, so query again without that option.
     if commands.answer([*READ, _unit_option(where), "--lines=1"], PATIENCE) != "":
         return ""
     # A journal that we lack permission to read also looks empty, so check that some entry is visible.

@@ -150,7 +150,7 @@ def _set_up_namespaces(hostname: str, binds: list[tuple[str, str]]) -> None:
     for source, target in binds:
         _unmount_below(target)
         _mount(source, target, "", BIND)
-    # Disable IPv6, or each host that starts would multicast to all the other hosts on the bridge.
+    # Disable IPv6, because each new namespace host would otherwise send multicasts to all other hosts on the bridge.
     disable_ipv6 = "/proc/sys/net/ipv6/conf/default/disable_ipv6"
     if os.path.exists(disable_ipv6):
         with open(disable_ipv6, "w", encoding="ascii") as stream:

@@ -81,9 +81,9 @@ def down(directory: str, name: str, owner: str, only_look: bool = False) -> Outc
 def _locked(directory: str) -> Iterator[None]:
     """Hold an exclusive lock on the directory.
 
-    Child processes inherit the lock, so it stays held until they exit even if the module is killed. The process that
-    keeps a host's namespaces alive releases the lock when its setup is complete. From then on, namespaces.holders() can
-    find that process.
+    Child processes inherit the lock, so it stays held until they exit even if the module is killed. The long-lived
+    process that keeps a host's namespaces alive releases its copy of the lock once it is set up, so the next caller is
+    sure to find that process.
     """
     handle = _lock(directory)
     try:

@@ -69,7 +69,7 @@ def find(named: str = "") -> Python:
 
 
 def place(parent: str, asked: str, python: Python) -> str:
-    """Return the library folder under ``parent`` for this interpreter and the set of libraries named by ``asked``."""
+    """Return the library folder under ``parent`` for an interpreter. ``asked`` identifies the set of libraries."""
     name = f"{asked} {python.path} {python.target}"
     return os.path.join(parent, hashlib.sha256(name.encode()).hexdigest()[:16])
 

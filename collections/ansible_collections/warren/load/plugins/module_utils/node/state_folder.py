@@ -89,7 +89,7 @@ def make(path: str, marked: bool = True) -> None:
     With ``marked``, also write the marker file, unless the folder contains files that we did not create.
     """
     if marked and os.path.isabs(path):
-        # Give an old state folder its marker file first, because a new subfolder could make it unrecognisable.
+        # Mark a state folder from an old release as ours first: with a new subfolder, it may no longer be recognised.
         _migrate(path)
     os.close(_open_folder(path, make=True))
     if marked and not _is_marked(path) and _holds_only_ours(path):
@@ -104,7 +104,7 @@ def foreign(path: str) -> str:
 def made_here(path: str) -> bool:
     """Return whether this collection created the folder or one of its parents, after resolving symlinks."""
     real = os.path.realpath(path)
-    # Look for marker files twice: between the checks, a concurrent task may add a marker to an old, unmarked folder.
+    # Check for a marker file twice, because a concurrent task may add one while the folder's contents are inspected.
     if _in_marked(real) or _unmarked_state_folder(real) or _in_marked(real):
         return True
     return _holds_only_ours(real) and bool(os.listdir(real))
@@ -124,7 +124,7 @@ def remove(path: str) -> None:
     """Remove a file, a link, or a folder that we created, if it exists. Raises StateFolderError or OSError."""
     check_removal(path)
     if os.path.lexists(path):
-        # Add a marker file to an old, unmarked state folder first: the path to remove may be the only proof it is ours.
+        # Mark a state folder from an old release as ours first, because the removal may destroy the only evidence.
         _migrate(os.path.dirname(path))
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path, ignore_errors=True)

@@ -34,7 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.identity import (
 __all__ = ["Program", "Record", "SupervisionError", "read_record", "running_record", "send", "start", "stop"]
 
 POLL = 0.05
-MOST = 10  # the most processes of one program that stop() terminates, one after another
+MOST = 10  # maximum number of processes that stop() terminates for one program
 COMPUTING = 0.1  # a starting program that uses at least this share of a core is making progress
 MOST_WAITS = 10  # a starting program that keeps using CPU gets up to this multiple of ready_timeout to become ready
 KEPT_LOGS = 9  # the number of rotated logs kept from earlier starts
@@ -55,7 +55,10 @@ class SupervisionError(Exception):
 
 @dataclass
 class Program:
-    """A program to start. Paths are absolute. `identity` is treated as part of argv when two starts are compared."""
+    """A program to start. Paths are absolute.
+
+    ``identity`` is extra text, such as a checksum. Changing it counts as a change of the program, like changing argv.
+    """
 
     name: str
     argv: list[str]
@@ -303,7 +306,7 @@ class _Unit:
         _keep_old_logs(program)
         with open(program.log_file, "wb"):
             os.chmod(program.log_file, 0o600)  # the log may contain tokens
-        # Units and the journal are world-readable, so secrets go into a private script.
+        # Put the command and its secrets in a private script, because systemd units and the journal are world-readable.
         script = f"{program.pid_file}.start"
         environment = {**program.environment, **mark(program.pid_file, program.argv)}
         with open(os.open(script, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o700), "w", encoding="utf-8") as stream:

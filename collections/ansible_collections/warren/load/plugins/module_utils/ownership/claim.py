@@ -49,10 +49,11 @@ class Claim:
         )
 
     def expired(self, now: float, machine: str) -> bool:
-        """Return whether the claiming run is overdue, for a caller on ``machine``. ``now`` is the leader's time.
+        """Return whether the run that holds this claim has exceeded its maximum duration.
 
-        A claim never expires on its owner's machine: the run may only have been suspended, and its process can be
-        checked directly. Elsewhere, both the leader's and the controller's clock must be past the deadline. Both clocks
-        may be wrong, so callers must still respect an expired claim that is being renewed.
+        ``now`` is the leader's time, and ``machine`` is the caller's machine. On the owner's own machine a claim never
+        expires: the run may only have been suspended, and its process can be checked directly. Elsewhere, both the
+        leader's and the controller's clock must be past the deadline. Both clocks may be wrong, so callers must still
+        respect an expired claim that is being renewed.
         """
         return machine != self.machine and min(now, time.time()) > self.since + self.seconds

@@ -87,9 +87,9 @@ def leaders_time(nodes: Iterable[NodeRecord]) -> float:
 class Claimant:
     """A run that wants to claim (reserve) the cluster for at most ``seconds``.
 
-    ``owner`` holds the Claim fields that identify the owner. ``ended`` lists the runs that the controller knows to have
-    ended. The generator does not decide which runs have ended, because it may run on the leader's host, where it could
-    not notice that the leader's clock is wrong.
+    ``owner`` holds the Claim fields that identify the owner. ``ended`` lists the runs that have ended. The controller
+    supplies that list, because a generator on the leader's host shares the leader's clock and could not notice that the
+    clock is wrong.
     """
 
     run_id: str

@@ -46,7 +46,7 @@ class Host:
         if self.boot:
             return self.boot == process_table.boot_id()
         # Old records have no boot id, so identify the process that keeps the namespaces alive by its environment.
-        # Another user's process cannot match, because environment() reads only the current user's processes.
+        # Another user's process cannot pose as ours, because environment() reads only the current user's processes.
         words = map(os.fsdecode, process_table.environment(self.pid))
         return any(word.startswith(f"{namespaces.MARK}=") and word.endswith(f"/{self.name}") for word in words)
 

@@ -23,8 +23,8 @@ from .ip_ranges import AUTO, addresses, free_range, overlap
 from .model import Host, NetnsError, Network, Outcome, Wanted, check_owner, read
 
 # Each namespace host has a private copy of these folders, and shares all other folders with the machine.
-# /tmp stays shared, because programs and Python interpreters may be there.
-# The last folder in the list is where the roles store a node's files.
+# /tmp is not made private, because programs and Python interpreters that the hosts need may be there.
+# The folder state_folder.OF_NAMESPACES is where the roles store a node's files.
 PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.OF_NAMESPACES)
 SWITCH = "switch"
 BRIDGE = "br0"
@@ -227,7 +227,7 @@ class NetworkResources:
     def _connected(self, switch: int, network: Network) -> bool:
         """Return whether the veth link from this machine to the switch is fully set up.
 
-        Setup brings this machine's end up last, so an interrupted setup leaves the link down.
+        Setup enables this machine's end of the link as its last step, so a link that is up is complete.
         """
         if CONTROLLER not in self._complete_links(switch):
             return False
@@ -260,7 +260,7 @@ class NetworkResources:
     def _complete_links(self, switch: int) -> set[str]:
         """Return the names of the veth links on the bridge that are fully set up.
 
-        Setup brings the end outside the switch up last, so an interrupted setup leaves the link down.
+        Setup enables the far end of each link as its last step, so a link that is up is complete.
         """
         return {
             each["ifname"]
@@ -270,7 +270,7 @@ class NetworkResources:
 
     def _link_hosts(self, switch: int, network: Network, repaired: Iterable[str]) -> None:
         """Connect each host to the bridge with a veth pair, if its link is missing or incomplete."""
-        for name in repaired:  # a link to a bridge that has just died may still exist, so delete the host's end first
+        for name in repaired:  # delete each repaired host's old link, which can briefly outlive a dead bridge
             iproute.run([*iproute.nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
         wired = self._complete_links(switch)
         incomplete = {each["ifname"] for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)} - wired

@@ -65,7 +65,7 @@ MOMENTS: dict[str, tuple[str, ...]] = {
     "after": MEMORY,
     "now": (*MEMORY, "cpu", "mutex", "block"),
 }
-# At these points in a run, a garbage collection is forced first, so that the heap profile shows only live memory.
+# The points in a run at which a garbage collection is forced first, so that the heap profile shows only live memory.
 # No garbage collection is forced during a load, because that would disturb the measurement.
 COLLECTED = ("baseline", "settled", "after", "now")
 PORTS = {"manager": 9090, "worker": 6060}

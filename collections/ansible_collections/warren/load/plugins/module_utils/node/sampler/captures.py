@@ -30,12 +30,12 @@ REQUESTS = "capture-requests"  # the controller appends a "<reason> <seconds>" l
 FOLDER = "captures"
 ERRORS = "errors"
 MEMORY, LEAKS = "memory", "leaks"  # the reasons recorded for profiles that the controller did not request
-CONTAINERS = "containers"  # workers are profiled only if an objective in this group is missed
+CONTAINERS = "containers"  # the group of objectives that, when missed, causes workers to be profiled too
 TIMEOUT = 10.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
 LARGEST = 16 << 20  # maximum size of one profile, in bytes
 LONGEST = 30.0  # maximum duration of a requested capture, in seconds
 DUMP_INTERVAL = 0.3  # seconds between goroutine dumps
-DUMP_PAUSE = 5  # after a slow dump, pause for this multiple of its duration
+DUMP_PAUSE = 5  # after a slow goroutine dump, pause for this multiple of the dump's duration
 GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
 MOST_CAPTURES = 12  # maximum number of captures per process
 MOST_BYTES = 128 << 20  # maximum total size of all saved profiles, in bytes
@@ -67,7 +67,10 @@ class Captures:
         return "+".join(families), min(LONGEST, max(float(seconds) for _reason, seconds in new))
 
     def needs_heap(self, process: str, kind: str, rss: float) -> bool:
-        """Return whether a process's ``rss`` bytes both exceed its limit and have grown much since any last capture."""
+        """Return whether to capture a process's heap, given its resident memory ``rss`` in bytes.
+
+        The memory must exceed the process's limit, and must have grown by half since the previous capture, if any.
+        """
         limit = self._memory_limits.get(kind, float("inf")) * (1 << 20)
         if rss <= max(limit, GROWTH * self._captured_rss.get(process, 0)):
             return False

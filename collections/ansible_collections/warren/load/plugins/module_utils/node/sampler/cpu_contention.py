@@ -61,9 +61,10 @@ def cpu_wait(
     """Estimate how long other programs and the hypervisor delayed a manager, as ``(Unix time, cumulative seconds)``.
 
     ``waited``, ``stolen`` and ``busy`` are the manager's CPU wait, the steal time and the machine's CPU time, in
-    cumulative seconds by Unix time. ``own`` has the samples of Warren's processes. A stolen CPU stalls whatever runs on
-    it, so the manager is charged all of the steal time between two samples. That charge is capped at the time between
-    the samples, multiplied by the machine's stolen / (stolen + used) CPU time.
+    cumulative seconds by Unix time. ``own`` has the samples of Warren's processes.
+
+    All steal time between two samples counts as delay, because a stolen CPU stalls whatever runs on it. That delay is
+    capped at elapsed time * steal time / (steal time + CPU time).
     """
     used_by_warren = [dict(zip(each.times, each.cpu)) for each in own]
     times = sorted(busy)
@@ -114,9 +115,9 @@ def steal(
 ) -> float | None:
     """Return the ms per second that a manager waited because the hypervisor withheld the CPU; None if unknown.
 
-    The kernel counts steal time only for the whole machine, and only while something is runnable. So the manager is
-    charged in proportion to its share of the CPU time. However many cores the manager uses, its wait as a fraction of
-    the elapsed time is capped at the machine's stolen / (stolen + used) CPU time.
+    The kernel counts steal time only for the whole machine, and only while something is runnable. So the steal time is
+    attributed to the manager in proportion to its share of the CPU time. However many cores the manager uses, its wait
+    is capped at elapsed time * steal time / (steal time + CPU time).
     """
     times = _shared_times(stolen, busy, window)
     if len(times) < 2 or not manager.times:

@@ -27,7 +27,7 @@ SHORTEST_COUNT = 90.0  # minimum seconds for a trend in open files or goroutines
 CONFIDENCE = 0.99
 # Memory growth limits in MB/min for short and for sustained loads (roles/load/files/objectives.yml).
 LIMITS = (4.0, 1.0)
-# A growth rate is not reported if its confidence interval includes both 0 and this rate, in MB/min.
+# A growth rate is too uncertain to report if its confidence interval includes both 0 and this many MB/min.
 RESOLUTION = LIMITS[0]
 
 
@@ -58,7 +58,7 @@ def growth(series: Series, window: tuple[float | None, float | None], shortest: 
     if found.high is None and gap > span / trends.BLOCKS:
         return {**result, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
     if found.high is None or (found.high >= RESOLUTION and (found.low is None or found.low <= 0)):
-        # The width of a slope's confidence interval is proportional to the observation time to the power of -3/2.
+        # Estimate the observation time needed: a slope's confidence interval narrows with time ** 1.5.
         reach = found.high - found.slope if found.high is not None else 0.0
         first, longest = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
         needs = f"about {first:.0f} s to detect"

@@ -164,7 +164,7 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
 
 
 def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -> None:
-    """Add ``counters`` to each manager's row: ``cpu`` (s), ``allocated`` and ``rss`` (bytes); see counters.py."""
+    """Add time series of CPU seconds, allocated bytes and resident bytes to each manager's row, as ``counters``."""
     managers = [row for row in rows if row["kind"] == "manager"]
     if not managers:
         return

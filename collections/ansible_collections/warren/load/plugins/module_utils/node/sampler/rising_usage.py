@@ -17,18 +17,19 @@ if TYPE_CHECKING:
 
     from .series_files import Series
 
-LEAST_COUNT = 20  # a healthy manager's goroutines and open files vary by less than this
+LEAST_COUNT = 20  # minimum rise in goroutines or open files to report; a healthy manager varies by less
 LEAST_MEMORY = 16.0  # minimum memory growth to report, in MB
-LAST_SECONDS = 8.0  # a count must stay high for this many final seconds, which rules out a brief spike
+LAST_SECONDS = 8.0  # a rise counts only if it lasts for this many seconds at the end, unlike a brief spike
 PARTS = 4
 
 
 def of_process(
     series: Series, goroutines: Sequence[float | None], window: tuple[float | None, float | None]
 ) -> dict[str, dict[str, float]]:
-    """Return ``{first, last}`` for each resource that rose. ``goroutines`` has a value for each sample of ``series``.
+    """Return the first and last values of each resource (goroutines, open files, memory) that rose in a process.
 
-    Counts are compared over the whole run. Memory grows with the load, so it is compared only in the steady ``window``.
+    ``goroutines`` has a value for each sample of ``series``. Goroutines and open files are compared over the whole run.
+    Memory grows with the load, so it is compared only in ``window``, the period of steady load.
     """
     own = [index for index, process in enumerate(series.identities) if process == series.identities[-1]]
     found = {}

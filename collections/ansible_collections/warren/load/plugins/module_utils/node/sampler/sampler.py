@@ -215,7 +215,7 @@ def collect(
 
 
 def _capture_growth(captured: captures.Captures, target: sampling.Target, row: ProcessRow) -> None:
-    """Capture the goroutines or the heap of a process in which they kept rising."""
+    """Capture a goroutine profile if a process's goroutine count kept rising, and a heap profile if its memory did."""
     rose, pid = row.get("rises", {}), row["pid"]
     if not (rose and pid and target.profiles_url) or row["ended"] or not sampling.owns_page(target, pid):
         return

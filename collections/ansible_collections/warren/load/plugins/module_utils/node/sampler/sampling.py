@@ -101,7 +101,7 @@ class Settings(TypedDict, total=False):
     seconds: float
     scrape: float  # sampler only: the time between scrapes of the metrics pages
     images: list[str]  # sampler only: the run's container images
-    image_at_hand: bool | None  # sampler only: whether those images were already pulled
+    image_at_hand: bool | None  # sampler only: whether the run's images were already pulled
     stats: dict[str, dict[str, object]]  # sampler only: the stats of hollow workers at the start
     memory_limits: dict[str, float]  # sampler only: by kind of process, the MB above which its heap is captured
     syncs: dict[str, list[float]]  # sampler only: by manager, the ms of each disk sync before the load
@@ -291,7 +291,7 @@ class Sampler:
                 pass
 
     def _start_captures(self) -> None:
-        """Capture profiles if the controller asks, and the heap of a process that is too large."""
+        """Capture the profiles that the controller requested, and the heap of any process over its memory limit."""
         request = self.captures.new_request()
         by_kind = {"manager": request}
         if request and captures.CONTAINERS in request[0].split("+"):
@@ -454,9 +454,9 @@ class Sampler:
         return line + asleep
 
     def _owns_page(self, watch: Watch) -> bool:
-        """Return whether the target's process serves the target's page.
+        """Return whether the target's metrics or pprof page is served by the target's own process.
 
-        If the process was never found, assume that it does unless another target listens on the page's port.
+        If that process was never found, return True unless another target listens on the page's port.
         """
         if watch.pid is not None or watch.seen:
             return watch.pid is not None and owns_page(watch.target, watch.pid)
