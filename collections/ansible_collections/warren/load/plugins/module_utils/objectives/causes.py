@@ -88,7 +88,7 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
         return "DeleteService" in str(cause["note"]) and (other == "cleanup" or entry["id"] == "leaked-services")
     unanswered = sum(_unanswered_calls(one) for one in missed)
     if kind == "replies":
-        # Up to release 0.2, a wrong reply counted as a failed call whose latency was the full timeout.
+        # Results of release 0.2 and older count each wrong reply as a timed-out call too, so group the two.
         failed_calls = bool(entry.get("at_least") or _unanswered_calls(entry))
         return other in ("calls", "reads") and failed_calls and 2 * (cause["value"] or 0) >= unanswered
     if kind == "calls":

@@ -245,7 +245,8 @@ def _judge_value(
     verdict, judgement["by"] = check.verdict(measured)
     verdict = "inconclusive" if undecided else verdict
     if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
-        judgement.pop("required", None)  # the user capped the rate, so the objective is not expected to be judged
+        # A rate that the user capped cannot be judged, so it must not keep the run from being green.
+        judgement.pop("required", None)
         judgement |= {"level": None, "failing": False}
         judgement["note"] = f"Warren kept up with {quantity(measured.value, row.unit)}, as capped by {measured.capped}"
         return judgement
@@ -290,9 +291,10 @@ def _make_advisory(judgement: Judgement) -> None:
 
 
 def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
-    """Change the verdict on a cluster-size objective to ``not judged``, unless it passed and the ``others`` were met.
+    """Change the verdict on a cluster-size objective to ``not judged`` unless it passed and no other was missed.
 
-    A run shows only that the cluster can handle at least the tested size, so a size below the limit is not a failure.
+    ``others`` are the judgements of the other objectives. An undecided one among them counts like a missed one. A run
+    shows only that the cluster can handle at least the tested size, so a size below the limit is not a failure.
     """
     if judgement["verdict"] not in ("pass", "fail") or judgement["value"] is None:
         return

@@ -62,7 +62,7 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
         return "no call was answered" if given.get("missing") else "was not measured"
     if given.get("unjudged"):
         return str(given["unjudged"])
-    # Reject booleans: the expression "a == b && c" yields false if a differs from b, which must not pass as 0.
+    # Reject booleans: a JMESPath expression such as "a == b && c" can yield false, which must not be judged as 0.
     if isinstance(value, bool) or not isinstance(value, (int, float)) or not math.isfinite(value):
         return "is not a number"
     factor = convert(1.0, str(given.get("unit") or row.measured_in or row.unit), row.unit)
@@ -107,7 +107,10 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
 
 
 def as_maximum(row: Row, measured: Measured) -> tuple[Row, Measured]:
-    """Return the objective and its value for the largest sample, in place of a percentile that has too few samples."""
+    """Return copies of a percentile objective and its measurement that use the largest sample instead.
+
+    This is for a percentile that has too few samples to be judged.
+    """
     label = re.sub(rf"\b{re.escape(row.statistic)}\b", "max", row.label)
     largest = measured.value if measured.max is None else measured.max
     return (

@@ -111,7 +111,8 @@ def _apply_change(row: Tree, change: Tree) -> Tree:
     if "advisory" not in change:
         whole.pop("advisory", None)  # an objective that the user changes counts towards the verdict
     if "sentence" in change and "junit_name" not in change:
-        whole.pop("junit_name", None)  # so that the JUnit test case is named after the user's ``sentence``
+        # Drop the inherited name, so that the JUnit test case is named after the user's new sentence.
+        whole.pop("junit_name", None)
     for key in _MERGED_KEYS:
         if isinstance(row.get(key), dict) and isinstance(change.get(key), dict):
             whole[key] = as_tree(row[key]) | as_tree(change[key])

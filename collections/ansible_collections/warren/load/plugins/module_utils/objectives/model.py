@@ -27,7 +27,7 @@ class Judgement(t.TypedDict):
     effective: t.NotRequired[int | None]
     at_least: t.NotRequired[bool]
     shown: t.NotRequired[str]  # the value, its interval and its sample size, formatted for reports
-    by: t.NotRequired[str]  # whether the "point" or the "interval" decided the verdict
+    by: t.NotRequired[str]  # what decided the verdict: "point" (the value) or "interval" (its confidence interval)
     level: str | None
     failing: t.NotRequired[bool]  # whether the value misses the limit, regardless of its interval
     verdict: str
@@ -38,7 +38,7 @@ class Judgement(t.TypedDict):
     advice: list[str]
     required: t.NotRequired[bool]  # the run cannot be green unless this objective is judged
     incomplete: t.NotRequired[bool]  # the objective applies, but its data has gaps that keep it from passing
-    advisory: t.NotRequired[str]  # the verdict that an advisory objective would have had
+    advisory: t.NotRequired[str]  # for a report-only objective, the verdict that it would have had if it counted
 
 
 class Conclusion(t.TypedDict):

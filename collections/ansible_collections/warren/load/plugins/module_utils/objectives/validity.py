@@ -22,9 +22,9 @@ _TIMEOUT_EXCUSE_SHARE = 0.5
 # Maps part of an objective's measurement path to the phase in which a CPU shortage can explain a bad value.
 _CPU_SHORTAGE_PHASES = {
     "await.": "await",
-    # Memory grows when calls pile up in a manager that is short of CPU.
+    # A CPU shortage can explain high memory use, because calls pile up in the manager.
     "resources.manager_rss_max": "await",
-    # Warren replaces the containers of workers whose heartbeats are late.
+    # A CPU shortage can explain replaced containers, because it makes the workers' heartbeats late.
     "invariants.containers_changed": "await",
     "scale.unconverged": "scale",
     "rolling_update.unconverged": "rolling_update",
@@ -72,11 +72,11 @@ def why_invalid(
     if isinstance(best, Measured) and row.statistic == "max":
         best = as_maximum(row, best)[1]
     if row.best.startswith("create.") or ".reads." in row.best:
-        audit = {}  # the audit covers only the calls of the latency phase
+        audit = {}  # the generator's self-check covers only the latency phase, not creates or concurrent reads
     if verdict == "pass":
         missing_load = shortfalls(audit) if row.best else []
         return f"less load was sent than planned: {'; '.join(missing_load)}" if missing_load else ""
-    if isinstance(best, str):  # there is no usable value without the generator's delay
+    if isinstance(best, str):  # the value could not be corrected for the generator's own delay
         reasons = audit_reasons(audit) if check.fails(measured.value) else []
         return "the generator was not fit to measure: " + "; ".join(reasons) if reasons else ""
     best_verdict = check.verdict(best)[0]

@@ -40,7 +40,8 @@ LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's durat
 DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
 HOPELESS = 60.0  # seconds without a ready worker before giving up; Warren takes 40 s to mark a worker down
-CLOCKS = 5.0  # seconds by which a container's measured time may exceed the whole wait, to allow for clock skew
+# To allow for clock skew, a duration measured for a container may exceed the whole wait by this many seconds.
+CLOCKS = 5.0
 ATTEMPTS = 3  # stop waiting once every service has had this many failed containers per replica
 COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
@@ -120,11 +121,11 @@ class _ContainerTracker:
         self.running_at = early.running_at  # Unix time of the first poll that saw each container running
         # For each container, the Unix time of the last poll at which it was not yet running.
         self.not_running_at = early.not_running_at
-        self.records_read = 0  # number of container records that all polls returned, including other runs'
+        self.records_read = 0  # total container records returned by all polls, including those of other runs
         self.grew_at = time.monotonic()  # when a poll last returned a new record
         # The service name and error of each container that has ended, by container id.
         # An ended container is remembered even after Warren's reconciler has deleted its record.
-        # The container's record itself is not kept, because it would keep the whole list reply in memory.
+        # Do not keep an ended container's protobuf record, because it would keep the whole list reply in memory.
         self._ended: dict[str, tuple[str, str]] = {}
         self._known: set[str] = set()
         self._ran: set[str] = set()
@@ -184,7 +185,7 @@ class _ContainerTracker:
 
     @property
     def pulling(self) -> int:
-        """The number of waiting containers whose node may still be pulling their image, as it has not run there."""
+        """The number of containers whose node has not run their image yet, and so may still be pulling it."""
         wanted = (one for one in self.records.values() if one.desired_state == "running")
         return sum((one.node_id, one.image) not in self._pulled for one in wanted)
 
@@ -293,7 +294,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     rows = _tick_rows(wanted, stamps, sightings)
     scheduler = _scheduler_summary(wanted, stamps, sightings)
     creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
-    # If rate-limited creates took at least half as long as scheduling, the scheduling rate only reflects that limit.
+    # Mark the scheduling rate as capped if the rate-limited creates took at least half of the scheduling time.
     if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:
         scheduler["rate"]["capped"] = CAP
     sentences = []
@@ -428,7 +429,8 @@ def _create_to_running(times: _Times) -> dict[str, Number]:
 class _Times:
     scheduling: list[float] = dataclasses.field(default_factory=list)
     to_running: list[float] = dataclasses.field(default_factory=list)
-    earliest: list[float] = dataclasses.field(default_factory=list)  # the lower bound of each to_running time
+    # For each container, the shortest create-to-running time that is consistent with the polls.
+    earliest: list[float] = dataclasses.field(default_factory=list)
     # For each container, the seconds between the last poll before it was running and the first poll after.
     gaps: list[float] = dataclasses.field(default_factory=list)
     unscheduled: int = 0

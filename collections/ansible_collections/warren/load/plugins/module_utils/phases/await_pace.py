@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.reporter import
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-# Give up if no container is placed for this many seconds (three times the scheduler's critical latency).
+# Give up if no container is placed for this many seconds: three times the critical limit for scheduling latency.
 STANDSTILL = 90.0
 STALL = 20.0  # seconds without container progress before Warren is profiled
 LATE = 60.0  # profile Warren if containers have started too slowly over this many seconds
@@ -46,7 +46,7 @@ class Pace:
         self._polls.append((now, max(done, self._polls[-1][1]) if self._polls else done))
         if placed > self._most_placed or running < placed:
             self._busy_at, self._most_placed = now, max(placed, self._most_placed)
-        # A worker that pulls an image starts nothing for a while, and then many containers at once.
+        # Slow progress is excused during an image pull, after which a worker starts many containers at once.
         if pulling and running + pulling >= self._expected:
             self._pulling_at = now
         if now - self._busy_at >= STANDSTILL:

@@ -121,12 +121,13 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
 
 
 def by_ticks(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
-    """Set the confidence intervals of the scheduling latencies in ``spread``, and return it.
+    """Set the confidence intervals of the scheduling latencies in ``spread``, and return ``spread``.
 
-    The effective sample size is ``count``, the number of scheduler ticks. A container waits up to one tick ``period``
-    (in seconds) for the next tick, purely by chance. Each interval is therefore one period wide, and starts one period
-    below the value, but not below 0. If the period was not measured, there is no interval, and the passes are not
-    called ticks, because the scheduler may have no timer.
+    ``count`` is the number of scheduler passes, which is the effective sample size. ``period`` is the seconds between
+    two passes. Chance alone makes a container wait up to one period, so each interval is one period wide. It starts one
+    period below the value, but not below 0.
+
+    Without a period there is no interval, and the text says "passes" and not "ticks": the scheduler may have no timer.
     """
     for one in spread.values():
         if one["value"] is not None:

@@ -43,12 +43,14 @@ if t.TYPE_CHECKING:
     from .retries import Retries
 
 LEADER_PATIENCE = 15.0  # seconds to wait for a leader to be found
-LATE = 1.0  # seconds by which sending may overrun the schedule (plus 5 %) before a shortfall is reported
+# A shortfall is reported if sending takes longer than planned by 5 % plus this many seconds.
+LATE = 1.0
 HOPELESS = 0.2  # once this fraction of the planned calls has failed or gone unanswered, p95 and p99 cannot pass
-TOLERANCE = 0.98  # a measurement may be as short as this fraction of the required time, because call rates are rounded
+# Call rates are rounded, so a measurement is long enough once it covers this fraction of the required duration.
+TOLERANCE = 0.98
 COLUMNS = (*engine.COLUMNS, "method")
 _BREAKDOWN_KEYS = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
-# TAIL is the fraction of calls that count as the slowest, large enough to cover p99's confidence interval.
+# TAIL is the fraction of calls that count as the slowest. It is large enough to cover p99's confidence interval.
 # TAIL_SPANS is the maximum number of periods with slow calls that slow_spans() returns.
 TAIL, TAIL_SPANS = 0.02, 30
 SLOWEST = 10  # number of slowest calls that are listed in the results
@@ -205,7 +207,7 @@ class Calls:
         return [f"{why} {'once' if times == 1 else f'{times} times'} while calls were made" for why, times in counts]
 
     def tally(self, *recordings: Recording, judged: bool = False) -> None:
-        """Add the calls to the run's per-RPC statistics. ``judged`` means that an objective covers their errors."""
+        """Add the calls to the run's per-RPC statistics. Set ``judged`` if an objective already checks their errors."""
         for recording, name in itertools.product(recordings, self.mix):
             own = recording if len(self.mix) == 1 else recording.only(functools.partial(self._is_call_of, name))
             tally(name, own, judged=judged)
@@ -264,7 +266,7 @@ class Calls:
 
 
 def tally(method: str, recording: Recording, *, judged: bool) -> None:
-    """Add one RPC's calls to the run's statistics. ``judged`` means that an objective covers their errors."""
+    """Add one RPC's calls to the run's statistics. Set ``judged`` if an objective already checks their errors."""
     call_times.current().add_many(method, recording.answered().service_time(), recording.failures(), judged=judged)
 
 
@@ -370,7 +372,7 @@ def totals(
     replied, errors = recording.answered(), Counter(recording.failures())
     answered = len(replied)
     withheld = max(0, calls - len(recording) - len(recording.unanswered))
-    # Calls left unsent because too many earlier ones failed also count as missing through the server's fault.
+    # If the generator gave up because the server failed too many calls, the unsent calls are blamed on the server.
     held_back = 0 if recording.gave_up else withheld
     missing = max(0, calls - answered - held_back)
     response_time: list[float] = []

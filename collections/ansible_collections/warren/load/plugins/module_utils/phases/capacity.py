@@ -65,7 +65,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     try:
         ended = await search.run()
     finally:
-        if fleets.added:  # removing the added nodes may make Warren replace their containers, which is no violation
+        # Removing the added nodes may make Warren replace their containers, so excuse container changes from now on.
+        if fleets.added:
             reporter.event(EXCUSED, since=time.time(), until=None, services=None)
         with contextlib.suppress(WarrenError):  # the cleanup phase removes any remaining node records
             await load.resize_fleets(0)

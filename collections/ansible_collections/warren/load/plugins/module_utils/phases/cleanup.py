@@ -52,7 +52,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 
-# Some of these names moved to other files, and are re-exported because earlier releases had them here.
+# __all__ includes names that have moved to other files, so that imports written for earlier releases still work.
 __all__ = [
     "ASK_AGAIN",
     "DISCARD_TIMEOUT",
@@ -163,7 +163,7 @@ async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) ->
     cleanup.leftovers.waiting, cleanup.leftovers.discarding = options.one_run, options.discard
     cleanup.retries = Retries(reporter, patient=not options.discard)
     await cleanup.first_look()
-    for _again in range(2):  # one incomplete list does not prove that a service is gone
+    for _again in range(2):  # a list reply may be incomplete, so list again before calling a service lost
         if cleanup.vanished:
             await cleanup.first_look()
     return cleanup
@@ -172,7 +172,7 @@ async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) ->
 def _containers(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> dict[str, object]:
     """Return the history of the run's containers, for the module's result.
 
-    ``journaled_at`` is the Unix time of the last poll if the journal already has that poll, and otherwise 0.
+    ``journaled_at`` is the Unix time of the last poll. Pass 0 if that poll still has to be written to the journal.
     """
     now = journaled_at or time.time()
     if not journaled_at:
@@ -242,7 +242,11 @@ def _found(cleanup: Cleanup, options: Options) -> dict[str, int]:
 
 
 def _left(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
-    """Count the services and records removed and remaining. Those on a cluster to be discarded are counted apart."""
+    """Count the removed and the remaining services and container records.
+
+    If the cluster is about to be discarded, what remains is reported as "discarded", except services that survived an
+    acknowledged delete.
+    """
     names = [service.name for service in cleanup.services.values()]
     names += [one.service_name for one in cleanup.containers.values()]
     probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()

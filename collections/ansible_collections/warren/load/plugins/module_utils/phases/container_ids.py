@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
 
 EVENT = "containers"
 RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
-# The name of the cleanup playbook's folder, whose journal lists containers that appeared after their run was killed.
+# The cleanup playbook's journal is in this folder. It lists containers that appeared after their run was killed.
 CLEANUP = "cleanup"
 
 

@@ -26,8 +26,8 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord
 
 Bounded = dict[str, t.Any]  # a measured value with lower and upper bounds, but no sample count
-# Between two polls at most this many seconds apart, a starting replica is assumed to replace a stopped one at once.
-# A shorter outage between two replicas could not be measured anyway: workers report a start up to 5 s late.
+# If two polls are at most this many seconds apart, assume no outage while one replica took over from another.
+# Workers report a container's start up to 5 s late, so a very short outage cannot be measured anyway.
 HANDOVER = 1.0
 
 

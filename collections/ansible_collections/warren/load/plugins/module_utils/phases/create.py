@@ -179,7 +179,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if recording.unsent or len(rows) < options.services:
         reporter.end_early()
     untracked = recording.errors()
-    for failure, times in untracked.items():  # these creates were in flight, so their outcome is unknown
+    # Creates that were still in flight when sending ended have an unknown outcome.
+    for failure, times in untracked.items():
         counts["ambiguous"] += times
         reporter.problems.append(f"{times} creates were not tracked to completion ({failure})")
     existing = [row for row in rows if row.status in ("created", "found")]

@@ -26,8 +26,8 @@ FAULT_PHASES = ("fault_target", "recovery")
 # These journal events list, by id, the services whose acknowledged create or delete had no effect.
 LOST, UNDELETED = "lost", "undeleted"
 # This journal event marks a period (``since`` to ``until``) in which container changes are not violations.
-# A period whose ``until`` is null lasts until the end of the next excused period, or of the run.
-# If the event lists service ids in ``services``, only the containers of those services may change.
+# An excused period whose ``until`` is null lasts until the next such period ends, or else until the run ends.
+# If an "excused" event lists service ids in ``services``, only the containers of those services may change.
 EXCUSED = "excused"
 
 

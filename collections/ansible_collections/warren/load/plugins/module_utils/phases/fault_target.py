@@ -161,7 +161,7 @@ def _choose_workers(found: ClusterView, options: Options) -> Choice:
             f"{len(ranked)}{_besides(options)}: start more workers (-e workers=N), or lower warren_load_fault_count"
         )
     targets, refusals, notes = ranked[: options.count], [], []
-    # After an earlier fault, an empty worker is accepted: the lost containers may not have been rescheduled yet.
+    # After an earlier fault, accept a worker without containers, because Warren may not have rescheduled them yet.
     if not held[targets[0]] and not options.hit:
         raise ValueError("no worker holds a container, so there is nothing to replace: put load on the cluster first")
     left = len(held) - len(targets)

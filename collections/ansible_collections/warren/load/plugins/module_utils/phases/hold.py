@@ -107,10 +107,10 @@ class _Hold:
         self._next_number = 1
         self.live: dict[str, int] = {}  # replica count of each service that should exist, by name, oldest first
         self.young: dict[str, float] = {}  # creation time of each new service that is not yet fully running
-        # A deleted service stays in ``live``, and so counts as missing, until its replacement is created.
+        # A deleted service counts as missing until its replacement is created.
         self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
         self.gone: list[str] = []  # services that are confirmed deleted and not yet replaced
-        # The next churn cycle also deletes these services, whose create had an unknown outcome or whose records remain.
+        # Services to delete in the next replacement cycle: their create had an unknown outcome, or they left records.
         self.rest: set[str] = set()
         # If purging is off, this maps the id of each leftover record to the time at which its service was deleted.
         self.orphans: dict[str, float] = {}
@@ -380,7 +380,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started = time.time()
     await asyncio.gather(hold.watch(), hold.churn())
     duration = hold.elapsed
-    reporter.ended_early = None  # even if a purge of container records gave up, the load was held to the end
+    # Only the hold's duration decides whether the phase ended early, so discard any reason that a purge has set.
+    reporter.ended_early = None
     if duration < options.seconds:
         reporter.end_early()
     hold.say(f"{hold.rows[-1]['running'] if hold.rows else 0} containers running")

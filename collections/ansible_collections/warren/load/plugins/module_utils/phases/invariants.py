@@ -137,8 +137,8 @@ class _History:
     def is_excused(self, service_id: str, at: float, *, stop: bool = False) -> bool:
         """Return whether the run itself may have changed the service's containers at Unix time ``at``.
 
-        Set ``stop`` if the change is a stopped container. A resize or update then excuses it only if it never finished,
-        because an unfinished one may stop containers after its last poll.
+        Set ``stop`` if the change is that a container stopped. A resize or update excuses a stop only if it never
+        finished, because Warren may then go on stopping containers after the run's last poll.
         """
         service = self.services[service_id]
         rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
@@ -148,7 +148,7 @@ class _History:
         return at >= service.deleted or any(since <= at <= until for since, until in periods)
 
     def drops(self, service_id: str) -> list[tuple[float, int]]:
-        """Return (time, change) for each change in the number of the service's containers that stopped running."""
+        """Return a (time, increment) pair for each change in the number of replicas that are unexpectedly down."""
         service = self.services[service_id]
         found, expected, missing = [], 0, 0
         for at, running in sorted(service.running):

@@ -22,9 +22,9 @@ if t.TYPE_CHECKING:
 
 # Seconds to wait for Warren to act on the first purged record; a real worker may keep resetting the record's state.
 CANARY_TIMEOUT = 60.0
-# If a record vanishes within this many seconds of a delete, it counts as removed by Warren, even during its purge.
+# A record that vanishes within this many seconds of its service's deletion counts as removed by Warren, not by us.
 SOON = 10.0
-LONG_AGO = 45.0  # seconds after a delete by which Warren would have removed the records, if it ever does
+LONG_AGO = 45.0  # if Warren removes a deleted service's records at all, it does so within this many seconds
 
 
 class Leftovers:
@@ -46,7 +46,7 @@ class Leftovers:
         self._present: dict[str, ContainerRecord] = {}
         self._seen: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
         self._orphaned: set[str] = set()  # records whose service was already gone before the first delete
-        self._in_use: set[str] = set()  # records whose service still exists, so that Warren would replace them
+        self._in_use: set[str] = set()  # records that must not be purged, because their service still exists
         self._reported: set[str] = set()
         self._stopped: set[str] = set()  # records that Warren stopped by itself
         self._vanished: set[str] = set()  # records that disappeared without being purged
@@ -68,7 +68,7 @@ class Leftovers:
     def observe(self, records: dict[str, ContainerRecord], services: set[str]) -> None:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
         handled = len(self._handled)
-        self._vanished -= records.keys()  # a record that reappears was only omitted by a lagging follower
+        self._vanished -= records.keys()  # a record that reappears had not vanished: a lagging follower omitted it
         for one in records.values():
             before = self._seen.get(one.id)
             if one.service_id in services:
@@ -76,7 +76,7 @@ class Leftovers:
             elif before is None and self._deleted_at is None:
                 self._orphaned.add(one.id)
             elif before is None:
-                # A deleted service's record that is first seen now was created just before the delete, to be run.
+                # This record is new, so Warren created it just before the delete. Assume that it was meant to run.
                 before = True
             stopped = before and not _should_run(one) and one.actual_state != "failed"
             if stopped and one.id not in self._reported:
@@ -120,7 +120,7 @@ class Leftovers:
         """The ids of the records that no longer exist, and that Warren removed or stopped by itself."""
         handled = self._handled
         if self._canary and handled and self._seen.keys() - self._orphaned - self._in_use - handled == {self._canary}:
-            # Warren removed or stopped every other record, so it would have done the same to the one purged as a test.
+            # One record was purged early as a test. Credit it to Warren too, since Warren handled all the others.
             handled.add(self._canary)
         return handled - self._present.keys()
 

@@ -61,7 +61,7 @@ async def find(cluster: Cluster, reporter: Reporter, listed: Collection[str], li
                     confirmed[kind][one.id] = one.name
                 if reporter.stopped():
                     break
-    except WarrenError as error:  # if GetService cannot confirm a lost write, the service list counts as a wrong reply
+    except WarrenError as error:  # no further lost write can be confirmed, so only count the failed call
         reporter.retries[str(error)] += 1
     if confirmed[LOST]:
         # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.

@@ -32,7 +32,7 @@ if t.TYPE_CHECKING:
 try:
     import grpc
 except ImportError:
-    grpc = None  # the Ansible modules report that grpc is missing before they call this file
+    grpc = None  # the Ansible modules check for grpc before they use this file
 
 LEADER_PATIENCE = 1.0  # seconds to search for the leader before reading from another manager
 ELECTION = 10.0  # seconds to allow for a leader election
@@ -119,7 +119,7 @@ class Observer:
             return list(getattr(decoded(method, await self._fetch(method)), field))
 
         items = await self._lists[field].read(fetch)
-        # Count an omission as a wrong reply only if one manager sent all the replies, because another may lag.
+        # Missing items count as a wrong reply only if all replies came from one manager, since a follower may lag.
         if self._lists[field].omitted and len(self._answered_by) == 1:
             call_times.current().add_wrong(method, f"{method} lacked {field} that it listed before and after")
         return items

@@ -67,7 +67,7 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     except Unreachable as error:
         if error.method:
             raise
-        # If the cluster was given only as an endpoint, the inventory's hosts say nothing about why it is unreachable.
+        # Use the inventory's hosts to explain the failure only if the managers were taken from the inventory.
         raise ValueError(nobody(error.details, options.hosts if options.listed else [])) from error
 
 
@@ -89,5 +89,5 @@ async def _check_and_claim(
         raise ValueError("\n".join(reasons))
     if claimant and not options.check_mode:
         await claimant.take(cluster, found["time"], retries)
-    del found["claims"]  # any other claims on the cluster belong to runs that have ended
+    del found["claims"]  # only runs that have ended can still hold a reservation here, so do not report any
     return {**found, "memory": memory_needed(found, options), "findings": findings(found, options, options.run_id)}

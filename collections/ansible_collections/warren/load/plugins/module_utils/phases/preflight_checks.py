@@ -212,7 +212,7 @@ def _services(found: ClusterView, wanted: Wanted) -> Iterator[str]:
 
 def _hosts(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     """Yield a refusal for each host that has too little disk space or too few open files for the run."""
-    # Hollow workers are not counted, because all those in one process share a connection. So do concurrent calls.
+    # Count one connection per real worker. Hollow workers share one per process, and concurrent calls share one.
     connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
     needed = round(disk_needed(wanted.containers, wanted.workers, wanted.hold))
     for answer in wanted.hosts:

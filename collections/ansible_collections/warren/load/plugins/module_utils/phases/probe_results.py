@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 
 SPACING = 3.0  # default seconds between probe services, on Warren's clock
 MOST = 40  # default maximum number of probe services per window
-ENOUGH = 20  # fewer probe services than this may all miss the scheduler's longest wait
+ENOUGH = 20  # with fewer probe services than this, none may experience the scheduler's longest wait
 EXTRA = 2  # maximum number of extra probes that are created to find the scheduler's longest wait
 CLOCK_SLACK = 5.0  # seconds by which a wait on the leader's clock may exceed the wait measured on this host
 
@@ -42,7 +42,7 @@ class Probe:
     name: str
     sent: float
     done: float = 0.0
-    slots: int = 1  # the probe's own time slot, plus any slots that were skipped while its create was in flight
+    slots: int = 1  # time slots used by this probe: its own, plus any skipped while its create was in flight
     stalled: float = 0.0  # seconds that generator stalls may have added to the create
     id: str = ""  # empty if the create failed
     error: str = ""
@@ -93,7 +93,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         latency["p99"] |= number(value, "s", len(waits), value / factor, value * factor)
     for figure in latency.values():
         figure["coverage"] = f"probe services, {len(unplaced)} never placed" if unplaced else "probe services"
-        # Some probe services could not be timed, because no poll was answered or the leader's clock was adjusted.
+        # Mark the result incomplete if a probe service was not timed (no poll was answered, or a clock was adjusted).
         if len(waits) < len(created):
             figure |= {"complete": False, "coverage": f"{len(waits)} of {many(len(created), 'probe')} timed"}
     return {
@@ -111,7 +111,10 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
 
 
 def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Add the number of scheduler ticks covered to the description of the measurement window in ``calls``, if known."""
+    """Append the number of scheduler ticks to the text that says what the measurement covered, and return ``calls``.
+
+    ``calls`` holds the latency measurements. It is unchanged if the scheduler's period is unknown.
+    """
     period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
     if period and (window := calls.get("window")):
         before = window["sees"]

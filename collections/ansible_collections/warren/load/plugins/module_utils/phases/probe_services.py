@@ -39,7 +39,7 @@ if t.TYPE_CHECKING:
 
 MOST = 1000  # maximum value of the ``probes`` option
 CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader
-PLACEMENT_TIMEOUT = 35.0  # seconds; longer than the guide's critical limit for scheduler latency
+PLACEMENT_TIMEOUT = 35.0  # seconds to wait for a probe's container; above the critical limit for scheduling latency
 POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, on Warren's clock
 # Seconds between polls once the timed calls are over.
 # The final poll interval does not affect the results, because placement times come from the leader's timestamps.
@@ -47,7 +47,9 @@ FINAL_POLL_INTERVAL = 0.2
 POLL_PAUSE = 20  # pause for this multiple of the last polls' duration, so that polling adds little load
 LONGEST_POLL_PAUSE = 5.0  # maximum seconds of the pause that follows slow polls
 MOST_REPEATED = 40  # maximum number of unmeasured probe services to create each time Warren is profiled
-BACKLOG = 2  # unplaced probe services that keep the scheduler busy while it is profiled; more would delay the next step
+# While Warren is profiled, keep this many probe services waiting for placement, so that the scheduler has work.
+# A larger backlog of probe services would delay the scenario's next step.
+BACKLOG = 2
 
 
 def check_probes(count: int, image: str) -> None:

@@ -55,15 +55,15 @@ WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader cha
 HURRY = 0.1  # seconds between polls while workers keep resetting records to "running"
 LOOK_SHARE = 10  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
 # Seconds between the signals that tell hollow workers to leave container states out of their heartbeats.
-# Hollow workers obey a signal for only 60 s, so that they return to normal if the cleanup is killed.
+# Hollow workers report container states again 60 s after the last signal, in case the cleanup has been killed.
 ASK_AGAIN = 20.0
 # The steps of purging a record, numbered in order to measure progress.
 # A purged record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
 REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
 DELETE_ATTEMPTS = 5  # give up on a service after this many deletes that were acknowledged or refused
-# Records that appear this many seconds after the last delete are no progress, since Warren may create them forever.
+# Warren may create records forever, so ignore progress on any that appear this many seconds after the last delete.
 LATE_RECORDS = 30.0
-# Give up once deletes have had neither an answer nor an effect for this many seconds, although lists are answered.
+# Give up if the manager answers list calls, but deletes get no answer and have no effect for this many seconds.
 HUNG_TIMEOUT, HUNG_TIMEOUT_DISCARDING = 90.0, 25.0
 QUIET = 1.0  # seconds after the last delete before an empty list is trusted: a scheduler tick may still be writing
 
@@ -134,13 +134,14 @@ class Cleanup:
         self._attempts: Counter[str] = Counter()  # the number of answered delete calls, by service id
         self._acknowledged: set[str] = set()
         self.undeleted: set[str] = set()  # the services that the last poll listed after their delete was acknowledged
-        self._unanswered: Counter[str] = Counter()  # errors of the unanswered deletes since a service last disappeared
+        # The errors of the delete calls that got no answer, counted since the last time that a service disappeared.
+        self._unanswered: Counter[str] = Counter()
         self._unanswered_since = math.inf
         self._last_unanswered: dict[str, float] = {}  # when each service's last unanswered delete was sent, by id
         self.hung = False  # whether the cleanup gave up because DeleteService calls hang
         self.until = math.inf  # the monotonic time after which no write is sent
         self._late: set[str] = set()
-        self._empty_since = math.inf  # when a poll first found no service left; used if this cleanup deleted none
+        self._empty_since = math.inf  # the monotonic time at which a poll first found no service left
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers(self._deleted)
@@ -221,7 +222,7 @@ class Cleanup:
         records = [
             one for one in await observer.containers() if self._options.owns(one.service_name) or one.service_id in ours
         ]
-        # Skip the containers of our lock service, because Warren replaces them until that service is deleted.
+        # Skip the containers of the service that reserves the cluster: Warren replaces them while that service exists.
         self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
         if not self.services_left:

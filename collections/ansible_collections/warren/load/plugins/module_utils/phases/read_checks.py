@@ -38,7 +38,7 @@ if t.TYPE_CHECKING:
 
 ROUNDS = 3
 TIMEOUT = 5.0  # seconds for one call
-CONTROL_TIMEOUT = 1.0  # seconds for a call that shows that the manager is responsive
+CONTROL_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
 ATTEMPTS = 2  # a read is not called again after this many timeouts or lost connections in a row
 MOST_SILENT = 3  # stop after this many RPCs in a row get no answer, because the manager is then overloaded
 ABSENT = "wl-no-such-name"
@@ -54,7 +54,7 @@ _LIST_OF = {
     "GetVolumeByName": "ListVolumes",
     "GetIngress": "ListIngresses",
 }
-# When a read gets no answer, this RPC (default: ListNodes) tests whether the manager still answers other calls.
+# Maps a read RPC to the RPC (default: ListNodes) that tests whether the manager is alive if the read gets no answer.
 _CONTROL_OF = {**_LIST_OF, "ListNodes": "GetClusterInfo", "GetClusterInfo": "GetClusterInfo"}
 # These fields of a record can change and change back between two list calls.
 _VOLATILE = frozenset({"desired_state", "actual_state", "runtime_container_id", "error", "status", "last_heartbeat"})
@@ -200,7 +200,7 @@ async def _defect(leader: Client, read: _Read, records: Sequence[object] | None)
         return f"with {read.key}={wanted} lacks {listed.get('id')}, which is listed"
     if defect := _difference(got, listed, before, _VOLATILE):
         return defect
-    # At most a fast-changing field differs, so read the record again between two list calls, and compare all three.
+    # Fields such as the state change quickly. To check them, read the record again between two list calls.
     got = _find(await _call(leader, read), listed)
     after = _find(await _call(leader, whole_list), listed)
     return _difference(got, before, after, frozenset() if before == after else _VOLATILE) if got and after else ""
@@ -211,7 +211,8 @@ def _difference(got: Fields, before: Fields, after: Fields, ignored: frozenset[s
     for name in sorted({*got, *before} - ignored):
         value, expected = got.get(name), before.get(name)
         if value != expected == after.get(name):
-            if not isinstance(value or expected, (str, int)):  # do not show an environment, which may be private
+            # Show only strings and numbers, because other fields, such as environment variables, may hold secrets.
+            if not isinstance(value or expected, (str, int)):
                 return f"and the list disagree on {name} of {before.get('id')}"
             shown = [repr(one) if one else "unset" for one in (value, expected)]
             return f"returned {before.get('id')} with {name} {shown[0]}, but the list has {shown[1]}"

@@ -98,7 +98,8 @@ async def watched(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIte
     """
     observer = Observer(cluster)
     changes = Changes(reporter)
-    replies: list[tuple[float, bytes]] = []  # of consecutive identical replies, only the first and last are kept
+    # The (time, reply) of each poll. Of consecutive identical replies, only the first and the last are kept.
+    replies: list[tuple[float, bytes]] = []
 
     def ours(records: Iterable[ContainerRecord]) -> Iterable[ContainerRecord]:
         return (one for one in records if run_id_of(one.service_name) == run_id)

@@ -51,7 +51,8 @@ LOOK_SHARE = 20  # polling uses at most 1/20 of the time
 # The seconds that Warren v1.6.0 needs after a fault to mark a silent worker down.
 # The cluster never counts as recovered until Warren has had time to notice a silent worker.
 KNOWN = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
-NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK  # give up after this long without a ready worker, on Warren's clock
+# Give up after this many seconds (on Warren's clock) without a ready worker.
+NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK
 DETECTION_TIMEOUT = 240.0  # seconds to wait for a slower Warren to mark a silent worker down
 UNCHANGED = 60.0  # give up after this many seconds without any change
 MARKER_DELAY = 5.0  # seconds by which a ``hit-NAME`` file may be written after its fault
@@ -226,8 +227,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         if over.hit:
             until = time.time() if found["settled"] else None
             affected, on_manager = _affected(sightings, over), over.hit.keys() - sightings.status.keys()
-            # After a fault on a manager, stopped containers of any service are reported but are not violations.
-            # Even stock Warren may replace containers then, because a new leader schedules before applying its log.
+            # After a fault on a manager, a stopped container is reported as a problem but does not fail an objective.
+            # Even a healthy Warren may replace containers after an election: the new leader schedules on stale state.
             stopped = {one.service_id for one in sightings.ever.values() if one.id in sightings.stopped}
             if on_manager and (others := stopped - set(affected)):
                 reporter.problems.append(

@@ -162,7 +162,10 @@ class Rollout:
             reporter.end_early(f"Warren refused {len(self._refused)} of {many(len(targets), 'request')} ({first})")
 
     async def _observe(self, targets: Sequence[Target]) -> bool:
-        """Poll once and update the targets. Return False on failure; the next poll's bounds then cover the gap."""
+        """Poll once, and update the state of each service in ``targets``. Return False if the poll fails.
+
+        A failed poll only widens the bounds of the measurements.
+        """
         since = max(0.0, self._polled - self._origin)
         try:
             await self._poll()
@@ -183,7 +186,7 @@ class Rollout:
         return True
 
     async def _poll(self) -> None:
-        # If this poll fails, the timer that detects a standstill starts over.
+        # Clear the states first, so that a failed poll restarts the timer that detects a standstill.
         previous, self._states = self._states, None
         records = [one for one in await self._observer.containers() if run_id_of(one.service_name) == self._run_id]
         self._polled = time.monotonic()

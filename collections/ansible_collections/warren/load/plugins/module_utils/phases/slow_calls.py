@@ -65,7 +65,7 @@ class SlowCalls:
         self._reporter, self._family = reporter, family
         self._limits = {share: limit for share, limit in ((0.5, p50), (0.01, p99)) if limit is not None}
         self._slow = dict.fromkeys(self._limits, 0)
-        self._first_ended: dict[float, float] = {}  # when the first slow call ended
+        self._first_ended: dict[float, float] = {}  # for each latency limit, when the first call above it ended
         self._calls = 0
 
     def add(self, ms: float) -> None:

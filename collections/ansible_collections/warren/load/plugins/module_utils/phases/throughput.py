@@ -74,7 +74,7 @@ STEPS = 2  # maximum number of further closed loops with higher concurrency
 GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by this factor
 BUSY = 90.0  # the generator is saturated if it uses or waits for a CPU for this percentage of the time
 # If the generator waits for a CPU for this percentage of the time, its busy host is reported as the bottleneck.
-# Waiting for a CPU also points to delays in the server, if the server runs on the generator's host.
+# If the server shares the generator's host, a generator that waits for a CPU suggests that the server waits too.
 WAITED = 20.0
 
 

@@ -47,9 +47,9 @@ MOST_PENDING = 30
 CONNECT_ATTEMPTS = 3
 STOP_POLL = 0.1  # seconds between checks for a stop while waiting for the last reads
 # If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
-# After a slow read, reading continues for a minimum time and number of reads, so that one stall cannot dominate.
+# After a slow read, reading continues for at least MIN_SECONDS and MIN_READS, so that one stall cannot dominate.
 # Extra reads after a slow one cannot hide a server that is always slow, because they are slow too.
-SLOW = 0.05  # seconds: the target for median latency in Warren's load testing guide
+SLOW = 0.05  # a read is slow above this many seconds, the median latency target in Warren's load testing guide
 MIN_SECONDS, MIN_READS = 1.0, 10
 
 

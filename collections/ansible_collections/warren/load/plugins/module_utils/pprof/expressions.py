@@ -22,9 +22,9 @@ import warnings
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    # A Test is a predicate on the characters before and after a position. At either end of the text, it gets "".
+    # A Test is a predicate on the two characters around a position. Beyond the ends of the text, the character is "".
     Test = Callable[[str, str], object]
-    # A Part compiles a subexpression into NFA steps that lead to a given step, and returns the first step's index.
+    # A Part adds the NFA steps of one subexpression. It takes the index of the next step and returns that of its first.
     Part = Callable[["_Search", int], int]
 
 LARGEST = 10_000  # maximum NFA steps in a compiled expression

@@ -28,9 +28,9 @@ if t.TYPE_CHECKING:
 
     from .profile import Profile, Sample, ValueType
 
-    Run = Mapping[tuple[str, ...], float]  # one run's values by stack, outermost function first
+    Run = Mapping[tuple[str, ...], float]  # maps each call stack (outermost function first) to its value in one run
 
-NARROWEST = 0.001  # narrower frames are omitted; a fraction of the total width, about one pixel
+NARROWEST = 0.001  # frames narrower than this fraction of the total width (about one pixel) are omitted
 SURE = 3.0  # a difference is coloured if it exceeds this many standard deviations of the sampling error
 ROW = 19  # height of a row of frames, in pixels
 UNREADABLE = 0.015  # frames narrower than this fraction of the total width get no label

@@ -37,7 +37,7 @@ BUSY = 0.02  # minimum CPU use, as a fraction of a core, for a process to be rep
 FINE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
 MAINLY = 0.6  # a callee is named if it accounts for this fraction of its caller's CPU samples
 MOST = 5  # maximum sentences of each kind
-# Growth may just be memory that moved between functions, if another function shrank by this fraction of the growth.
+# If another function's memory shrank by this fraction of a function's growth, warn that the memory may have moved.
 MOVED = 0.5
 NAMED = 3  # maximum processes to list by name; more are only counted
 Known = t.Sequence[tuple[str, str]]
@@ -255,9 +255,9 @@ class Stack(t.NamedTuple):
         return self.counts[-1] - self.counts[0]
 
     def per(self, services: int) -> tuple[float, float | None, float | None]:
-        """Return the goroutine growth per churned service as ``(slope, low, high)``.
+        """Return the goroutine growth per service that was created and deleted, as ``(slope, low, high)``.
 
-        Assumes that the ``services`` were churned evenly. The bounds need at least three captures.
+        Assumes that the ``services`` were spread evenly over the captures. The bounds need at least three captures.
         """
         places = [services * at / (len(self.counts) - 1) for at in range(len(self.counts))]
         return slope(places, self.counts)

@@ -100,7 +100,7 @@ class _SizeClass(t.NamedTuple):
     probability: float
     born: float
     died: float
-    seen: float  # the size or count of the sampled object itself; the rest of `weight` is extrapolated
+    seen: float  # one sampled object's own bytes (or 1, for object counts), without extrapolation
 
 
 def flat(sample: Sample) -> Iterable[str]:
@@ -255,7 +255,7 @@ def _samples_needed(places: int, alarm: float, power: float) -> float:
     """Return the expected number of sampled objects that a leak needs to be detected with probability ``power``."""
     first = math.ceil(math.log2(places / alarm))
     half = math.ceil(-math.log2(STILL))
-    # leaks() tests the whole period and its second half, so give each test half of the allowed miss rate (1 - power).
+    # A leak must show in two tests (whole period, second half), so each may miss it with probability (1 - power) / 2.
     enough = (1 + power) / 2
     return max(_gamma_quantile(enough, first), 2 * _gamma_quantile(enough, half))
 
@@ -293,7 +293,10 @@ def _sampled_count(value: int, one: _SizeClass) -> float:
 
 
 def _growth(place: t.Any, value: int, classes: list[_SizeClass], period: int, sample_type: str) -> Growth:
-    """Return one code location's growth, from the intervals of allocations and frees (MOVER, Zou and Donner 2008)."""
+    """Return the memory growth of one code location: allocations minus frees, with a confidence interval.
+
+    The intervals of the two terms are combined by the MOVER method (Zou and Donner 2008).
+    """
     born = _estimate_sum(sum(one.weight * one.born for one in classes), classes, period, sample_type)
     reverse = [one._replace(born=one.died) for one in classes]
     died = _estimate_sum(sum(one.weight * one.died for one in classes), reverse, period, sample_type)

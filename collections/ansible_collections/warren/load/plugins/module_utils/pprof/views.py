@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
 
     from .profile import Frame, Label, Location, Profile, Sample
 
-# Extracts a function's package. Unlike pprof's letters-only pattern, it also handles a/go-metrics and a/yaml%2ev3.
+# Extracts a function's package. Unlike pprof's pattern, it accepts paths with "-" or "%", such as a/go-metrics.
 PACKAGE = re.compile(r"((?:.*/)?[^/.:]+)(?:\.|::)[^/]*")
 
 HOST_AND_PATH = re.compile(r"^(?:[\w.-]+/)+(?=[^./]+\.)")  # the import path prefix that pprof omits in its graphs

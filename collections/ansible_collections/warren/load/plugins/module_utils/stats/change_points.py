@@ -28,7 +28,8 @@ CLIP = 2.5  # clip a value at this many standard deviations from the median of i
 WHOLE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
 _MAX_EXACT_STEPS = 20_000  # maximum steps for an exact rank test; beyond that, the normal approximation is used
 _BIAS_PER_CHANGE = 5  # how much each fitted change point biases the autocorrelation estimate; found by simulation
-_PLAUSIBLE = 7.35  # twice the log likelihood ratio that bounds the 95 % confidence set for a change's position
+# A position is plausible for a change (95 % confidence) if twice its log likelihood ratio to the best is below this.
+_PLAUSIBLE = 7.35
 
 
 class Change(t.NamedTuple):
@@ -85,7 +86,7 @@ def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> fl
     ordered = sorted(rests)  # ranks keep outliers from diluting the correlation
     ranks = [bisect.bisect_left(ordered, rest) + bisect.bisect_right(ordered, rest) - len(rests) for rest in rests]
     found = sum(a * b for a, b in itertools.pairwise(ranks)) / sum(rank * rank for rank in ranks)
-    # Fitting a mean biases the estimate by -(1 + 4r) / n. Each fitted change point adds to that bias.
+    # Correct the autocorrelation r for its downward bias: (1 + 4r) / n from fitting a mean, and more per change point.
     return found + (1 + 4 * max(found, 0) + _BIAS_PER_CHANGE * len(changes)) / len(logs)
 
 
@@ -109,7 +110,8 @@ def rank_chance(first: Sequence[float], second: Sequence[float]) -> float:
     if few * pairs > _MAX_EXACT_STEPS:
         spread = math.sqrt(few * many * (few + many + 1) / 12)
         return min(1.0, math.erfc((few * many / 2 - pairs - 0.5) / spread / math.sqrt(2)))
-    orders = [1] + [0] * pairs  # number of orderings for each value of U: Gaussian binomial coefficients
+    # orders[u] counts the orderings whose Mann-Whitney statistic is u (Gaussian binomial coefficients).
+    orders = [1] + [0] * pairs
     for size in range(1, few + 1):
         for count in range(pairs, many + size - 1, -1):
             orders[count] -= orders[count - many - size]

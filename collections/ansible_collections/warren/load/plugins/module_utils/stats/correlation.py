@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 
 FEWEST_CORRELATED = 20  # below this effective size, the estimate for a correlated series is itself unreliable
 MOST = 5000  # longer series are averaged in blocks before computing autocorrelations
-# A series of n samples underestimates its autocorrelation time T by about T / n times this factor.
+# An autocorrelation time T that is estimated from n samples is too low, by a fraction of about UNSEEN * T / n.
 UNSEEN = 8.0
 
 

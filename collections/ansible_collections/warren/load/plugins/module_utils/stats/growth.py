@@ -21,9 +21,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
 EXPONENTS = [step / 20 for step in range(10, 61)]  # candidate exponents, 0.5 to 3
-# The candidate ratios of the quadratic to the linear cost at the largest size, 0.01 to 100.
+# Candidate values (0.01 to 100) for the ratio of a curve's quadratic term to its linear term at the largest size.
 MIXTURES = [10 ** (step / 10) for step in range(-20, 21)]
-FEWEST_SIZES = 4  # three parameters to fit, plus one degree of freedom for the error
+FEWEST_SIZES = 4  # minimum number of distinct sizes: three for the fit's parameters, and one to estimate the error
 LEAST_ERROR = 0.01  # floor for the relative error, because a few points can fit a curve by chance
 LINEAR = 1.1  # the highest exponent that still counts as linear
 LEAST_RISE = 1.5  # factor by which a measurement must have grown to be called superlinear

@@ -37,7 +37,7 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
     if n == 0:
         raise ValueError("a mean needs at least one sample")
     mean = math.fsum(values) / n
-    # A few large values can hide the autocorrelation of the rest, so also estimate it around the median.
+    # Outliers can hide autocorrelation, so also estimate the effective size from which samples exceed the median.
     usual = effective_size_beyond(values, statistics.median(values))
     effective = min(effective_size(values), usual)
     if effective < FEWEST or usual < min(FEWEST_CORRELATED, n / 2):

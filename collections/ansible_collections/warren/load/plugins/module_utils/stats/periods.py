@@ -20,9 +20,11 @@ if t.TYPE_CHECKING:
 FEWEST_EVENTS = 8
 FEWEST_TICKS = 3
 MOST_TICKS = 2000  # maximum timer ticks in the time span of the events, which bounds the search
-COHERENCE = 0.75  # minimum phase coherence: 1 means identical phases, 0.75 a spread over 40 % of the period
+# How closely the events must line up with a period: 1 is exactly, and 0.75 allows a spread over 40 % of the period.
+COHERENCE = 0.75
 SURPRISE = 4.0  # limits false detections: random events fit some period with probability at most about exp(-SURPRISE)
-STEPS = 16  # search resolution: candidate frequencies per cycle of phase drift over the time span
+# Candidate frequencies are 1 / (STEPS * span) apart, where span is the time from the first event to the last.
+STEPS = 16
 
 
 def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:

@@ -25,7 +25,7 @@ CONFIDENCE = 0.95
 # Values in the tail of a distribution appear less correlated in time than those near the median.
 # The effective sample size for a tail quantile is capped at this multiple of the one for the median.
 TAIL = 2.0
-# If samples are numerous but correlated, the largest one serves as the upper bound if it gives this confidence.
+# If correlated samples give no 95 % upper bound, the largest sample is used, provided that it has this confidence.
 LEAST_CONFIDENCE = 0.90
 
 

@@ -24,7 +24,8 @@ TIMES_MEDIAN = 10.0  # a stalled call must also take longer than this multiple o
 APART = 0.25  # maximum seconds between slow calls in one stall; they need not overlap, and fast calls may intervene
 LEAST_PERIOD = 1.0  # shortest period to search for, in seconds
 CYCLES = 4  # minimum number of cycles that the window must cover to detect an unknown period
-WIDTH = (0.1, 0.03)  # a periodic stall may be off by the larger of these: (seconds, fraction of the period)
+# A periodic stall may be off schedule by WIDTH[0] seconds or WIDTH[1] times the period, whichever is larger.
+WIDTH = (0.1, 0.03)
 WIDTHS = (0.1, 0.3)  # tolerances in seconds for matching stalls to a known period; the wider is for gradual slowdowns
 CHANCE = 5e-3  # significance level: the probability that random stalls would look this periodic
 KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
@@ -127,7 +128,7 @@ def _fit_known_period(ordered: Sequence[Stall], seconds: float, period: float, w
     cycles = max(round(seconds / period), len(members))
     if len(members) < max(2, cycles / 2):
         return NO_FIT
-    # Correct for multiple comparisons: any of the member stalls could have defined the phase.
+    # Any of the matching stalls could have set the cycle's start, so correct the p-value for multiple comparisons.
     usual = 1 - math.exp(-(len(ordered) - 1) * width / seconds)
     chance = len(ordered) / len(members) * _binomial_tail(len(members) - 1, cycles - 1, usual)
     return _Fit(chance, period, members) if chance < KNOWN_CHANCE else NO_FIT

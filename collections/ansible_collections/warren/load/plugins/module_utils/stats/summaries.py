@@ -153,7 +153,7 @@ def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number
 
     If ``least`` is None, the summary is returned unchanged.
     """
-    least = _rounded(least)  # round like the values it is compared with
+    least = _rounded(least)  # the summary's values are rounded, so round the threshold in the same way
     if least is None:
         return spread
     for name, one in spread.items():

@@ -108,8 +108,8 @@ def sustained(times: Sequence[float], values: Sequence[float], confidence: float
 def steps(times: Sequence[float], values: Sequence[float], blocks: int = BLOCKS) -> list[float]:
     """Split the time range into ``blocks`` equal parts, and return the slopes between consecutive parts' medians.
 
-    However correlated the values are, only 1 in 2**7 random walks rises in all 7 steps. With independent parts and no
-    trend, only 1 in 8! series does. Returns an empty list if a part has no values.
+    The list is empty if a part has no values. Slopes that are all positive are strong evidence of a trend. With 8
+    parts, that happens by chance to 1 in 128 random walks, and to 1 in 40 320 series of independent values.
     """
     length = (times[-1] - times[0]) / blocks
     parts: list[list[float]] = [[] for _block in range(blocks)]

@@ -19,9 +19,9 @@ if t.TYPE_CHECKING:
 
 COST_MODELS = ("ideal", "measured")
 BATCH = 64  # maximum entries that hashicorp/raft appends in one round
-# The managers' control loops scan tables on the same cores that commits need.
-# This factor is the extra slowdown of commits when the machine spends all its time scanning tables.
-# The slowdown grows with the square of the time share spent scanning, so medium clusters are barely affected.
+# In real Warren, the control loops' table scans slow down commits, because both compete for the same cores.
+# CONTENTION is the extra slowdown factor of commits when the machine spends all its time scanning tables.
+# Commits slow down with the square of the share of time spent scanning, so medium clusters are barely affected.
 CONTENTION = 5.0
 LOAD_MEMORY = 5.0  # time constant of the scan load's moving average, in seconds
 

@@ -55,7 +55,7 @@ CALL_DEADLINE = 5.0
 REGISTER_DEADLINE = 10.0
 STOPPED_KEPT = 2.0
 
-SHORTEST_DEADLINE = 1.0  # real seconds; the clock factor speeds up timers, but not the network
+SHORTEST_DEADLINE = 1.0  # minimum call timeout in real seconds, because the network is not sped up like the timers
 CHUNK = 800  # maximum container statuses per heartbeat in `changes` mode
 LATE_SHARE = 0.1  # a timer counts as late if it is delayed by more than this fraction of its interval
 QUIET_FOR = 60.0  # real seconds until heartbeats report container states again, if nobody turns quiet mode off
@@ -308,7 +308,7 @@ class Fleet:
         self._stop = asyncio.Event()
         self._switch_lock = asyncio.Lock()
         self._client: Client
-        # Clients of managers that turned out to be followers stay open, because registrations may still be in flight.
+        # After a switch to the leader, the previous clients stay open, because registrations may be in flight on them.
         self._old_clients: list[Client] = []
         self._raw_calls: dict[str, t.Any] = {}
 

@@ -116,7 +116,8 @@ def _objects_by_type() -> tuple[dict[str, int], dict[str, int]]:
     for obj in gc.get_objects():
         add(obj)
         if isinstance(obj, types.ModuleType):
-            continue  # up to Python 3.12.5, the asyncio module refers to freed objects (python/cpython issue 122695)
+            # Skip modules: up to Python 3.12.5, the asyncio module refers to freed objects (CPython issue 122695).
+            continue
         for part in gc.get_referents(obj):
             if not gc.is_tracked(part):
                 add(part)

@@ -85,7 +85,7 @@ def plan_replicated(
     if not spread:
         node_id = min(rotated, key=lambda candidate: load.get(candidate, 0))
         return [new_container(service, node_id) for _number in range(missing)]
-    # Fill the least-loaded nodes first, lazily, so that the search stops at the last replica.
+    # Place replicas on the least-loaded nodes first. The generator is endless, so take only as many as are missing.
     placements = (candidate for level in itertools.count() for candidate in rotated if load.get(candidate, 0) <= level)
     return [new_container(service, node_id) for node_id in itertools.islice(placements, missing)]
 
@@ -97,7 +97,7 @@ class Scheduler:
         self._manager = manager
         self._initial_replicas: dict[str, int] = {}  # each service's first replica count, for the bug `stuck-scale`
         self._passes = 0
-        self._turn = 0  # rotates among tied nodes when the simulator is told to spread replicas
+        self._turn = 0  # the index of the node that wins the next tie when replicas are spread over nodes
 
     async def run_eagerly(self) -> None:
         """Run the scheduler after each service is created, to simulate the bug `eager-scheduler`."""

@@ -17,10 +17,10 @@ import typing as t
 from pathlib import Path
 
 # Warren accepts only TLS 1.3, but gRPC has no setting for the minimum TLS version.
-# Allowing only an ECDSA suite with our RSA key makes every TLS 1.2 handshake fail, and does not affect TLS 1.3.
+# To refuse TLS 1.2, allow only an ECDSA cipher suite, which cannot work with our RSA key. TLS 1.3 is unaffected.
 # gRPC reads GRPC_SSL_CIPHER_SUITES only once, so the variable must be set before gRPC is imported.
 os.environ["GRPC_SSL_CIPHER_SUITES"] = "ECDHE-ECDSA-AES128-GCM-SHA256"
-# gRPC logs every failed handshake, which would let any client fill the disk.
+# Silence gRPC: it logs every failed handshake, which would let any client fill the disk.
 os.environ.setdefault("GRPC_VERBOSITY", "NONE")
 
 import grpc
@@ -300,7 +300,8 @@ def _join_rpc_error(error: WarrenError) -> StartError:
 
 
 def _print_joining(options: ManagerOptions) -> None:
-    token = f"(in {options.token_file})" if options.token_file else options.token  # Warren prints the token
+    # Like Warren, print the join token, unless it came from a file.
+    token = f"(in {options.token_file})" if options.token_file else options.token
     say(f"Contacting leader at {options.leader} to join cluster...")
     say(f"Node ID: {options.node_id}, Bind Addr: {options.bind_addr}, Token: {token}")
 

@@ -313,7 +313,8 @@ class Core:
         if message.last <= self.commit:
             return True, self.commit
         if self.log.term(message.last) == message.last_term:
-            self.commit = message.last  # keep later entries, which the leader may have counted as replicated
+            # Keep the log entries after the snapshot, because the leader may have counted them as replicated.
+            self.commit = message.last
             return True, message.last
         self.log.restart(message.last, message.last_term)
         self.commit = self.applied = message.last

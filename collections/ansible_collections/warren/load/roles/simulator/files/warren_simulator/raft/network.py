@@ -144,7 +144,7 @@ class _Listener(_Connection):
                 self.open = hmac.compare_digest(self._take(CODE), self._proof(b"caller"))
                 network.trust(self) if self.open else self.abort()
         elif len(self._buffer) > HELLO or not self._buffer.startswith(MAGIC[: len(self._buffer)]):
-            self.abort()  # a real manager sends only the hello, then waits for the reply
+            self.abort()  # the peer does not follow the handshake protocol, so it is not a manager
         elif len(self._buffer) == HELLO:
             self._derive_key(self._take(HELLO)[len(MAGIC) :], self._nonce, network.life, network.address)
             self._transport.write(self._nonce + network.life + self._proof(b"listener"))
@@ -266,7 +266,7 @@ class Network:
 
     async def _dial(self, name: str) -> None:
         try:
-            # A restarted manager has a new name and is a different member, so it must not get these messages.
+            # Send the queued messages only if the name matches: a restarted manager at this address is a new member.
             if await self.find(address_of(name)) == name:
                 for data in self._queued[name]:
                     self._outgoing[name].send(data)

@@ -96,7 +96,7 @@ class Replica:
             self._timer.cancel()
         self._network.close()
 
-    # -- events: each is passed to the core, then _flush applies committed entries and sends messages
+    # -- events
 
     def _on_timer(self) -> None:
         self._timer = None
