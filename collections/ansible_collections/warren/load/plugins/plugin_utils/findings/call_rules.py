@@ -42,7 +42,7 @@ TIMERS = (
     (METRICS_TICK, "the metrics collector"),
     (HEALTH_CHECK, "container health checks"),
 )
-# Reads during writes count as slow if their latency exceeds both a time in ms and a multiple of the idle latency.
+# A read during writes is slow if it takes over SLOW_READ ms and over TIMES_SLOWER times its idle latency.
 SLOW_READ, TIMES_SLOWER = 50.0, 5.0
 _OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 

@@ -27,7 +27,7 @@ SLOW_SYNC = 10.0  # ms; the longest acceptable disk sync, taken from etcd, which
 SLOW_APPLY = 30.0  # ms; the longest acceptable time to apply a Raft entry, which takes two disk syncs
 SLOW_ROUND_TRIP = 10.0  # ms between managers; each Raft commit takes a round trip, and Warren commits serially
 FULL = 64.0  # a disk with fewer free MB than this is reported as nearly full
-BUSY = 0.5  # a process that uses fewer cores than this is not blamed for a missed objective
+BUSY = 0.5  # a process that uses less CPU than this, in cores, is not blamed for a missed objective
 MOST_CAUSES = 3  # the maximum number of causes to report for each family of related objectives
 WEAK = 0.4  # omit a possible cause if its score is below this fraction of the best cause's score
 _STATES = {
@@ -129,12 +129,13 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
     if kind != "calls":
         return 0.0
     timed = evidence.timed_methods()
-    if family == "containers":  # blame an RPC for late containers only if it is almost always in progress
+    # Blame an RPC for containers that start late only if a call of that RPC is almost always in progress.
+    if family == "containers":
         constant = total >= 0.8 and site.get("rpc") not in timed and state != "running"
         return 0.9 * share if constant and _is_held_up(evidence) else 0.0
     if site.get("rpc") not in (timed if family == "calls" else {_RPCS.get(family)}):
         return 0.0
-    # Give a low score to calls that were running on a CPU, because a CPU profile is better evidence for those.
+    # Give a low score to RPC calls that were running on a CPU, because a CPU profile explains CPU time better.
     return share * (0.1 if state == "running" else 1.1)
 
 

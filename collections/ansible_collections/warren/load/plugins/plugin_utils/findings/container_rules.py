@@ -188,7 +188,7 @@ def clocks(evidence: Evidence) -> Iterator[Finding]:
 
 
 def heartbeats(evidence: Evidence) -> Iterator[Finding]:
-    # A capacity search overloads the cluster on purpose, and itself reports the load at which heartbeats failed.
+    # Skip capacity searches: they overload the cluster on purpose, and have their own report of failed heartbeats.
     if evidence.get("capacity"):
         return
     if missed := evidence.count("hollow.missed_deadlines"):

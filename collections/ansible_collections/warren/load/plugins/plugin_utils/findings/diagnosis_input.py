@@ -27,7 +27,7 @@ class Process(t.TypedDict, total=False):
     cpu_share: float | None
     page: str  # the error, if a request for the process's metrics or profiles failed
     log_file: str | None
-    last_words: list[str]  # the last lines of its log
+    last_words: list[str]  # the last lines of the process's log
     signs: dict[str, Sign]
 
 

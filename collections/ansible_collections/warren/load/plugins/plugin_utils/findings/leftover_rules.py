@@ -161,7 +161,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         fate = "they went away with the cluster" if discarded else f"the run removed {purged}{within}"
         sentence = f"DeleteService left {many(behind, 'container record')} behind; {fate}"
         yield Finding("records-purged", "note", sentence, _WHY_RECORDS)
-    elif purged:  # the purged records are from earlier steps, or an older release did not count the records left behind
+    elif purged:
         yield Finding("records-purged", "note", f"The cleanup removed {many(purged, 'container record')}{within}")
     if removed := evidence.count("cleanup.containers_removed_by_warren"):
         sentence = f"Warren itself removed or stopped {many(removed, 'container record')} of the deleted services"

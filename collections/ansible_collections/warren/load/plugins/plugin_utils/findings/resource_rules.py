@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 
 from .evidence import Evidence, Finding
 
-# Memory growth, in MB/min, that causes a warning: in a normal run, and in a soak. These match the objectives' limits.
+# Warn of memory growth above BOUNDED MB/min in a normal run, or above PLATEAU in a soak test, as the objectives do.
 BOUNDED, PLATEAU = 4.0, 1.0
 
 
@@ -78,7 +78,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
                 "while the load was steady",
                 "File-backed memory is not counted.",
             )
-    # Report an unknown memory trend only if the run had a steady load, because the advice is to measure it for longer.
+    # Advise a longer measurement of memory growth only if the run has a steady load (a latency or hold step).
     steady = {"latency", "hold"} & evidence.measurements.keys()
     asked = steady and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
     if asked and evidence.get("resources.memory_growth") is None:
@@ -91,7 +91,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
 
 
 def measuring(evidence: Evidence) -> Iterator[Finding]:
-    """Warn if the measurement calls themselves may have caused the managers' memory peak."""
+    """Warn if the calls sent to measure latency or throughput may have caused the managers' memory peak."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
     sends_calls = evidence.get(f"{phase}.method") or evidence.get(f"{phase}.planned")
     if not sends_calls or "manager-memory" not in evidence.missed or most is None:

@@ -55,13 +55,13 @@ def phases_failed(evidence: Evidence) -> Iterator[Finding]:
 
 
 def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
-    """Report each source that had records that could not be parsed."""
+    """Report the records that could not be parsed, with one finding per source, such as a log or the journal."""
     sources: dict[str, list[Measurements]] = {}
     for part in evidence.measurements.values():
         for row in rows_at(part, "unreadable"):
             sources.setdefault(text_at(row, "source"), []).append(row)
     for source, found in sources.items():
-        # Several measurements read the journal, and report the same damage.
+        # Count a damaged journal only once, although every measurement that reads the journal reports the damage.
         rows = found[:1] if source == "journal.jsonl" else found
         places = list(dict.fromkeys(filter(None, (text_at(row, "process") or text_at(row, "host") for row in rows))))
         where = f" ({some(places, 1)})" if places else ""

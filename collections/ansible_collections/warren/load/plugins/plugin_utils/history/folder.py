@@ -55,7 +55,7 @@ def read_runs(home: Path) -> Runs:
         try:
             _read(folder, found)
         except ResultsError as error:
-            found.skipped.append(str(error).rpartition(": ")[0])  # drop the remedy, which is meant for a single run
+            found.skipped.append(str(error).rpartition(": ")[0])  # cut off the remedy, which assumes a single run
         except RecursionError:
             found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
     found.records = list(on_like_hosts(sorted(found.records, key=lambda one: (one.started, one.id))))
@@ -73,9 +73,9 @@ def _folders(home: Path) -> list[Path]:
 
 
 def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
-    """Yield the run folders, including those of repeat.yml.
+    """Yield the run folders in the results folder ``home``, including the runs that repeat.yml made.
 
-    The runs of an A/B test count only if ``home`` is that test's folder, because they test unreleased code.
+    The runs of an A/B test are of unreleased code, so they are included only if ``home`` is that test's own folder.
     """
     for folder in _folders(home):
         repeated = folder.name.startswith("repeat-") or (

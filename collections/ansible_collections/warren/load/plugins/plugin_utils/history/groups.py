@@ -26,8 +26,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 FALSE_ALARMS = 0.05  # the accepted chance of a false change point in a group of runs, split among its measures
-_USUAL_CORRELATION, _USUAL_WEIGHT = 0.3, 60  # a prior for the correlation between runs, and its weight in runs
-_MOST_CORRELATION = 0.8  # cap the estimated correlation between runs, or it would hide a drift that should be reported
+# Before seeing data, assume a correlation of 0.3 between consecutive runs, weighted as if measured over 60 runs.
+_USUAL_CORRELATION, _USUAL_WEIGHT = 0.3, 60
+_MOST_CORRELATION = 0.8  # a cap on the estimated correlation between runs; a higher value would hide real drifts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,7 +53,10 @@ class Change:
 
     @property
     def style(self) -> str:
-        """The text style: ``fail`` if worse, ``pass`` if better, or "" for send lag, which Warren does not cause."""
+        """The style in which the change is shown: ``fail`` if it is for the worse, ``pass`` if for the better.
+
+        A change in send lag gets no style (""), because the load generator causes that lag, and not Warren.
+        """
         if self.measure == GAUGE:
             return ""
         return "pass" if (self.after > self.before) == self.measure.higher_is_better else "fail"
@@ -127,7 +131,8 @@ def _changes(series: dict[Measure, list[Record]], alpha: float) -> t.Iterator[Ch
     estimates = {
         one: found for one in series if (found := serial_correlation(values[one], candidates[one])) is not None
     }
-    # A short series gives a poor estimate of its correlation, so pool the measures, which all ran on the same hosts.
+    # One measure has too few values to estimate the correlation between runs, so average over all measures.
+    # The measures can share an estimate because they were all taken on the same hosts.
     # A measure uses its own estimate of the correlation only if that is clearly higher than the pooled mean.
     weighted = sum(found * len(values[one]) for one, found in estimates.items()) + _USUAL_CORRELATION * _USUAL_WEIGHT
     shared = weighted / (sum(len(values[one]) for one in estimates) + _USUAL_WEIGHT)

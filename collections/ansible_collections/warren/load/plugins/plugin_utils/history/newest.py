@@ -30,9 +30,10 @@ SAME_NIGHT = datetime.timedelta(hours=12)  # only runs that started this close t
 ACCEPTED_AFTER = 30  # a regression that has lasted for more than this many runs is no longer reported
 FEWEST_EARLIER, MOST_EARLIER = 5, 20  # the number of earlier runs that the newest runs are compared with
 # An outlier must be 5 standard deviations from the earlier median, and 1.25 times as bad as the worst earlier value.
-# Several outliers in a row are compared with the second-worst earlier value instead of the worst.
+# If several runs in a row are outliers, they need to be only 1.25 times as bad as the second-worst earlier value.
 _FAR_DEVIATIONS, _FAR_FACTOR = 5, 1.25
-_ALWAYS_UNUSUAL = 3  # this multiple of the median is unusual even if earlier runs were as bad, as in a bad week
+# A value 3 times as bad as the earlier median counts as unusual, even if some earlier runs were just as bad.
+_ALWAYS_UNUSUAL = 3
 
 
 @dataclasses.dataclass(frozen=True)
@@ -100,9 +101,10 @@ def _regressions(group: Group) -> Iterator[str]:
 
 
 def _enough(measure: Measure, count: int) -> bool:
-    """Return whether ``count`` bad runs in a row are enough to report a problem.
+    """Return whether ``count`` bad runs in a row are enough to report a problem with the measure.
 
-    One is enough for a primary measure. Others, such as tail latencies, need two, because they have single outliers.
+    A primary measure needs one bad run. Other measures, such as tail latencies, often have isolated outliers, so they
+    need two.
     """
     return count >= (1 if measure.primary else 2)
 

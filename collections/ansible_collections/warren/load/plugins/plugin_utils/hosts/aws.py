@@ -17,7 +17,8 @@ ADDRESS_HOUR = 0.005  # USD per hour for a public IPv4 address
 DISK_GB_HOUR = 0.08 / 730  # USD per GB and hour for a gp3 volume
 SUBNET_PREFIX = 20  # the prefix length of a subnet; each zone gets one subnet
 RESERVED_ADDRESSES = 5  # addresses that AWS reserves in every subnet
-STANDARD = re.compile(r"(?!dl|hpc|inf|mac|trn)[acdhimrtz]")  # the families that share the Standard vCPU quota
+# Matches the EC2 instance families that count towards AWS's vCPU quota for Standard instances.
+STANDARD = re.compile(r"(?!dl|hpc|inf|mac|trn)[acdhimrtz]")
 EXPIRY_SCRIPT = "/var/lib/cloud/scripts/per-boot/warren-load-expiry"
 
 

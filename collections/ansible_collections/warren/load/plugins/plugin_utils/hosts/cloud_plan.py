@@ -23,9 +23,9 @@ CREATION_ORDER = ("manager", "generator", "worker")
 
 
 def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
-    """Return the hosts that the playbook hosts-up must create. ``there`` lists the hosts that already exist.
+    """Plan which cloud hosts the playbook hosts-up must create, given the existing hosts, ``there``.
 
-    ``facts`` is the result of cloud_hosts.derive(), with the prices, image, network and limits that the role read.
+    ``facts`` is the result of cloud_hosts.derive(), plus the prices, image, network and limits read from the cloud.
     """
     mine = [row for row in there if row["run"] == facts["name"]]
     asleep = [row for row in mine if row["state"] in ASLEEP]

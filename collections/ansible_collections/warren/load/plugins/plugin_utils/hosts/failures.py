@@ -31,7 +31,7 @@ REFUSALS = (
         "`aws iam create-service-linked-role --aws-service-name spot.amazonaws.com`",
     ),
     (
-        # Codes of the form AuthFailure.Reason are not about the credentials, so AWS's explanation is passed on.
+        # AWS error codes like AuthFailure.<Reason> are not about credentials, so this pattern does not match them.
         r"AuthFailure(?!\.\w)|InvalidClientTokenId|SignatureDoesNotMatch|ExpiredToken|RequestExpired|unauthorized",
         "the credentials were rejected",
         "check AWS_PROFILE, the keys or HCLOUD_TOKEN in the environment, and whether they have expired",

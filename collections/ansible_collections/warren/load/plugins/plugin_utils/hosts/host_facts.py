@@ -37,7 +37,7 @@ class HostFacts(t.TypedDict):
 
 
 def defaults_to_one_manager(public: Public) -> bool:
-    """Return whether the planned Warren can have only one manager, and the user has not asked for more."""
+    """Return whether the Warren version to be installed supports only one manager, and no setting asks for more."""
     if public.given("manager_hosts") is not None or public.get("managers", 1) != 1:
         return False
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
@@ -64,7 +64,7 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
         "provider": provider,
         "managers": [f"manager-{number}" for number in range(1, managers + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
-        # Generator hosts are created only as network namespaces. A single generator is the controller itself.
+        # Separate generator hosts (network namespaces) are needed only for two or more; the controller serves as one.
         "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],
         # "mark" identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
         "mark": public.get("cluster") or (sources[0] if sources else ""),

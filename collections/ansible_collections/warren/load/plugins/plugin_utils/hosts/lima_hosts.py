@@ -324,7 +324,7 @@ class Maker:
         started = time.monotonic()
         error = self._try_to_start(each.name)
         if error and self._status(each.name) == "Running":
-            # The VM is degraded or slower than --timeout. The later SSH check decides whether it is usable.
+            # The VM runs, but is degraded or booted too slowly. A later SSH check decides whether the VM is usable.
             change.warnings.append(f"{each.name} is running, but Lima reports a problem: {error}")
             error = ""
         if error:

@@ -150,7 +150,10 @@ def texts_of(record: t.Mapping[str, object], key: str) -> dict[str, str]:
 
 
 def role_of(instance: Instance) -> str:
-    """Return the instance's Warren role from its env, its param, or a name like warren-manager-1; "" if it has none."""
+    """Return the Lima instance's Warren role (manager, worker or generator), or "" if it has none.
+
+    The role comes from `env` or `param` in its lima.yaml, or else from an instance name like warren-manager-1.
+    """
     declared = [instance["env"].get(name, "") for name in ROLE_VARIABLES] + [instance["param"].get("role", "")]
     for word in declared:
         if word:

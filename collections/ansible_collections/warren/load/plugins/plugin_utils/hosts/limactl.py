@@ -217,7 +217,7 @@ class Limactl:
 def _last_error(log: str) -> str:
     """Return the last error in a host agent's log, which consists of logrus JSON lines."""
     if re.search(r"dhcp/leases\W+context deadline exceeded|usernet unable to resolve IP", log):
-        # A missing IP address is the root cause of any later errors in the log.
+        # If the VM got no IP address, report that, because any later errors in the log are only consequences.
         return "the VM got no IP address in time (raise lima_hosts_start_timeout)"
     ended = ""
     for line in reversed(log.splitlines()):

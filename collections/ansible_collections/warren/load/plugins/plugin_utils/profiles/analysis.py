@@ -120,11 +120,12 @@ def study(
 
 
 class _Process:
-    """The loaded profiles of one process. ``heaps`` and ``goroutines`` are series, compared first to last.
+    """The loaded profiles of one process.
 
-    ``own`` has the process's rows by (moment, profile type). ``services`` and ``churned`` count the services created
-    and removed during the ``heaps`` and ``goroutines`` series respectively. ``hours`` is the duration of the ``heaps``
-    series if it was captured under steady load, or else 0.
+    ``heaps`` and ``goroutines`` each list profiles in time order, to measure growth. ``services`` counts the services
+    created and removed over the span of ``heaps``, and ``churned`` does so for ``goroutines``. ``hours`` is the span of
+    ``heaps`` if the load was steady, or else 0. ``own`` has the process's index entries by capture moment and profile
+    type.
     """
 
     def __init__(self, first: Row, own: dict[tuple[str, str], Row], folder: Path) -> None:

@@ -25,7 +25,8 @@ if t.TYPE_CHECKING:
 Row = Capture
 EARLIER = 50  # maximum number of earlier profile folders to search for the same process
 FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._-]*\.pb\.gz")
-COMPARABLE = ("baseline", "settled", "after", "now")  # the profiles that are taken right after a garbage collection
+# A heap profile captured at one of these moments follows a garbage collection, so such profiles can be compared.
+COMPARABLE = ("baseline", "settled", "after", "now")
 
 
 class Earlier(t.NamedTuple):

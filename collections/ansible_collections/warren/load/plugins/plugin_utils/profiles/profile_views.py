@@ -147,9 +147,10 @@ class _Intervals:
         self.prefix = prefix
 
     def of(self, place: Hashable, value: int) -> Measurements:
-        """Return the interval fields for the row of ``place``, or {} if no interval matches the row's ``value``.
+        """Return the confidence interval for the table row of a code location, ``place``, or {} if it has none.
 
-        A recursive function's value is not the sum of its lines, so it gets no interval.
+        An interval is used only if it was computed for the ``value`` that the row shows. A recursive function therefore
+        gets none, because its value is not the sum of its lines.
         """
         one = self.found.get(place)
         if one is None or one["value"] != value:

@@ -23,7 +23,7 @@ APPLIER = re.compile(r"raft\.\(\*Raft\)\.runFSM")  # the goroutine that applies 
 FORWARDING = ("storage", "manager")  # Warren packages that mostly forward calls, so their callers are shown too
 CLOSURE = re.compile(r"(\.(func|gowrap|deferwrap)?\d+|-range\d+)+$")
 RUNNING, SLEEPING, LOCK, RAFT, DISK, IDLE = "running", "sleeping", "lock", "raft", "disk", "blocked"
-# A goroutine gets the first state whose pattern matches a frame called from its innermost Warren function.
+# A goroutine's state is the first one below whose pattern matches a function that Warren's innermost frame is calling.
 STATES = (
     (SLEEPING, re.compile(r"time\.Sleep$")),
     (LOCK, re.compile(r"(internal/)?sync\.\(\*(RW)?Mutex\)\.R?Lock$")),
@@ -54,7 +54,7 @@ class Site(t.TypedDict):
     function: str
     frames: list[str]  # the function and up to two callers, as "name (file:line)"
     share: float
-    total: float  # 100 % of the profile: CPU cores, heap MB, or the mean number of goroutines
+    total: float  # the amount that `share` is a percentage of: CPU cores, heap MB, or mean goroutines
     state: t.NotRequired[str]
     rpc: t.NotRequired[str]
     holder: t.NotRequired[Holder]
@@ -96,9 +96,10 @@ def of_leak(dump: Profile) -> list[Site]:
 
 
 def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
-    """Summarize goroutine dumps: yield the usual function of each RPC's handlers, of the scheduler and of a worker.
+    """Yield the function in which each kind of goroutine was seen most often in a series of goroutine dumps.
 
-    Also yield the percentage of the dumps in which a goroutine was syncing the disk.
+    The kinds are the handlers of each RPC, the scheduler, and the worker. Also yield the percentage of the dumps in
+    which a goroutine was syncing the disk.
     """
     dumps = [_stacks(profile) for profile in profiles]
     calls = Counter[str]()
@@ -133,7 +134,8 @@ def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable
     holder = None
     if site["state"] == RAFT:
         holder = _applier([dump for dump, count in zip(dumps, counts, strict=True) if count])
-    elif site["state"] == LOCK or (site["state"], kind) == (IDLE, "calls"):  # a channel can serve as a lock
+    # Also look for a lock holder if RPC calls are blocked, because a Go channel can serve as a lock.
+    elif site["state"] == LOCK or (site["state"], kind) == (IDLE, "calls"):
         holder = _holder(dumps, counts, usual.key)
     if holder:
         site["holder"] = holder
@@ -157,7 +159,7 @@ def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: t
     def presence(key: tuple[str, str], among: Sequence[Counter[_Stack]]) -> float:
         return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
 
-    # If the lock was contended in every dump, skip blocked goroutines: a blocked holder looks like any idle one.
+    # Without an uncontended dump to compare with, a blocked lock holder looks like an idle goroutine, so skip both.
     passive = (LOCK,) if free else (LOCK, IDLE)
     candidates = Counter[_Stack]()
     for dump in locked:
@@ -192,9 +194,9 @@ def _site(kind: str, group: Counter[_Stack], whole: int, total: float) -> Site:
 
 
 def _frames(group: Counter[_Stack]) -> list[str]:
-    """Format up to three frames of the heaviest stack: the innermost Warren function and two of its callers.
+    """Format the innermost Warren function of the stack with the most samples, and up to two of its callers.
 
-    The second caller is the first one outside the packages that only forward calls.
+    The second caller shown is the nearest one outside the packages that mostly forward calls (FORWARDING).
     """
     site, *outer = group.most_common(1)[0][0].own
     callers = [frame for frame in outer if _name(frame) != _name(site)]

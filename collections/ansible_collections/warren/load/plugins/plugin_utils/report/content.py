@@ -106,7 +106,7 @@ def _objective(entry: Judgement) -> Objective:
         sign=wording.SIGNS.get(verdict, "–"),
         level=entry["level"] or "",
         value=wording.value_text(entry),
-        # An objective that requires an exact value can have bounds too. They do not affect its verdict, so hide them.
+        # Hide the interval of an objective that requires an exact value, because its verdict ignores the interval.
         interval=interval if f"({interval}" in wording.worth_text(entry) else "",
         limit=deciding_limit(entry),
         target=wording.limit_text(entry, "target"),

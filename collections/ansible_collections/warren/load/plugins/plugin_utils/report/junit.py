@@ -221,7 +221,8 @@ def report_output(document: Results, folder: str) -> str:
     if folder:
         path = Path(folder)
         project = os.environ.get("CI_PROJECT_DIR")
-        if project and path.is_relative_to(project):  # GitLab looks the path up in the job's artifacts
+        # Make the attachment's path relative to the project, because GitLab looks it up in the job's artifacts.
+        if project and path.is_relative_to(project):
             path = path.relative_to(project)
         lines += [f"[[ATTACHMENT|{path / name}]]" for name in ATTACHED]
     return "\n".join(lines)

@@ -31,7 +31,7 @@ def begin(path: Path) -> None:
 
 
 def refuse(path: Path, reason: str) -> None:
-    """Write the reason for a refusal into the placeholder report. A report with real results is not changed."""
+    """Record in the placeholder junit.xml why the run was refused. A junit.xml with real results is not changed."""
     with contextlib.suppress(OSError):
         if f'<error type="{PENDING}"'.encode() in path.read_bytes():
             _write(path, "refused", reason)

@@ -57,7 +57,8 @@ _WAIT_FOR_COMMITS = {
     "rollout",
     "cleanup",
 }  # the families of objectives that depend on Raft commits, and so on the speed of disks and the network
-# Suffixes of finding ids: waits that slow hardware can explain, and sleeps in Warren's code, which a busy host cannot.
+# Findings whose ids have these suffixes report waits that slow hardware can explain, or sleeps in Warren's own code.
+# A busy host is never the cause of such a sleep.
 _WAITS_FOR_HARDWARE, _WAITS_IN_CODE = ("-raft", "-disk"), ("-sleeping",)
 _CLEANUP = "ansible-playbook warren.load.cleanup"
 _NEXT_STEPS = {
@@ -102,7 +103,7 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         left = [finding for finding in left if finding not in problem.findings]
         found.setdefault(problem.verdict, []).append(problem)
     if found.get("fail") and any(causes.breaks_off(entry) for entry in rows if entry["verdict"] == "fail"):
-        # After a crash or a lost write, undecided objectives are only a consequence, so they get no advice.
+        # A crash or a lost write also makes other objectives invalid or inconclusive, so give no advice for those.
         first, *others = found["fail"]
         failed = [finding for finding in findings if finding.id.startswith("phase-failed")]
         undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]

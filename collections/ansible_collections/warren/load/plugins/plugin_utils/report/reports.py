@@ -42,7 +42,10 @@ def screen_lines(document: Results, folder: Path) -> list[Line]:
 
 
 def printed_lines(document: Results, folder: Path, written: t.Sequence[str]) -> list[Line]:
-    """Return the lines that a run prints: the summary with the path of a ``written`` report, or everything with -v."""
+    """Return the lines that a run prints at its end: the summary, or the full text report with -v.
+
+    ``written`` names the report files that were written. The summary ends with the path of one of them.
+    """
     if verbose():
         return screen_lines(document, folder)
     path = next((shown(folder / name) for name in (PAGE, "report.txt") if name in written), "")
@@ -50,7 +53,10 @@ def printed_lines(document: Results, folder: Path, written: t.Sequence[str]) -> 
 
 
 def files(document: Results, folder: Path, *, junit: bool = True) -> dict[str, bytes]:
-    """Return the content of each report of a run by file name. junit.xml needs ``junit`` and the junit-xml package."""
+    """Return the content of each report file of a run, by file name.
+
+    junit.xml is included only if ``junit`` is true and the junit-xml package is installed.
+    """
     report = content(document)
     if junit:
         report = dataclasses.replace(report, suite=run_suite(document, str(folder)))

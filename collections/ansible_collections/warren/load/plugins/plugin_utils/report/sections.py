@@ -205,9 +205,9 @@ def _latency(measured: Measurements) -> Iterator[Entry]:
 
 
 def _steps(document: Results) -> Iterator[Entry]:
-    """Yield the main figures of each step.
+    """Yield the main figures of each step of the scenario.
 
-    The report's Results section does not show them: it sums all create steps and has only the last step's latency.
+    The report's Results section is not enough: it adds up all create steps, and shows only the last step's latency.
     """
     shown_apart = rollouts.rollouts(document["measurements"])
     recorded = tree_at(document["measurements"], "steps")

@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 
 SCREEN = 40  # the number of lines on one screen
 MOST_EVIDENCE = 4
-MOST_FINDINGS = 3  # the most findings to show for a failed run, where most are only consequences of the failure
+MOST_FINDINGS = 3  # maximum findings shown for a failed run, whose findings mostly just follow from the failure
 CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
 # The facts that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
@@ -175,7 +175,8 @@ def _row(row: Objective, limits: int, columns: int) -> list[Line]:
 def _findings(report: Report, columns: int, room: int) -> list[Line]:
     """Return the findings that need action and were not shown with a problem, in at most ``room`` lines."""
     wanted = [one for one in _unexplained(report) if one.id not in SLOW_HARDWARE]
-    if report.verdict == "pass":  # a busy host did not change the verdict, so it comes after findings about Warren
+    # In a run that passed, list the findings about a busy host last, because they did not change the verdict.
+    if report.verdict == "pass":
         wanted.sort(key=lambda one: one.id.startswith(DISTURBANCE_EVIDENCE))
     for count in range(min(len(wanted), MOST_FINDINGS) if report.verdict == "fail" else len(wanted), 0, -1):
         lines = [line for finding in wanted[:count] for line in _finding(finding, columns)]

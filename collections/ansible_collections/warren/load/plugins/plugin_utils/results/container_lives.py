@@ -116,7 +116,7 @@ def measured(
         }
         return counts | ({"unreadable": journal} if journal else {})
     ahead = offsets(clocks, generator)
-    # Ignore an offset within its uncertainty: the host may share the generator's clock.
+    # Do not correct a clock offset smaller than its uncertainty: the host may share the generator's clock.
     shift = dict.fromkeys(hosts, 0.0) | {host: by for host, (by, within) in ahead.items() if abs(by) > within}
     lives = [
         Life(one, host, service_of[one], _shifted(start, shift[host]), _shifted(end, shift[host]), code, out_of_memory)
@@ -142,7 +142,7 @@ def measured(
     no_events = [f"no events from {some(sorted(gone), 1)} at the end"] if gone else []
     missed = [*unwatched, *_unreadable_on(garbled), *no_events, *damaged]
     partial |= garbled | gone
-    # Use Warren's records for the containers whose end no host could have seen.
+    # If a container's host was not watched the whole time, take the container's end time from Warren's records.
     certain = {life.id for life in lives if life.end is not None or life.host not in partial}
     unseen = service_of.keys() - certain if partial else set()
     filled = [life for life in lives if life.id in certain]
@@ -233,9 +233,10 @@ def _fault_period(measurements: Told) -> tuple[float, float]:
 
 
 def _unrecovered(measurements: Told) -> list[str]:
-    """Return a coverage note if the cluster never recovered from a fault, so that counts end at the fault.
+    """Return the note "only before the fault" if the cluster never recovered from a fault, or else no note.
 
-    The failure to recover is judged separately, by the objective replicas-missing.
+    The note tells the reader that the container counts stop at the fault. The objective replicas-missing judges the
+    failure to recover.
     """
     recovery = tree_at(measurements, "recovery")
     return ["only before the fault"] if recovery and not recovery.get("settled") else []
@@ -309,7 +310,7 @@ def _least_running(
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
-            # If Warren knew the container before the period began, treat a start shortly afterwards as clock error.
+            # If a container's record predates the period, a start just after the period began is a clock error.
             # A replacement container that was created later keeps its measured start time.
             duty = duties.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
@@ -348,10 +349,11 @@ def _running_totals(steps: list[Step]) -> list[Step]:
 
 
 def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]) -> list[Measurements]:
-    """Group deaths by host and exit code, most frequent first. ``age`` and the ``*_after`` values are median seconds.
+    """Return a row for each host and exit code with which containers died, most frequent first.
 
-    ``replaced`` comes from _replacements(). ``noticed`` has the Unix time at which Warren recorded each container's
-    end.
+    A row has the median seconds that its containers lived, and that Warren took to notice and to replace them. By
+    container id, ``noticed`` has the Unix time at which Warren recorded the end, and ``replaced`` has the seconds until
+    the replacement started.
     """
     groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
     for life in deaths:

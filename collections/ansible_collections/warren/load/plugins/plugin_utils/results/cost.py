@@ -76,9 +76,9 @@ def _answers(recorded: Sequence[object]) -> list[Answers]:
 def _per_call(
     steps: Sequence[Answers], managers: Sequence[Measurements], counter: str, words: str, offsets: Offsets
 ) -> tuple[float, float]:
-    """Return the cost per call summed over the managers, and the fewest calls behind any manager's figure."""
+    """Return a counter's growth per call, summed over the managers, and the fewest calls counted for any manager."""
     windows = _windows(steps)
-    # Weight each period by all its calls, not just those between two readings, whose timing is arbitrary.
+    # Weight each period of load by its total calls, because the number between two counter readings is arbitrary.
     weights = [sum(step.between(*window) for step in steps) for window in windows]
     total, counted = 0.0, []
     for manager in managers:
@@ -119,7 +119,7 @@ def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets)
     if manager["host"] not in offsets:
         raise Unknown(f"the clock of {manager['host']} was not compared with the generator's")
     ahead, within = offsets[text_at(manager, "host")]
-    # Ignore an offset within its uncertainty: the host may share the generator's clock.
+    # Do not correct a clock offset smaller than its uncertainty: the host may share the generator's clock.
     shift = ahead if abs(ahead) > within else 0.0
     return [[(when - shift, value) for when, value in life] for life in lives], within
 

@@ -73,7 +73,7 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
     window = _unfinished(phase)
     if window is None:
         return ""
-    # Workers that went down or lost their leader stay down, even if the host is idle afterwards.
+    # A brief CPU shortage can take workers down for good, even if the host is idle afterwards.
     # If no worker is ready, judge by the worst period of CPU waits, and not by the mean over the phase.
     lost = phase.get("nodes_ready") == 0
     shares = {name: one.worst(window[1], NODE_DOWN_AFTER) if lost else one.mean(window) for name, one in waits.items()}

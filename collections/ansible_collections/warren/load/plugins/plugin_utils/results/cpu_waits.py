@@ -35,10 +35,10 @@ from .process_figures import DISTURBED_LIMIT
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
-# Estimating the normal CPU wait takes at least this many samples without a slow call, and this fraction of all samples.
+# A baseline for CPU waits needs 5 or more samples without a slow call, and they must be 20 % or more of all samples.
 MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2
 MIN_HEADROOM = 0.5
-READS_PER_CREATE = 10  # a create is assumed to wait for a CPU no longer than ten reads take
+READS_PER_CREATE = 10  # a create call is assumed to wait for a CPU for at most the duration of this many reads
 SLACK = 0.05  # seconds by which clocks may differ beyond their measured uncertainty
 
 Span = tuple[float, float]
@@ -53,7 +53,7 @@ class SlowSpan(t.TypedDict):
 
 
 class _Context(t.TypedDict, total=False):
-    """When the times in a part of the measurements were taken, and which manager answered."""
+    """The time window of a group of measurements, the periods in which its calls were slow, and the manager called."""
 
     window: Span
     spans: Sequence[SlowSpan]
@@ -68,7 +68,7 @@ class Waits:
 
     def __init__(self, series: str, ahead: float = 0.0, within: float = 0.0) -> None:
         points = [point.split(":") for point in series.split() if not point.startswith("@")]
-        # Ignore an offset within its uncertainty: the host may share the generator's clock.
+        # Do not correct a clock offset smaller than its uncertainty: the host may share the generator's clock.
         shift = ahead if abs(ahead) > within else 0.0
         self._times = [float(when) - shift for when, _total in points]
         self._totals = [float(total) / 1e3 for _when, total in points]
@@ -104,7 +104,10 @@ class Waits:
         return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
 
     def of_tail(self, window: Span, spans: Sequence[SlowSpan]) -> float | None:
-        """Return the fraction of a slow call's time that CPU waits explain, as the median of the calls in ``spans``."""
+        """Return the median fraction of a slow call's duration that waiting for a CPU explains, or None if unknown.
+
+        ``spans`` are the periods of the slow calls. The rest of ``window`` shows how much waiting is normal.
+        """
         covering = [self._samples(span["start"], span["end"]) for span in spans]
         if not spans or not all(covering):
             return None
@@ -119,7 +122,7 @@ class Waits:
             waited, passed = self._sum(each)
             share = waited / passed
             if baseline is not None:
-                # Divide by the part of the span that normal CPU waits leave free, where extra waits can occur.
+                # Extra CPU waits fit only in the time that normal waits leave free, so divide by that time.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
             shares += [0.0 if self._slept(span) else share] * span.get("calls", 1)
@@ -191,10 +194,10 @@ def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: b
 
 
 def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
-    """Return the fraction of the probe services' create time that CPU waits explain.
+    """Return the fraction of the probe services' create time that the managers spent waiting for a CPU.
 
-    Return None unless the judged create rate comes from the probe services. For the manager that answered reads during
-    the probes, the fraction is capped: had it waited much longer for a CPU, those reads would have been slow too.
+    Return None unless the judged create rate is that of the probe services. The fraction is capped for the manager that
+    was also answering reads, because long CPU waits would have made the reads slow too.
     """
     latency = tree_at(measurements, "latency")
     create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
@@ -213,14 +216,13 @@ def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) ->
 
 
 def _scheduler_work(measurements: Measurements) -> float | None:
-    """Return an upper bound, in seconds, on the manager's work during one service's scheduling latency.
+    """Return an upper bound on the seconds of a service's scheduling latency in which the manager was working.
 
-    The rest of the latency is a wait for the scheduler's next tick. Return None if no probe services or ticks were
-    measured.
+    Return None if no probe services or scheduler passes were measured.
 
-    The bound is 4 times the longest measured scheduler pass: a service waits for at most two passes, and a later pass
-    can take twice as long, because the measured one saw on average only half of the containers. The slowest API call is
-    added, to cover a stall of the whole manager.
+    A service waits for at most two scheduler passes. Each can take twice as long as the longest measured pass, which
+    saw only half of the containers on average. The bound is therefore 4 times that pass, plus the slowest API call to
+    cover a stall of the whole manager.
     """
     waited = tree_at(measurements, "await")
     placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)
@@ -245,7 +247,8 @@ def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -
     if spans:
         found["spans"] = spans
         found.setdefault("window", (min(span["start"] for span in spans), max(span["end"] for span in spans)))
-    if "mix" in node:  # a write also waits for the followers, so then the CPU waits of all managers count
+    # A write also waits for the followers, so if the calls include writes, count the CPU waits of all managers.
+    if "mix" in node:
         writes = any(name in WRITES for name in (*tree_at(node, "mix"), *texts_at(node, "mix")))
         found["manager"] = "" if writes else text_at(node, "manager")
     return found

@@ -33,7 +33,8 @@ if t.TYPE_CHECKING:
 
     Row = Mapping[str, object]
 
-BEFORE = 0.5  # seconds by which an outage may seem to end before its fault, if the host's clock offset is unknown
+# If a host's clock offset is unknown, a fault is also blamed for outages that end up to this many seconds earlier.
+BEFORE = 0.5
 SOON = 2.0  # an outage that starts more than this many seconds after a manager's loss has another cause
 
 
@@ -108,10 +109,10 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
 
 
 def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
-    """Split outages into those that the fault caused and later ones.
+    """Return two lists: the outages that the fault caused, and later outages with another cause.
 
-    A fault that silences a manager is blamed only for outages that start right after it, because such a fault causes an
-    outage at once or not at all.
+    A fault that makes a manager stop answering causes an outage at once or not at all. Such a fault is therefore blamed
+    only for outages that start within SOON seconds.
     """
     since, within = float(fault["start"]), fault.get("uncertainty")
     begin = since - (BEFORE if within is None else within + finest)

@@ -66,7 +66,7 @@ HELD = (
     Thing("containers", "containers", 1, 1),
     Thing("containers_known", "containers", 1, 1),
 )
-# These resources are counted exactly, with no fitted slope, because a container exists as long as its record does.
+# Containers are counted exactly, with no fitted trend, because each exists as long as Warren's record of it.
 COUNTED = ("containers", "containers_known")
 # Maps each judged leak figure to the resources that it covers. Stopped containers that containerd keeps count too.
 JUDGED = {
@@ -77,9 +77,11 @@ JUDGED = {
     "containers": COUNTED,
 }
 ALARM = 0.01  # the accepted chance of a false alarm, for each kind of resource
-LATE = 0.6  # a leak's slope in the second half of the rounds is at least this fraction of its slope in the first half
-FILLING = (1, 1.5, 2, 3, 4, 6, 10)  # cache fill rates to try in a curve fit, in time constants per run
-WARM = 4  # with at least this many rounds, the first is left out because caches fill during it
+# Growth counts as a leak only if its slope in the later rounds is at least this fraction of that in the earlier rounds.
+LATE = 0.6
+# To recognize a cache that is filling, the curve exp(-rate * fraction of the run) is fitted with each of these rates.
+FILLING = (1, 1.5, 2, 3, 4, 6, 10)
+WARM = 4  # if a run has at least this many rounds, ignore the first round, during which caches fill
 
 
 def leaks(
@@ -102,7 +104,7 @@ def leaks(
     found: Row = {
         "rounds": len(rounds),
         "churned": churned[-1],
-        # Take the maximum over the rounds, because each round deletes the services that the previous round left.
+        # Leftover services do not accumulate, because the next round deletes them, so report the worst round.
         "service_records": _exact(max(require(one, "services_left") for one in rounds), churned[-1], "services"),
         "container_records": _exact(require(last, "orphans"), churned[-1], "records"),
         "still_running": last["running"],
@@ -266,10 +268,10 @@ def _drifts(points: Points, confidence: float, grain: float) -> bool:
 
 
 def _worst(rows: list[Row]) -> Row | None:
-    """Return the largest growth of any process, with bounds, or None if no process has an interval (one round).
+    """Return the largest growth per service of any process, with its bounds ``low`` and ``high``.
 
-    ``low`` is above 0 only if a leak is reported. A filling cache counts only in ``high``: it is not a leak, but it can
-    hide one.
+    Return None if no process has a confidence interval, as after a single round. ``low`` is above 0 only if a leak is
+    reported. The growth of a filling cache counts only towards ``high``, because it is not a leak but can hide one.
     """
     figures = [tree_at(row, "per_service") for row in rows]
     lows = [

@@ -34,7 +34,7 @@ class Value:
 
 @dataclasses.dataclass(frozen=True)
 class Missing:
-    """The reason why there is no value. It is false in a condition, and ``?`` in an f-string."""
+    """A measurement that has no value, with the reason. It is falsy, and an f-string shows it as ``?``."""
 
     reason: str
 

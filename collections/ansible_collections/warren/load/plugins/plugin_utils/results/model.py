@@ -28,7 +28,7 @@ class MeasuredValue(t.TypedDict):
     n: t.NotRequired[int | None]
     effective: t.NotRequired[int]  # the number of independent samples that the n samples are equivalent to
     largest: t.NotRequired[float]
-    max: t.NotRequired[float]  # the largest sample, if there are too few for this percentile
+    max: t.NotRequired[float]  # the largest sample; set if there are too few samples for the percentile
     at_least: t.NotRequired[bool]  # the value is only a lower bound
     coverage: t.NotRequired[str]
     complete: t.NotRequired[bool]
@@ -36,7 +36,7 @@ class MeasuredValue(t.TypedDict):
     timers: t.NotRequired[float | None]  # the part of a duration spent waiting for Warren's timers
     capped: t.NotRequired[str]  # the setting that capped this rate
     starved: t.NotRequired[float]  # the fraction of the value that a manager spent waiting for a CPU
-    unjudged: t.NotRequired[str]  # why no limit applies
+    unjudged: t.NotRequired[str]  # the reason why the value is not judged against a limit
 
 
 Spread = dict[str, MeasuredValue]

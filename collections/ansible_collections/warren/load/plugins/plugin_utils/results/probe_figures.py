@@ -76,7 +76,8 @@ def added_to_waits(waited: Measurements, probed: list[Measurements], *, with_bur
     if with_burst or count_at(waited, "unscheduled") or all(value_at(one, "max") is None for one in latencies):
         latencies.insert(0, {name: dict(figure) for name, figure in own.items()})
     overall = {name: _worst([tree_at(one, name) for one in latencies]) for name in own}
-    if period:  # record that up to one scheduler period was a wait for the timer, not for a CPU
+    # Record the scheduler's period: that much of a latency can be a wait for its timer, and not for a CPU.
+    if period:
         overall = {name: figure | {"timers": period} for name, figure in overall.items()}
     return waited | {"scheduling_latency": own, "overall_scheduling_latency": overall}
 

@@ -24,7 +24,7 @@ from .measurement import (
 )
 from .model import Measurements
 
-SLACK = 3.0  # seconds of tolerance for the sampling interval and for clock differences
+SLACK = 3.0  # seconds of the load that a sampler may miss at each end, due to its interval or clock differences
 
 
 DISTURBED_LIMIT = 200.0  # ms per second that a manager may wait for a CPU before the host counts as busy
@@ -90,7 +90,7 @@ def merged(
             unavailable.append(_unbounded(name, rates))
     resources["unavailable"] = list(dict.fromkeys(unavailable))
     _mark_gaps(resources, lost)
-    # A late start of a sampler is no interruption: it means that the run was resumed or the host's clock is ahead.
+    # A sampler that started late was not interrupted: either the run was resumed, or the host's clock is ahead.
     died = share is not None and share < 1 and any(row.get("missed") for row in found["sampler"])
     if interrupted or died or any(gap["source"] != LOG for gap in unreadable):
         resources["interrupted"] = True
@@ -133,7 +133,7 @@ def _affected_data(gap: Row, row: Row) -> str:
     """Return which data of a process an unreadable record belongs to: ``log``, ``metrics`` or ``samples``."""
     if gap["source"] == LOG:
         return "log"
-    # If the process cannot be observed directly, all its samples come from its metrics page.
+    # If the sampler cannot see the process itself, a damaged metrics page affects all samples of that process.
     return "metrics" if gap["source"] in (PAGE, FILES["metrics"]) and row.get("source") != "metrics" else "samples"
 
 
@@ -165,7 +165,10 @@ def _largest(rows: list[Row], expected: int, kind: str, share: float | None) -> 
 
 
 def _coverage(seen: int, expected: int, what: str, share: float | None) -> Measurements:
-    """Return a number's ``coverage`` and ``complete`` keys, given how many processes and how much load were sampled."""
+    """Describe how complete a measurement is, as the keys ``coverage`` (a text) and ``complete`` (a bool).
+
+    ``seen`` of ``expected`` processes were sampled, during the fraction ``share`` of the load's duration.
+    """
     text = f"{seen} of {many(expected, what, 'processes' if what == 'process' else '')}"
     if share is not None and share < 1:
         text += f", {100 * share:.0f} % of the load"
@@ -178,7 +181,7 @@ def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None]) -> fl
     spans = [(require(row, "began"), require(row, "ended")) for row in samplers if row.get("began") is not None]
     if begin is None or not spans:
         return None
-    # If the run keeps its services, the load has no end time, and the samplers should have run until collected.
+    # If the services are never deleted, the load has no end, so expect samples up to the time of their collection.
     collected = [require(row, "ended") + require(row, "missed") for row in samplers if row.get("missed")]
     until = end if end is not None else max([begin, *collected])
     first, last = max(span[0] for span in spans), min(span[1] for span in spans)

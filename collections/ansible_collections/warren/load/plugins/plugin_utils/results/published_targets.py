@@ -99,6 +99,7 @@ def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
             value = low + (high - low) * (rank - below - 0.5) / (count - below)
             return {**found, "value": value, "low": low, "high": high}
         low, below = high, count
-    if rank == total:  # the p99 is the maximum, which is at least the mean of the last bucket
+    # With so few samples the p99 is the largest sample, which is at least the mean of the histogram's last bucket.
+    if rank == total:
         low = max(low, (gained.get(f"{metric}_sum", 0.0) - low * below) / (total - below))
     return {**found, "value": low, "low": low, "high": None, "at_least": True}

@@ -93,7 +93,7 @@ def _measurements(rounds: list[Row]) -> Row:
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
         found["missing"] = _numbered([texts_at(one, "missing") for one in rounds])
-        found["last_running"] = None  # not meaningful here, because it would span several rounds
+        found["last_running"] = None  # the time until the last container ran is meaningless across rounds
         duration = value_at(found, "duration")
         found["poll_share"] = 100 * require(found, "poll_time") / duration if duration else None
     if "first_sent" in found:

@@ -89,9 +89,10 @@ def stored_id(folder: Path) -> str:
 
 
 def _time_and_id(folder: Path) -> tuple[str, str]:
-    """Return a run's start time, as it begins a generated id, and the run's id."""
+    """Return a run's start time as YYYYMMDD-HHMMSS, and the run's id."""
     own, started = folder.name, None
-    if not RUN_ID.fullmatch(own):  # trust a generated name: a results folder can hold thousands of runs
+    # If the folder's name is a generated run id, skip reading results.json, which is slow for thousands of runs.
+    if not RUN_ID.fullmatch(own):
         with contextlib.suppress(ResultsError, RecursionError):
             run = load(folder / "results.json", masked=False)["run"]
             own, started = run_id(run), moment(run.get("started"))

@@ -29,8 +29,8 @@ class TestedHosts(t.TypedDict):
 def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
     """Combine the results of the ``host_info`` module, given by host name.
 
-    ``reports`` has the results that were not skipped. ``hosts`` is ``environment.hosts``, where each host lists the
-    other hosts and processes on its machine. ``program`` is the first manager's program, or {} if it is unknown.
+    In the returned dictionary, ``reports`` has the results that were not skipped. ``hosts`` describes each host, with
+    the other hosts and processes on its machine. ``program`` describes the first manager's Warren binary, or is {}.
     """
     reports = [{"name": name, **answer} for name, answer in answers.items() if answer and "skipped" not in answer]
     known = [report for report in reports if "host" in report]

@@ -38,7 +38,8 @@ def of_manager(public: Public, around: Surroundings, host: str, port: int | None
     ip = _node_address(around, host)
     ip = f"[{ip}]" if ":" in ip and not ip.startswith("[") else ip
     defaults = [f"{ip}:8080", f"{ip}:7946", "127.0.0.1:9090"]
-    if port is not None:  # the real Warren always serves HTTP on port 9090
+    # In the sandbox, the ports count up from `port`, except that a real Warren always serves HTTP on port 9090.
+    if port is not None:
         defaults = [f"127.0.0.1:{number}" for number in (port, port + 1, 9090 if real else port + 2)]
     found = {"name": host}
     for name, default in zip(OF_MANAGERS, defaults, strict=True):

@@ -34,7 +34,7 @@ from .model import (
 from .topology import WORDS, Cluster
 from .values import Public
 
-# Settings that appear in the result with their parsed value, unless a function below overrides it.
+# These settings are copied into the result of derive() as parsed, unless derive() computes another value.
 PLAIN = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
 CREATES_AT_ONCE = 16  # minimum concurrency of creates in a fault run
 OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "warren_load_host_id"}
@@ -86,15 +86,15 @@ def _nodes(cluster: Cluster) -> NodeSettings:
         "fleet_hosts": cluster.fleet_hosts,
         "fleets": cluster.fleets,
         "fleet": cluster.fleet(around.host),
-        # Outside the sandbox, a distinct prefix keeps hollow workers from taking over an existing worker's record.
+        # Outside the sandbox, hollow workers get their own name prefix, so they cannot replace a real worker's record.
         "hollow_prefix": "worker-" if cluster.sandbox else "wl-hollow-",
     }
 
 
 def _hosts(cluster: Cluster) -> HostSettings:
     public, around = cluster.public, cluster.around
-    # A host variable shows whether hosts-up created the host. In a cloud, it is the id that only our tagged hosts get.
-    # For Lima, check the variable that names the VM's owner, because the inventory also lists other people's VMs.
+    # A cloud host was created by hosts-up if it has the variable warren_load_host_id, which only our tagged hosts get.
+    # A Lima VM was created by hosts-up if it has the variable lima_owner; the inventory also lists other VMs.
     mark = OWNER_MARKS.get(public.get("provider"))
     created_by_us = bool(mark and around.of(around.host).get(mark))
     # On the nodes of a cluster that we do not start, we only read memory usage, which needs no root.
@@ -103,7 +103,7 @@ def _hosts(cluster: Cluster) -> HostSettings:
         "local": around.local,
         "logins": inventory.logins(around, root_too=not public.get("state_dir")),
         "refusals": list(inventory.login_errors(around, need_root)),
-        # lock_host is the manager's host that keeps the run lock, visible to all controllers even if Warren is down.
+        # lock_host is the manager host that stores the run's lock, visible to all controllers even if Warren is down.
         # lock_host is empty if we do not log in to any manager.
         "lock_host": "" if cluster.sandbox else next(iter(cluster.inventory), ""),
         "manager_hosts": cluster.hosts,
@@ -151,7 +151,7 @@ def _folders(cluster: Cluster) -> PathSettings:
         "worker_dir": f"{cluster.dir}/{cluster.worker(around.host)}",
         "lock_file": f"{cluster.dir}/locks/{cluster.name}.json",
         "simulator": f"{controller_dir if sees_controller else cluster.dir}/warren-simulator.pyz",
-        # Only simulated managers generate certificates, and they run where the controller's files are visible.
+        # Only simulated managers need the cryptography package, and their hosts always see the controller's files.
         "requirements": [one for one in around.requirements if sees_controller or not one.startswith("cryptography")],
     }
 
@@ -159,7 +159,7 @@ def _folders(cluster: Cluster) -> PathSettings:
 def _connection(cluster: Cluster) -> ApiSettings:
     public, managers = cluster.public, cluster.managers
     # The paths of the TLS files refer to the generator's file system.
-    # On the controller they are made absolute, because modules run in the playbook's folder and not in the user's.
+    # Make TLS paths on the controller absolute, because modules run in the playbook's folder and not in the user's.
     sender = cluster.around if inventory.is_here(cluster.around, cluster.generator) else None
     ca_file = path_setting(public, sender, "ca_file")
     cert_file, key_file = (
@@ -217,7 +217,8 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
     clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
     rate, concurrency = public.get("create_rate"), public.get("create_concurrency")
-    if fault:  # pace the creates to span the fault, and keep a hung create from blocking the others
+    # In a fault run, spread the creates over the fault, and send several at once so that a hung one blocks no others.
+    if fault:
         rate, concurrency = fault["create_rate"], max(concurrency, CREATES_AT_ONCE)
     return {
         **size,
@@ -246,7 +247,8 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
     rate = public.get("create_rate")
     fault = fault_plans.fault_plan(public, role, count, services, rate, cluster.endpoint, cluster.single_manager)
     fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
-    if not cluster.sandbox:  # in the sandbox, all nodes share the generator's host anyway
+    # Refuse a fault that also hits the generator's host, except in the sandbox, where all nodes share that host.
+    if not cluster.sandbox:
         public.errors.extend(fault_plans.unfair(fault, cluster.generator))
     return fault
 

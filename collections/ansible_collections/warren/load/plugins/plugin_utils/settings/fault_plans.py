@@ -28,7 +28,7 @@ from .values import Public
 # The default seconds from the first create to the fault, by target. They come from Warren's load testing guide.
 AFTER = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
 MARGIN = 20.0  # seconds for which creates continue after the fault
-SILENT = 90.0  # seconds to pause or cut off a worker: long enough to see Warren react
+SILENT = 90.0  # default seconds for which a worker is paused or cut off, long enough for Warren to mark it down
 KNOWN = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
 LATER = (
     RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
@@ -46,11 +46,11 @@ def fault_plan(
     endpoint: str,
     single_manager: bool = False,
 ) -> FaultPlan:
-    """Return the plan of the fault, without its candidates. Invalid settings add messages to ``public.errors``.
+    """Return the plan of a run's fault, except for the nodes it may hit. Invalid settings add to ``public.errors``.
 
-    ``role`` is the kind of target. ``there`` is the number of managers, or of workers if the target is a worker. A
-    ``create_rate`` of 0 spreads the creates over the fault. ``single_manager`` means that the program supports only one
-    manager.
+    ``role`` is leader, follower or worker. ``there`` is the number of managers, or of workers if the target is a
+    worker. A ``create_rate`` of 0 spreads the creates over the fault. ``single_manager`` means that the tested Warren
+    supports only one manager.
     """
     kind = public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
@@ -59,7 +59,7 @@ def fault_plan(
         seconds = SILENT / factor
     after = public.get("fault_after") or AFTER[role]
     anyway = public.get("fault_anyway")
-    # Faults start `seconds` apart. A kill is instant, so the last kill ends as soon as it starts.
+    # Repeated faults start `seconds` apart and last `seconds` each, except that a kill takes no time.
     last = after + (count - 1 if kind in FATAL else count) * seconds
     span = services / create_rate if create_rate else last + MARGIN
     if endpoint:

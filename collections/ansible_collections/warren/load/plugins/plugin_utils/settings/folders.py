@@ -18,7 +18,7 @@ from .declared import TextName
 from .inventory import FLEETS, NAMESPACES, Surroundings, is_here, login_of, machine_id
 from .values import Public
 
-# Entries of the state folder that are not clusters.
+# Matches the names in the state folder that are reserved for things other than a cluster's folder.
 OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")
 
 

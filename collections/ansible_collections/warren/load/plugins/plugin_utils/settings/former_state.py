@@ -22,9 +22,9 @@ MARK = "--warren.load.former--"
 
 @functools.cache  # the answer must not change while a playbook stops the cluster
 def stays(former: str, current: str) -> bool:
-    """Return whether the controller keeps using a cluster's former folder.
+    """Return whether a cluster stays in ``former``, its folder from an earlier release, instead of using ``current``.
 
-    We must own the former folder. Also, either the current folder is missing, or only the former one has running nodes.
+    It stays only if we own ``former``, and either ``current`` does not exist or only ``former`` has running nodes.
     """
     try:
         if not (state_folder.check(former) and state_folder.made_here(former)):

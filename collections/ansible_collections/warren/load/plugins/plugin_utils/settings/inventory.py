@@ -54,7 +54,7 @@ class Surroundings:
     is_file: t.Callable[[str], bool] = os.path.isfile
     is_folder: t.Callable[[str], bool] = os.path.isdir
     services_file: t.Callable[[str], str] = lambda path: ""  # returns the text of a services file
-    cpus: int | None = None  # the controller's, if known
+    cpus: int | None = None  # the number of CPUs on the controller, if known
 
     def of(self, host: str) -> Variables:
         """Return the variables of a host."""

@@ -21,7 +21,7 @@ from .topology import Cluster
 from .values import Public
 
 FEW_CALLS, MANY_CALLS = 1000, 3000  # default numbers of latency calls; more calls give a more precise p99
-BEFOREHAND = 2.0  # maximum seconds for the warm-up, and also for the calibration
+BEFOREHAND = 2.0  # maximum seconds of warm-up before a latency test, and of its calibration against a dummy server
 ARCHIVED = "127.0.0.1:5000/archived:latest"  # the image name is arbitrary: our local registry serves only one image
 # Any two of the latency test's call count, rate and duration determine the third.
 LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")
@@ -70,7 +70,7 @@ def _kinds(cluster: Cluster) -> list[Kind]:
         return services_file.parse(around.services_file(path), path, image, replicas, whole_names=not cluster.sandbox)
     except services_file.ServicesFileError as error:
         public.errors.append(str(error))
-        # Modules reject an empty image, so the run still fails if the file vanished after the settings were checked.
+        # Modules reject an empty image name, so the run fails even if the services file vanishes after the checks.
         return [Kind("", replicas)]
 
 

@@ -58,11 +58,12 @@ def wrong_prefixes(variables: Iterable[str], used: Collection[str]) -> Iterator[
 def missing_prefixes(
     typed: Mapping[str, object], given: Mapping[str, object], used: Collection[str], critical: Collection[str]
 ) -> Iterator[Problem]:
-    """Report -e variables that look like a setting without its prefix, although they may be the user's own variables.
+    """Report -e variables that look like a setting without the prefix `warren_load_`.
 
-    ``given`` has the values of the settings. A missing prefix on one of the ``critical`` settings is fatal.
+    Such a variable may be the user's own, so the problem is fatal only for the ``critical`` settings. ``given`` has the
+    current values of the settings.
     """
-    # Skip near misses of short names, which lookup `cluster` already rejects.
+    # Skip misspellings of the settings' short (unprefixed) names, which lookup `cluster` already rejects.
     for variable in sorted(one for one in typed if not (one.startswith(PREFIX) or closest(one, SHORT_NAMES, 0.8))):
         bare = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
         name = bare if bare in SETTINGS else closest(bare, SETTINGS, 0.83)

@@ -127,7 +127,7 @@ class NodeSettings(t.TypedDict):
     generator: str
     generators: list[str]
     running: list[RunningNode]
-    found: dict[str, str]  # the labels that the running sandbox was started with
+    found: dict[str, str]  # the settings that the running sandbox was started with
     kept_nodes: list[str]
     lost_nodes: list[str]
     running_managers: list[str]

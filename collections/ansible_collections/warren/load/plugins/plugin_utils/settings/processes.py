@@ -58,7 +58,7 @@ def samplers(cluster: Cluster) -> list[Sampler]:
             add(name, name, "manager", {"metrics_url": page, **_manager_match(api)})
     for host in cluster.workers:
         pprof = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
-        if host in cluster.hollow_hosts:  # this host runs our stand-in, whose usage must not count as Warren's
+        if host in cluster.hollow_hosts:  # a hollow worker's resource usage must not count as Warren's
             add_hollow(host, cluster.worker(host))
         else:
             add(host, cluster.worker(host), "worker", {"pprof_url": pprof, **_worker_match(cluster)})

@@ -56,10 +56,10 @@ def public_variables(
     defaults: Variables | None = None,
     changes: Variables | None = None,
 ) -> Public:
-    """Return the settings among a host's variables.
+    """Return the `warren_load_*` settings among a host's variables.
 
-    Variables override a scenario's ``defaults``, and a step's ``changes`` override variables. The keys of both lack the
-    prefix.
+    A scenario's ``defaults`` have the lowest precedence, then come the variables, and then a step's ``changes``. The
+    keys of ``defaults`` and ``changes`` lack the prefix `warren_load_`.
     """
     extra_vars = typed_variables(loader, variables)
     given, unresolved = {}, []

@@ -116,7 +116,7 @@ class Cluster:
         network = self.public.get("netns_name", "") if self.public.get("provider") == "netns" else ""
         name = "sandbox" if self.sandbox else WORDS.sub("_", self.endpoint or next(iter(self.inventory), "")) or "none"
         if network and not (self.endpoint or self.sandbox):
-            name = f"netns-{network}"  # the first manager's name would not be unique across networks
+            name = f"netns-{network}"  # every netns network has a manager-1, so name the cluster after the network
         name = self.public.get("cluster", name)
         wrong = list(folders.wrong_names(name, network, self.around))
         self.public.errors += wrong
@@ -141,7 +141,7 @@ class Cluster:
         return manager | {name: fleet[name] for name in ("workers", "workers_apart") if name in fleet}
 
     def _limited_to_one_manager(self) -> bool:
-        """Return whether we start a program of the dialect `containers`, in which `manager join` never succeeds."""
+        """Return whether we start Warren v1.1 or later (the `containers` API), where no second manager can join."""
         if not self.ours:
             return False
         dialect = self.public.get("dialect")
@@ -196,13 +196,13 @@ class Cluster:
         ]
 
     def _generators(self) -> list[str]:
-        """Return the generators that can reach the managers.
+        """Return the load generator hosts that can reach the managers.
 
-        If a manager listens on loopback, only the generators on the first generator's machine can.
+        A manager that listens on loopback is reachable only from the first generator's machine.
         """
         around = self.around
         left_out = list(around.groups.get("warren_load_companions", ()))
-        # The Lima inventory lists a manager as a fallback generator. Skip managers unless the first generator is one.
+        # Do not use a manager as an extra generator just because the Lima inventory lists it as a fallback.
         if self.generator not in self.inventory:
             left_out += self.inventory
         others = [host for host in around.groups.get("generators", [])[1:] if host not in left_out]

@@ -146,7 +146,8 @@ def misplaced(
         having = [host for host, own in hosts.items() if name in own]
         if name in OF_MANAGERS and having and not set(having) & set(managers):
             yield f"{PREFIX}{name} has no effect on {some(having)}: set it for hosts of the group managers."
-        elif name in OF_NODES or (name == "binary" and reader in having):  # hosts may need different builds
+        # Do not warn of per-node settings, nor of the Warren binary, of which hosts may need different builds.
+        elif name in OF_NODES or (name == "binary" and reader in having):
             continue
         elif others := [host for host in having if str(hosts[host][name]) != str(hosts[reader].get(name))]:
             yield (

@@ -28,7 +28,7 @@ _TEXT_TAGS = ("!", "!unsafe", f"{_CORE}str")
 _TYPE_TAGS = tuple(f"{_CORE}{name}" for name in ("int", "float", "bool", "null", "map", "seq", "merge"))
 _WORDS = {"": None, "~": None, "null": None, "true": True, "yes": True, "on": True}
 _WORDS |= {"false": False, "no": False, "off": False}
-# Decimal numbers only. YAML 1.1 reads 1:30 as 90 and 010 as 8; here they stay text for the setting to interpret.
+# Matches decimal numbers only, so that 1:30 and 010 stay text, although YAML 1.1 would read them as 90 and 8.
 _NUMBER = re.compile(
     r"[-+]?(?!0\d)(?:(?P<whole>\d+(?:_\d+)*)|(?:\d+(?:_\d+)*\.?\d*|\.\d+)(?:e[-+]?\d+)?)", re.IGNORECASE | re.ASCII
 )

@@ -14,7 +14,7 @@ from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName,
 
 EMPTY = (None, "", "None")
 SHOWN = 100  # maximum characters of a value in a message
-# A setting without a default gets the empty value of the type listed here for its kind, or else None.
+# A setting with no value and no default is False, [] or "", according to its type; for other types it is None.
 UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}
 
 _Default = t.TypeVar("_Default")
@@ -97,7 +97,7 @@ def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
 def _misspelt(values: t.Iterable[str], known: t.Collection[str], said: t.Iterable[str]) -> t.Iterator[str]:
     """Yield an error for each unknown variable with our prefix, and for each near miss of a short name."""
     for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known):
-        # Compare without the prefix, which makes all names look similar.
+        # Compare the names without `warren_load_`, because the shared prefix would make all names look similar.
         near = closest(name.removeprefix(PREFIX).lower(), SETTINGS, 0.7)
         hint = (
             f"did you mean {PREFIX}{near}?" if near else "`ansible-doc -t role warren.load.cluster` lists all of them."

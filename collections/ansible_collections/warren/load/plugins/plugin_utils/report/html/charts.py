@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
     import os
 
 
-# In page order. Charts with a time axis are adjacent, so that their axes line up.
+# The charts appear on the page in this order. Those with a time axis are adjacent, so that their axes line up.
 BUILDERS = (
     charts_capacity.against_size,
     charts_cluster.timeline,

@@ -81,7 +81,10 @@ def _points(label: str, rows: list[Row], figure: str, color: str) -> Row:
 
 
 def _fit(curve: Growth, first: int, last: int, predict: int | None) -> list[Row]:
-    """Return the fitted curve over the sizes that passed, and its extrapolation to ``predict`` with an interval."""
+    """Return the Plotly traces of a curve fitted to the load sizes that passed a capacity search.
+
+    If the load size ``predict`` is larger, the curve is extrapolated to that size, with a confidence band.
+    """
 
     def along(start: int, end: int) -> tuple[list[float], list[tuple[float, float, float]]]:
         sizes = [start + (end - start) * step / POINTS for step in range(POINTS + 1)]

@@ -225,7 +225,7 @@ def workers(run: Run) -> Iterator[Chart]:
             polled.append((event["t"], finite(ready)))
     if polled:
         curves["ready"] = ([(0.0, finite(first))] if first else []) + sorted(polled, key=lambda point: point[0])
-    # Use only the "down" gauge: Warren does not reset a status's gauge when the last node leaves that status.
+    # Chart only Warren's metric of down workers: its count for a status, such as ready, goes stale instead of 0.
     for process, metrics in run.metrics.items():
         if points := [one for one in metrics.get(NODES + 'role="worker",status="down"}', []) if one[1] > 0]:
             curves[f"down, per {process.name}'s metrics"] = points

@@ -170,7 +170,8 @@ class Run:
                 continue
             if not error or status in ("created", "found"):
                 calls.answered.append((at, took))
-            elif kind != "polls" or "not the leader" not in error:  # polls during a fault write to followers on purpose
+            # Outage polls write to followers on purpose, so their "not the leader" errors are not failures.
+            elif kind != "polls" or "not the leader" not in error:
                 calls.failed.append((at, took, error))
         return calls
 
