@@ -66,7 +66,10 @@ class _Check:
         self.hosts = {host: host_settings(*found) for host, found in self.raw.items()}
 
     def problems(self, valid: bool) -> list[Problem]:
-        """Return all problems. Settings without effect are reported only if the lookup found no errors (``valid``)."""
+        """Return all problems with the settings.
+
+        Unused settings are reported only if there are no errors. ``valid`` is false if the caller found an error.
+        """
         found = [*self._mistyped(), *self._invalid_host_settings(), *self._conflicting_totals()]
         if self.playbook in READ_ONLY:
             found += [Problem(error) for error in self.public.errors if error.startswith("There is no variable")]
@@ -111,7 +114,7 @@ class _Check:
                 )
 
     def _conflicting_totals(self) -> Iterator[Problem]:
-        """Report hosts that disagree on the total number of hollow workers, from which each computes its share."""
+        """Report hosts that disagree on the total number of hollow workers, which determines each host's share."""
         if self.playbook not in STARTING or f"{PREFIX}workers" in self.typed:
             return
         total = str(self.hosts[self.reader].get("workers"))
@@ -135,7 +138,8 @@ class _Check:
             holds = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
             churns = [step.given.get("churn", cluster["churn"]) for step in holds]
             reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
-            if self.playbook == "cluster-up":  # a load test prints the notes on the cluster in its plan instead
+            # Only cluster-up shows the notes about the cluster here, because a load test shows them in its plan.
+            if self.playbook == "cluster-up":
                 yield from cluster["_notes"]
         yield from unused.warnings(typed, reasons)
         for name, value in self.hosts["localhost"].items():

@@ -88,7 +88,7 @@ def _create(path: Path, content: str) -> None:
 
 
 def _configuration(content: str, project: Path) -> str:
-    """Return ansible.cfg with a collections_path that finds this collection and all others that Ansible finds now."""
+    """Return the text of ansible.cfg, with a collections_path that covers this collection and the current paths."""
     paths = []
     for path in (project / "collections", *map(Path, C.COLLECTIONS_PATHS), Path(COLLECTION).parents[2]):
         if path.is_relative_to(project / "collections"):

@@ -30,7 +30,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 SPEC = documented_spec(__name__)
 # Like the phases' modules, these modules run in the generator's Python, which has gRPC and JMESPath.
 NEED_LIBRARIES = ("_share", "cleanup", "cluster_info", "fault_target", "judge", "preflight", "resume")
-# Ansible handles these keys of a result itself, and their values are not JSON.
+# These keys of a module's result are meant for Ansible itself, and their values cannot be stored as JSON.
 FOR_ANSIBLE = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
 SLEEP = 1.0  # seconds between checks that ansible-playbook is still running
 
@@ -115,7 +115,10 @@ class ActionModule(ProgressAction):
         return {**self._task_vars, "ansible_python_interpreter": python}
 
     def _own_keys(self, result: Result) -> Result:
-        """Pass warnings and a discovered interpreter on to Ansible, and return the rest of a module's result."""
+        """Return a module's result without the keys that are meant for Ansible.
+
+        Warnings, deprecations and facts, such as a discovered interpreter, are saved for the task's own result.
+        """
         for key in ("warnings", "deprecations"):
             if result.get(key):
                 self._for_ansible.setdefault(key, []).extend(result[key])

@@ -139,7 +139,10 @@ def _plan(series: Series, load: str) -> str:
 
 @contextlib.contextmanager
 def _locked(series: Series, display: SeriesDisplay) -> Iterator[int]:
-    """Lock the series and reload its record. An interrupted run's supervisor holds the lock until it has cleaned up."""
+    """Lock the folder of a series of runs, and reload the list of its attempts.
+
+    This waits if an interrupted run of the series is still cleaning up, because that run holds the lock.
+    """
     lock = os.open(series.folder, os.O_RDONLY)
     try:
         try:

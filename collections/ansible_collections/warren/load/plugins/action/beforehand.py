@@ -25,9 +25,10 @@ FILES = 200  # the most files that a run creates, apart from profiles and the da
 
 
 def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, str]:
-    """Return the free MB at ``path``, and an error message unless ``needed`` MB can be written there.
+    """Check that ``needed`` MB can be written at ``path``. Return the free MB, and an error message or "".
 
-    ``path`` need not exist yet. ``hold`` is the seconds for which the load is held, which takes most of the space.
+    ``path`` need not exist yet. ``hold`` is the duration of the run's hold steps in seconds, which account for most of
+    the space.
     """
     folder = os.path.abspath(path)
     while not os.path.lexists(folder) and os.path.dirname(folder) != folder:

@@ -13,5 +13,5 @@ class ActionModule(ProgressAction):
     phase = "cleanup"
     runs_in_check_mode = True
     deadline_moves = True
-    # All cleanups share one work folder, so run even if an earlier cleanup's permission to use it (lease) was revoked.
+    # All cleanups share one work folder, so a cleanup must run even if the previous one was told to stop there.
     takes_lease_back = True

@@ -40,7 +40,7 @@ class ActionModule(ControllerAction):
         """Compare the runs, print the report, and write it."""
         home = str(options["results_dir"] or results_home())
         base, new = (find_set(home, str(options[name])) for name in ("base", "new"))
-        # A threshold needs a pass/fail verdict, which only the comparison of sets gives, even for two single runs.
+        # With a threshold, treat even two single runs as two sets, because only that comparison gives pass or fail.
         if len(base) == len(new) == 1 and options["threshold"] in (None, ""):
             return self._two_runs([*base, *new])
         return self._two_sets(base, new, threshold_of(options["threshold"]))

@@ -15,7 +15,8 @@ from ansible.plugins.action import ActionBase
 def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str, object]:
     """Estimate how many seconds the host's clock is ahead of the controller's, with bounds.
 
-    ``clock`` has the module's start and end on the host's clock. Both happened between ``asked`` and ``answered``.
+    ``clock`` has the module's start and end times on the host's clock. ``asked`` and ``answered`` are the controller's
+    times before and after it ran the module.
     """
     low, high = clock[1] - answered, clock[0] - asked
     return {

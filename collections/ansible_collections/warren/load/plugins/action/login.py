@@ -24,7 +24,7 @@ COMMAND = (
 )
 TRIES = 3
 LONGEST = 200  # maximum characters of an error message
-# Part of Ansible's error when sudo neither prompts nor proceeds. Ansible reports that as a connection failure.
+# Ansible's error contains this text when sudo hangs without a prompt. Ansible calls that a connection failure.
 NO_PROMPT = "privilege escalation prompt"
 CLOSED = "Shared connection to "  # ssh prints this when it closes a session with a terminal
 
@@ -47,7 +47,8 @@ class ActionModule(ControllerAction):
         except AnsibleError as error:
             message = " ".join(str(error).split())
             if isinstance(error, AnsibleConnectionFailure) and NO_PROMPT not in message:
-                return result  # later tasks that need the host report that it is unreachable
+                # Do not fail for an unreachable host here, because the later tasks that need the host will report it.
+                return result
             return {**result, "refused": message[:LONGEST].rstrip(".: ")}
         lines = f"{done.get('stdout') or ''}\n{done.get('stderr') or ''}".splitlines()
         for line in lines:

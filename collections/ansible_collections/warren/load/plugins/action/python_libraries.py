@@ -25,7 +25,10 @@ SPEC: dict[str, dict[str, object]] = {
 
 class ActionModule(DeliveringAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Provide the load engine's libraries, uploading them only if the playbook's Python and the host lack them."""
+        """Make the load engine's Python libraries available on the host, and return the Python that has them.
+
+        Nothing is uploaded if the host already has the libraries, which on the controller may be in Ansible's Python.
+        """
         options = self.validate_argument_spec(SPEC)[1]
         wanted = options["requirements"]
         here = getattr(self._connection, "transport", "") in ("local", NAMESPACES)

@@ -83,7 +83,7 @@ class ActionModule(ControllerAction):
             if not (problem or self.of_killed):
                 unfinished.end(folder)
         if problem:
-            # A run must not pass if its results could not all be written, so add a failed phase and write them again.
+            # A report file could not be written. Add a failed phase so that the run fails, and write the results again.
             options["phases"] = [
                 *options["phases"],
                 {"name": "report", "status": "failed", "duration": None, "error": problem},

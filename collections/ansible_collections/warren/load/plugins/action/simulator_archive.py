@@ -15,7 +15,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archi
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Send the archive in the module's arguments: a separate transfer would start two more Pythons on the host."""
+        """Build the simulator's archive, and run the module with the archive in its arguments.
+
+        Copying the archive as a file would be slower, because that starts two more Python processes on the host.
+        """
         try:
             content = build()
         except OSError as error:

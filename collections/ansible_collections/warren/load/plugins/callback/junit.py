@@ -307,7 +307,10 @@ class CallbackModule(CallbackBase):
         self._write()
 
     def _record_stage(self, result: t.Any, failure: str = "") -> bool:
-        """Record the phases that a stage of the `load` role logged. Return whether one explains ``failure``."""
+        """Add a test case for each phase that a task of the `load` role has logged.
+
+        Return whether the task's error message, ``failure``, was reported in the test case of a phase.
+        """
         state, stage = State(), result.task.args.get("stage")
         # Steps can run at the same time, so a newly logged phase may belong to another task.
         failed = result.result.get("phase") if failure else None
@@ -380,7 +383,7 @@ class CallbackModule(CallbackBase):
         for case in cases:
             existing = self._cases.get((case.classname, case.name))
             if existing is None:
-                # The test case's secrets are already masked, and the paths of its attachments must stay unchanged.
+                # Add the test case without masking secrets again, which could corrupt the paths of its attachments.
                 self._cases[case.classname, case.name] = case
             elif existing.state not in RED:
                 # A phase can stop early without failing its task, so take the failure from results.json.
@@ -395,7 +398,8 @@ class CallbackModule(CallbackBase):
     def _add_case(self, case: Case, *, write: bool = True) -> None:
         for name in ("message", "text", "output"):
             setattr(case, name, self._secrets.out_of(getattr(case, name)))
-        if case.classname == TASKS:  # only task names can contain secrets; other cases are named by us or after hosts
+        # Only a task's name can contain a secret. The other test cases have fixed names or host names.
+        if case.classname == TASKS:
             case.name = self._secrets.out_of(case.name)
         self._cases[(case.classname, case.name)] = case
         if write:

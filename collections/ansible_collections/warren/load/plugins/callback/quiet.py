@@ -85,7 +85,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines imp
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered, masked_verdict
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
-# These actions end with a progress line, so they need no "changed" line.
+# These actions print their own final progress line, so the callback prints no "changed" line for them.
 STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
 # These actions need no "still running" line: they print progress lines, or run beside an action that does.
 TALKING = (
@@ -144,7 +144,7 @@ class CallbackModule(Default):
             sys.stdout.reconfigure(line_buffering=True)
         self._secrets = Gathered()
         Board.open(sys.stdout)
-        # Warnings, errors and the lines of action plugins bypass callbacks, so the streams and the log are filtered.
+        # Filter stdout, stderr and the log, because warnings, errors and action plugins' output bypass callbacks.
         sys.stdout, sys.stderr = FilteredStream(sys.stdout, self._filter), FilteredStream(sys.stderr, self._filter)
         logging.getLogger("ansible").addFilter(self._filter_log)
         self._play: Any = None
@@ -202,7 +202,8 @@ class CallbackModule(Default):
         try:
             self._secrets.learn(self._play, result)
         except AnsibleError:
-            pass  # a variable is undefined; text that looks like a secret is still masked
+            # A variable is undefined, so its secrets are unknown. Text that looks like a secret is still masked.
+            pass
 
     @staticmethod
     def host_label(result: Any) -> str:

@@ -252,7 +252,8 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         host = str(self._evaluate("hostname", naming, facts | extra, instance)) if naming else instance["name"]
         known = self.inventory.get_host(host)
         other = known.get_vars().get(f"{prefix}dir") if known else None
-        if other not in (None, instance["dir"]):  # None: the host is new, or defined by another inventory source
+        # `other` is None if the host is new, or if another inventory source defined it.
+        if other not in (None, instance["dir"]):
             raise AnsibleParserError(
                 f"The instances in {other} and {instance['dir']} would both get the host name {host}: give them "
                 f"different names with the inventory option hostname, such as {prefix}name ~ '.' ~ ({prefix}home | "

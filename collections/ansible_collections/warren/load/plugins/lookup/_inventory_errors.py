@@ -47,7 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources, magic
 
 DEFAULT = "/etc/ansible/hosts"
-# With any of these settings, an inventory without hosts is either valid or better explained by a later check.
+# If one of these variables is set, do not report an empty inventory: it is valid, or a later check explains it.
 TARGETS = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox")
 
 

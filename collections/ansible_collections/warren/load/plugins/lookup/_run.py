@@ -49,7 +49,7 @@ def _free_port_base(run: Run) -> int:
 
 
 VALUES: dict[str, Callable[[Run], object]] = {
-    # These values name the hosts that plays and loops run on.
+    # These values list the hosts that the `load` role's plays and loops run on.
     "generators_to_prepare": lambda run: run.state.generators_to_prepare,
     "hosts_to_watch": lambda run: run.state.hosts_to_watch,
     "profilers_to_signal": watch.profilers_to_signal,

@@ -159,8 +159,6 @@ class _Params(t.TypedDict):
 
 
 class _Result(t.TypedDict):
-    """The module's result. See RETURN."""
-
     changed: bool
     running: int
     stopped: int

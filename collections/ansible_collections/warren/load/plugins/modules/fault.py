@@ -237,8 +237,6 @@ SHOWN = ("id", "kind", "run_id", "state", "began", "ended", "seconds", "undone_b
 
 
 class _Result(t.TypedDict, total=False):
-    """The module's result. See RETURN."""
-
     changed: bool
     faults: list[dict[str, object]]
     possible: bool
@@ -264,7 +262,7 @@ def refusal(params: dict[str, t.Any]) -> str:
 
 
 def told(folder: str, found: list[watchdog.State]) -> list[dict[str, object]]:
-    """Convert fault records to the rows of the module's result."""
+    """Convert the watchdog's records of faults to the dictionaries that the module returns."""
     return [
         {
             **{name: getattr(state, name) for name in SHOWN},

@@ -319,8 +319,6 @@ class _Params(t.TypedDict):
 
 
 class _Result(t.TypedDict, total=False):
-    """The module's result. See RETURN."""
-
     changed: bool
     started: bool
     stopped: bool
@@ -332,7 +330,7 @@ class _Result(t.TypedDict, total=False):
 
 
 def program_of(params: _Params) -> supervision.Program:
-    """Build the description of the program to supervise from the module's options."""
+    """Return the program to supervise, as the module's options describe it."""
     return supervision.Program(
         name=params["name"],
         argv=params["argv"] or [],

@@ -107,15 +107,16 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 
 class _Result(t.TypedDict, total=False):
-    """The module's result. See RETURN."""
-
     changed: bool
     python: str
     missing: str
 
 
 def settle(params: dict[str, t.Any], check_mode: bool) -> _Result:
-    """Install the uploaded libraries unless the host has them. Without an upload, report the platform they need."""
+    """Install the uploaded libraries unless the host has them.
+
+    If the libraries are missing and were not uploaded, return the host's platform, for which they must be downloaded.
+    """
     python = pythons.find(params["python"] or "")
     folder = pythons.place(params["dest"], params["asked"], python)
     launcher = pythons.launcher(folder)

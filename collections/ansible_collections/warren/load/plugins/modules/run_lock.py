@@ -128,8 +128,6 @@ PATIENCE = 15.0  # seconds to wait for a load engine to notice that its lease fi
 
 
 class _Result(t.TypedDict, total=False):
-    """The module's result. See RETURN."""
-
     changed: bool
     note: str
     owner: str

@@ -108,7 +108,10 @@ def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
 
 
 def _put_in_user_folder(dest: str, content: bytes, check_mode: bool) -> bool:
-    """Write a file to a user's existing folder, with no marker file, and return whether it changed. Raises OSError."""
+    """Write a file into an existing folder of the user's, and return whether the file changed. Raises OSError.
+
+    Unlike put(), this does not mark the folder as belonging to the collection.
+    """
     if os.path.isfile(dest) and not os.path.islink(dest) and os.stat(dest).st_uid == os.geteuid():
         with open(dest, "rb") as stream:
             if stream.read() == content:

@@ -73,7 +73,8 @@ def act(path: str, present: bool, check_mode: bool) -> bool:
             raise state_folder.StateFolderError(foreign)
     else:
         state_folder.check_removal(path)
-    if (existed or present) and not check_mode:  # an existing folder may still lack its marker file
+    # Call make() even for an existing folder, because the file that marks it as a state folder may be missing.
+    if (existed or present) and not check_mode:
         (state_folder.make if present else state_folder.remove)(path)
     return existed != present
 

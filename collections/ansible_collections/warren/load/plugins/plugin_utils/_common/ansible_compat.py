@@ -51,7 +51,10 @@ __all__ = [
 
 class QuotedAsyncPython(ActionBase):
     def _configure_module(self, *args: object, **words: object) -> tuple[object, str]:
-        """Start Python through sh if its path needs quoting: ansible-core 2.19 splits that path in async tasks."""
+        """Build the module, and start its Python through sh if the task is async and Python's path needs quoting.
+
+        This works around ansible-core 2.19, which splits such a path into words.
+        """
         built, path = super()._configure_module(*args, **words)
         python = (built.shebang or "").removeprefix("#!")
         if self._task.async_val and shlex.quote(python) != python:
@@ -116,7 +119,7 @@ def first_host(variable_manager: VariableManager) -> Host | None:
 
 
 def parsed_inventories(hostvars: HostVars) -> set[str]:
-    """Return the inventory sources that Ansible has parsed. Parsing them again would repeat the cloud API calls."""
+    """Return the inventory sources that Ansible has parsed, so that no cloud API is called to parse them again."""
     return set(hostvars._inventory._inventory.processed_sources)
 
 

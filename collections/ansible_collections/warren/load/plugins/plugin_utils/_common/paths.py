@@ -51,5 +51,6 @@ def make_private(file: Path) -> None:
     caller = os.environ.get("SUDO_UID", "")
     if caller.isdigit() and os.geteuid() == 0:
         for path in (file, file.parent):
-            with contextlib.suppress(OSError):  # such as on NFS, or for a uid that the container does not map
+            # Changing the owner can fail, for example on NFS or for a uid that the container does not map.
+            with contextlib.suppress(OSError):
                 os.chown(path, int(caller), -1, follow_symlinks=False)

@@ -125,7 +125,7 @@ class Await(Phase):
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         step["first"] = self.covers(load)[0].first
-        # If an earlier step waited for the same services, merging this step's results would count containers twice.
+        # Merge this step's results only if it waits for new services, so that no container is counted twice.
         step["merged"] = load.awaited < len(load.batches)
         load.awaited = len(load.batches)
 
@@ -144,7 +144,8 @@ class Await(Phase):
         return options["containers"]
 
     def describe(self, options: Options) -> Lines:
-        if options["phases"] == [Create.name, self.name]:  # a run with only these steps tests the scheduler
+        # A run that only creates services and waits for their containers is a test of the scheduler.
+        if options["phases"] == [Create.name, self.name]:
             yield from _describe_burst(options)
         yield from probe_services.describe(options, spread=False)
 

@@ -166,13 +166,16 @@ class Phase:
     """The measurement keys of the phase's start and end times, if the phase appears on a fault's timeline."""
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
-        """Yield (start time, name) for each start of this phase, if the attribute ``begins`` cannot describe them."""
+        """Yield (start time, name) for each part of the phase that has its own start time, such as each resize.
+
+        A resource peak is attributed to the latest start before it. A simpler phase sets ``begins`` instead.
+        """
         yield from ()
 
     def conditions(self, measurements: Measurements) -> dict[str, str | None]:
         """Return the test conditions, by name, that two runs must share to be comparable.
 
-        A value of None exempts the condition of that name from the comparison.
+        A condition whose value is None may differ between the runs.
         """
         return {}
 
@@ -189,9 +192,12 @@ class Phase:
         return None
 
     def fold(self, run: Folding) -> Measurements:
-        """Return the measurements to add or replace once the run is over. Called even if the run has no such step."""
+        """Return the measurements that this phase adds to the run's results, or replaces in them, after the last step.
+
+        This is called for every phase, even one that the run did not use.
+        """
         return {}
 
     def salvage(self, step: Interrupted) -> Measurements:
-        """Return what the journal and the samples tell about a step that was killed."""
+        """Return the measurements of a killed step, as far as they can be recovered from its journal and samples."""
         return {}

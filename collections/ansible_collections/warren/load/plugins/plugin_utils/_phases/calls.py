@@ -29,7 +29,7 @@ from .base import NOTE, Arguments, Lines, Options, Phase
 from .folding import Interrupted
 from .hold import STEADY, Hold, no_trend
 
-# A step lasts long enough if it reaches this fraction of the required time. The tolerance allows for rounded rates.
+# A step counts as long enough at this fraction of the required duration, because call rates are rounded.
 TOLERANCE = 0.98
 SLOWEST = 10  # how many of the slowest calls the results list
 
@@ -63,7 +63,7 @@ class Calls(Phase):
         return ""
 
     def describe_calls(self, options: Options, what: str) -> Lines:
-        """Yield the lines of the plan. ``what`` says which calls are sent."""
+        """Yield the plan's lines about the step's API calls. ``what`` is a phrase that describes those calls."""
         generators, scheduled = options["generators"], self.is_shared(options)
         senders = options["generator"]
         if len(generators) > 1 and options["shared"]:
@@ -87,7 +87,7 @@ class Calls(Phase):
             row | {"error": unguarded(row.get("error") or "")}
             for row in csv.DictReader(
                 io.StringIO(text[: text.rfind("\n") + 1], newline="")
-            )  # drop the last line if the kill cut it off
+            )  # ignore a partial last line, which a killed step may leave
             if row.get("part", "planned") == "planned" and row.get("method")
         ]
         calls = [

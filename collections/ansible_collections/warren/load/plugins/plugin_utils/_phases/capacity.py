@@ -70,7 +70,7 @@ COLUMNS = {
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """Yield the capacity search's result, how the measurements grow with the load, and a row for each load size."""
+    """Yield the report's Capacity section: the result, the growth of each measurement, and one row per load size."""
     search = tree_at(document["measurements"], "capacity")
     if "sizes" not in search:
         return
@@ -253,7 +253,10 @@ def _excused(failure: Failure, starved: float) -> Failure:
 def _within(
     resources: Measurements, name: str, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
 ) -> Iterator[list[tuple[float, float]]]:
-    """Yield each manager's readings of a counter within a window of the generator's clock."""
+    """Yield each manager's (time, value) readings of the counter ``name`` between the two times in ``window``.
+
+    ``window`` is on the generator's clock. ``clocks`` has each host's clock offset and its uncertainty.
+    """
     for manager in rows_at(resources, "managers"):
         ahead, within = clocks.get(text_at(manager, "host"), (0.0, 0.0))
         start, end = (moment + (ahead if abs(ahead) > within else 0.0) for moment in window)

@@ -24,7 +24,8 @@ from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .folding import Folding, Interrupted
 from .load import Demand, Load
 
-# If an await step follows, the create step keeps polling for up to this many seconds, in which most containers start.
+# If an await step comes next, the create step keeps polling the containers for up to this many seconds.
+# Most containers start within that time after the last create.
 LINGER = 20.0
 RATE_CAP = "cap on creates per second"
 MOST_KINDS = 5  # the maximum number of kinds of services that a plan lists
@@ -55,7 +56,7 @@ class Create(Phase):
         return options["create_deadline"]
 
     def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        # A run with a fault slows its creates to overlap the fault. Only the first create step should be slowed.
+        # Creates are slowed down so that they overlap a fault. Turn that off for all create steps but the first.
         return {"fault_target": ""} if settings["fault"] and load.next_number > 1 else {}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `faults`: inject faults while services are created. _run/faults.py decides when each starts and ends."""
+"""Phase `faults`: inject faults while services are created. The timing of the faults is in _run/faults.py."""
 
 from __future__ import annotations
 
@@ -82,7 +82,7 @@ def _outage_text(outage: Measurement, *, recovered: bool) -> str:
 
 
 def _loss(measured: Measurements) -> Iterator[Entry]:
-    """Yield how workers went down and how their containers were replaced."""
+    """Yield the report's lines on the workers that a fault took down, and on the replacement of their containers."""
     found = tree_at(measured, "loss")
     if not found:
         return

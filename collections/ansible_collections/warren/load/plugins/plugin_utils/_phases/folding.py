@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The inputs from which a phase turns the records of its steps into results, which is called folding."""
+"""The input types of Phase.fold() and Phase.salvage(), which turn the records of steps into the run's results."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ class Interrupted:
     """A step that was running when its run was killed."""
 
     key: str
-    events: Sequence[Measurements]  # the journal, from the event with which the step began
+    events: Sequence[Measurements]  # the journal's events since the step began
     samples: Path  # the folder with the run's samples
 
     @property

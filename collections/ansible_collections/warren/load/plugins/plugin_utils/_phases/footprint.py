@@ -42,7 +42,7 @@ _HELD_NAMES = {
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """Yield what each deleted service leaked: one line per resource, with its interval and its totals."""
+    """Yield the report's section on leaks: for each resource, the amount leaked per deleted service and in total."""
     found = tree_at(document["measurements"], "leaks")
     if not found:
         return

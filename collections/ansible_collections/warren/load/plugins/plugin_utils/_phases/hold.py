@@ -27,11 +27,14 @@ from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Remark, Span, Step
 from .load import Demand, Load, StepError
 
-STEADY = 300.0  # seconds of steady load that a memory trend needs
+STEADY = 300.0  # the minimum seconds of steady load for judging memory growth
 
 
 def no_trend(remedy: str, *, expected: bool = False) -> tuple[str, str]:
-    """Return the note that the run is too short for a memory trend. It is a warning if a trend is ``expected``."""
+    """Return the plan's note that the run is too short to judge memory growth.
+
+    The note is a warning if the run is ``expected`` to judge memory growth, and otherwise only a remark.
+    """
     text = f"Memory growth is not judged: it needs {STEADY:.0f} s of steady load. {remedy}"
     return NOTE, text if expected else Remark(text)
 
@@ -85,7 +88,7 @@ class Hold(Phase):
         }
 
     def deadline(self, options: Options) -> float:
-        # Allow 180 s more for the last service replacements: their deletes, and three ticks of Warren's reconciler.
+        # Allow 180 s after the hold for the last replaced services to be deleted and for three reconciler ticks.
         return options["hold"] + 180
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

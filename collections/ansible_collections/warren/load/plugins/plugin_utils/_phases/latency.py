@@ -77,7 +77,10 @@ def _generator(row: Measurements, tail: str) -> tuple[str, ...]:
 
 
 def _paths(statistic: str) -> tuple[str, ...]:
-    """Return the paths of a latency statistic: the response time, or else the service time, as in a closed loop."""
+    """Return where the results store a latency statistic, in order of preference: response time, then service time.
+
+    A closed loop measures only the service time.
+    """
     return f"latency.response_time.{statistic}", f"latency.service_time.{statistic}"
 
 

@@ -62,7 +62,7 @@ class Load:
             self.groups.append(Group(services, replicas, replicas))
 
     def clear(self) -> None:
-        """Delete all services. Their numbers are not used again."""
+        """Forget all services. Services that are added later continue the numbering."""
         self.batches, self.groups, self.awaited, self.changed_by = [], [], 0, ""
 
 
@@ -72,7 +72,8 @@ class Demand:
 
     services: int = 0
     containers: int = 0
-    created: int = 0  # container records, including those of deleted services, which stay until they are purged
+    # The number of containers ever created. Warren keeps their records even after their service is deleted.
+    created: int = 0
     added_by_resizing: int = 0  # the most containers that resizing adds
     calls: int = 0  # the number of calls that are stored as samples
     hold: float = 0.0  # the total seconds for which the load is held

@@ -15,9 +15,9 @@ from .base import Arguments, Lines, Options
 
 
 def count(options: Options, *, spread: bool) -> int:
-    """Return how many probe services the step creates.
+    """Return how many probe services (extra one-replica services that time the scheduler) the step creates.
 
-    ``spread`` is true if the step sends calls on a schedule. The probe services are then spread over that time.
+    ``spread`` is true if the step sends calls on a schedule, in which case the probes are spread over the schedule.
     """
     wanted = options["probe_services"]
     if not options["step"]["probes"] or wanted == 0:

@@ -28,7 +28,8 @@ from .load import Load, StepError
 # The seconds allowed for a container to stop: a worker's poll, 10 s until SIGKILL, a heartbeat, and a margin.
 STOP_TIMEOUT = 30.0
 POLL = 0.1  # seconds between polls
-LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02  # lower limits in seconds, for when the simulator's clock runs faster
+# The minimum stop timeout and poll interval in seconds, which apply when the simulator's clock is sped up.
+LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02
 
 
 class RolloutOptions(Options):  # pylint: disable=duplicate-bases
@@ -59,7 +60,10 @@ class Rollout(Phase):
     sections = {"rollouts": _section}
 
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
-        """Change the replicas in ``load``, and return the step's own settings. Raises StepError."""
+        """Apply the step's change of replicas to ``load``, and return the settings that are specific to the step.
+
+        Raises StepError if the change is not possible.
+        """
         raise NotImplementedError
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
@@ -77,7 +81,7 @@ class Rollout(Phase):
         return {"interval": max(LEAST_POLL, POLL / timing.speed_up(options)), "stop_timeout": _stop_timeout(options)}
 
     def deadline(self, options: Options) -> float:
-        """Return the step's deadline: ``await_deadline``, multiplied by the factor by which resizing grew the load."""
+        """Return the step's deadline in seconds: ``await_deadline``, scaled up if resizing has added containers."""
         own = rollout_options(options)
         most = max(own["containers"], own["containers_before"])
         return own["await_deadline"] * max(1.0, most / own["containers_created"])

@@ -83,5 +83,6 @@ class Options(RunOptions):  # pylint: disable=duplicate-bases
 
     step: Step
     phases: list[str]  # all phases of the scenario, in order
-    followed_by: str  # the next step's phase, or "" if this step or the next runs in parallel with another
+    # The next step's phase. It is "" if either this step or the next one runs in parallel with another step.
+    followed_by: str
     shared: bool  # whether the step's calls are shared if there are several generators

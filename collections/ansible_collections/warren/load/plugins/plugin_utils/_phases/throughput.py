@@ -36,9 +36,10 @@ MOST_SAMPLES = 300_000  # the maximum number of call samples that the module kee
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """Yield the section for the guide's API Throughput Test: the closed loops, then the open loop at half the rate."""
+    """Yield the report's API Throughput section: the highest call rates reached, then the latency at half the rate."""
     measured = tree_at(document["measurements"], "throughput")
-    if "ab" not in measured:  # a killed step has only the measurements of its scheduled calls
+    # A step that was killed has no throughput results ("ab"), so there is no section to show.
+    if "ab" not in measured:
         return
     yield "API Throughput"
     for one in (tree_at(measured, "ab"), tree_at(measured, "parallel"), *rows_at(measured, "wider")):
@@ -94,7 +95,8 @@ class Throughput(calls.Calls):
 
     def estimate(self, options: Options) -> Span:
         low, high = timing.calls_in_turn(AB_CALLS + CLIENTS * CALLS_EACH)
-        tick = SCHEDULER_TICK / timing.speed_up(options)  # each extra loop with more clients lasts one scheduler tick
+        # The step tries more clients once or twice, each time for the duration of one scheduler tick.
+        tick = SCHEDULER_TICK / timing.speed_up(options)
         # The step warms up twice, so latency_warm_up is added a second time.
         planned = calls.sending(options) + calls.warm_up(options) + options["latency_warm_up"]
         return low + tick + planned, high + 2 * tick + planned
@@ -115,7 +117,10 @@ class Throughput(calls.Calls):
         return tree_at(measurements, "planned") or None
 
     def fold(self, run: Folding) -> Measurements:
-        """Return the scheduled calls as ``latency``, for the latency objectives, unless the run has a latency step."""
+        """Return the timings of this phase's scheduled calls under the key ``latency``, if no latency step provides it.
+
+        The latency objectives can then be judged in a throughput run too.
+        """
         planned = self.timed_calls(tree_at(run.measurements, self.name))
         return {key: planned for key in self.yields if planned and key not in run.measurements}
 

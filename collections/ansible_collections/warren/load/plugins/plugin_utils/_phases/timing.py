@@ -31,7 +31,7 @@ PURGE = (0.003, 0.015)  # the low and high estimate of the seconds to purge one 
 # Even a pulled image takes time, because Warren pulls and unpacks the image again for each container.
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
 LIKE = 1.5  # the factor by which a run may be faster or slower than earlier runs
-FINISH = 30.0  # seconds allowed for the last service replacements of a hold, or for deleting a round's services
+FINISH = 30.0  # seconds allowed for a hold or settle step to finish replacing or deleting services
 START = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT  # seconds until a new replica is reported running, at most
 
 
@@ -41,7 +41,7 @@ def speed_up(options: RunOptions) -> float:
 
 
 def clock_factor(options: RunOptions) -> float:
-    """Return the ``clock_factor`` argument for a module. It is 1 unless the cluster is simulated."""
+    """Return how many times faster than real time the cluster's clock runs. It is 1 unless the cluster is simulated."""
     return options["clock_factor"] if options["simulated"] else 1
 
 

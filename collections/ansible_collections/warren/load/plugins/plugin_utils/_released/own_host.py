@@ -20,7 +20,7 @@ PROFILE = "legacy"
 
 class OwnHostAction(ActionBase):
     def runs_here(self, task_vars: dict[str, t.Any]) -> bool:
-        """Always False: no module runs in a fork of its task's process."""
+        """Return False. This once told whether the module could run in a fork of the task's process."""
         return False
 
 

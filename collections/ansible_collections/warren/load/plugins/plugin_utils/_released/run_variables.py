@@ -115,7 +115,10 @@ DERIVED: dict[str, Callable[[Run], object]] = {
 
 
 def adopt(run: Run) -> None:
-    """Copy into the run's state what a playbook has registered itself, in place of calling the role's entry points."""
+    """Copy load_preflight, load_cleanup, load_planned and load_records into the run's state, where it lacks them.
+
+    A playbook registers these variables if it calls the modules itself instead of using the `load` role.
+    """
     state, run_id = run.state, run.variables.get("load_run_id")
     if run_id in state.all_ids and run_id != state.id:
         return  # the variables are left from an earlier run

@@ -34,7 +34,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 from .timeline import timeline
 
-# The version of the measuring method: raise it when a value changes its meaning. Results without it have method 1.
+# The version of the measuring method, which is 1 for results that do not record it.
+# Raise the version whenever a value in the results changes its meaning.
 METHOD = 3
 
 
@@ -86,7 +87,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         for phase in options["phases"]
         if phase.get("status") == "failed"
     }
-    # A phase that timed out for lack of CPU is not an error if the same shortage already made an objective invalid.
+    # If a CPU shortage made an objective invalid, do not also report the phase's timeout as an error.
     notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
     starved = {name: why for name, why in cpu_shortage.by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}
@@ -136,7 +137,7 @@ def _clock_set_back(seconds: float) -> FindingRow:
 
 
 def _secrets_in(secrets: Secrets, value: object) -> Secrets:
-    """Return only the secrets that occur in ``value``. One search of the whole value is faster than one per text."""
+    """Return only the secrets that occur in ``value``, so that masking need not search each string for all secrets."""
     try:
         return secrets.found_in(json.dumps(value, ensure_ascii=False, default=str))
     except (TypeError, ValueError):

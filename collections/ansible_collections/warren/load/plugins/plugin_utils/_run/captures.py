@@ -25,8 +25,9 @@ from .run import Run, merged
 from .state import Job, Result
 
 MOST_WORKERS = 3  # the maximum number of worker hosts to inspect or profile when containers are late
-OLDEST = CAPTURE_LEAD + 2.0  # seconds until a profiling request expires; a later profile would cover the next step
-# The objectives that trigger profiling when a module sees them missed, each with the unit that the module expects.
+# The seconds after which a profiling request is dropped, because the profile would show the next step instead.
+OLDEST = CAPTURE_LEAD + 2.0
+# Missing one of these objectives triggers profiling. Each id maps to the unit that its limit must have.
 UNITS = {
     **{f"{name}-{statistic}": "ms" for name in ("api-latency", "write-latency") for statistic in ("p50", "p99")},
     **{f"reads-during-{write}-{statistic}": "ms" for write in ("create", "delete") for statistic in ("p50", "p99")},
@@ -53,7 +54,7 @@ class Request(t.TypedDict):
 
 
 def limits(run: Run) -> dict[str, float]:
-    """Return the limits of the objectives, by id. A module requests profiles when a measurement misses its limit.
+    """Return the limits, by objective id, beyond which a module asks for the cluster to be profiled.
 
     Return {} if the run overloads or breaks the cluster on purpose, or tests the simulator.
     """
@@ -80,7 +81,7 @@ def ask(stage: str, hosts: list[str], then: str = "run/start_step.yml") -> Reque
 
 
 def job_of(result: Result, before: Job | None) -> Job:
-    """Return the arguments with which to follow the module that a task has left running."""
+    """Return a background module's job id and latest profiling request, so that a later task can resume polling it."""
     return {"job": result["job"], "capture": result.get("capture") or (before["capture"] if before else None)}
 
 

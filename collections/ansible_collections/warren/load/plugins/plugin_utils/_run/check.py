@@ -111,12 +111,12 @@ def begin(run: Run, host: Host) -> None:
     state.id = settings["resume"] or f"{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
     state.all_ids[state.id] = True
     with run.phase("preflight"):
-        # In check mode, no Python libraries are installed, so the generator may lack them.
+        # Skip validating the objectives if the generator lacks the Python libraries, as it may in check mode.
         if (settings["objectives_file"] or run.scenario["objectives"]) and run.has_libraries:
             required(host.call("judge", run.judge_arguments), phase="judge")
         if settings["resume"]:
             state.resumed = required(host.call("resume", _resume_arguments(run))).get("phases") or {}
-        # Do not ask a sandbox whether another run is using it, because all its runs share one lock file.
+        # A sandbox needs no check for other runs, because its lock file already keeps them out.
         if not (run.check_mode or settings["sandbox"]):
             _check_claims(run, host)
     state.generators_to_prepare = settings["generators"][1:] if run.shared_steps else []
@@ -144,7 +144,7 @@ def _check_claims(run: Run, host: Host) -> None:
     controller.
     """
     connection = run.settings["connection"]
-    # If these playbooks started the cluster, its CA certificate may not have been fetched yet.
+    # Use no CA file for a cluster that these playbooks started, because the file may not have been fetched yet.
     # Do not pin the server's certificate yet, because the run's plan must show it to the user first.
     trust = {"ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
     if in_use := host.call("cluster_info", {**connection, **trust, "watch_claims": True}).get("in_use"):

@@ -17,7 +17,8 @@ RELEASE_DEADLINE = 30.0  # seconds
 def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
     """Remove what the run created.
 
-    With ``may_capture``, this may return early with a request for profiles. Call it again to finish the cleanup.
+    If ``may_capture`` is true, this function may return a profiling request while the cleanup is still running. The
+    caller must then forward the request and call the function again.
     """
     state, settings = run.state, run.settings
     if run.check_mode:
@@ -42,10 +43,10 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
                 state.cleanup = result
                 required(result)
     finally:
-        # The run's claim (its lock on the cluster) needs releasing only if no cleanup did so and the cluster stays up.
+        # Unlock the cluster (release the run's claim) if the cluster stays up and the cleanup has not unlocked it.
         stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
         if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
-            # With `keep`, this call also makes the final checks, without which the run cannot pass.
+            # If the run keeps its services, unlocking also makes the final checks that the run needs in order to pass.
             checking = state.plan and settings["keep"]
             deadline = run.cleanup_deadline if checking else RELEASE_DEADLINE
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})

@@ -61,7 +61,10 @@ def running(directory: str) -> list[RunningNode]:
 
 @functools.cache
 def lost(directory: str) -> list[str]:
-    """Return the nodes that are running without a pid file. Cached, because nodes that we start always have one."""
+    """Return the nodes that are running although their pid file is missing.
+
+    The result can be cached, because every node that the playbook starts later has a pid file.
+    """
     nodes = identity.marked_nodes(directory)
     return [node for node in nodes if not os.path.exists(os.path.join(directory, node, "pid.json"))]
 

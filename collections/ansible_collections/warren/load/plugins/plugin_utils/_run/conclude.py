@@ -51,7 +51,7 @@ def conclude(run: Run, host: Host) -> None:
 def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = Outcome(run), run.state
     measured = [(phase, outcome.of_phase(name)) for name, phase in PHASES.items()]
-    # Count the services as removed only if all are gone, because only then is the cluster back in its initial state.
+    # Report 0 if the run keeps its services, so that the first and last profiles are not compared to find leaks.
     removed = 0 if run.settings["keep"] else sum(phase.services_created(own) for phase, own in measured)
     unstarted = [result for one in state.watched.values() for result in one["profilers"] if "pid" not in result]
     return {

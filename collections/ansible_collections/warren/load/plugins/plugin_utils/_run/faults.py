@@ -25,7 +25,10 @@ SILENT = ("kill", "pause", "cut")  # the kinds of fault during which the target 
 
 
 def ask(run: Run, host: Host) -> None:
-    """Ask module `fault` whether the fault can be injected into this host's nodes, and whether another is active."""
+    """Query module `fault` for each possible target on this host, and store the answers.
+
+    An answer says whether the fault can be injected there, and whether another fault is active.
+    """
     targets = [one for one in run.fault["candidates"] if one["host"] == run.host] if run.fault else []
     if targets and not run.check_mode:
         run.state.fault_support[run.host] = {
@@ -71,7 +74,8 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         **run.settings["connection"],
         "role": plan["role"],
         "kind": plan["kind"],
-        "count": plan["count"] if first else 1,  # before the first fault, check that there are enough targets
+        # Before the first fault, ask for as many targets as there will be faults, to fail early if there are too few.
+        "count": plan["count"] if first else 1,
         "hit": [row["target"] for row in rows(run)],
         "anyway": plan["anyway"],
         "beside": run.work_dir if first else None,
@@ -113,7 +117,10 @@ def announce(run: Run, host: Host) -> None:
 
 
 def keep(run: Run, host: Host) -> None:
-    """Renew the fault until its time is up, then undo it. A killed process needs no renewal."""
+    """Keep the fault active for its planned duration by renewing its lease, then undo it.
+
+    A fault that kills a process has no lease to renew.
+    """
     target, interval = current_target(run), float(run.variables.get("load_fault_renewal"))
     step_failed = not _current(run)[1]["announced"]
     while not step_failed and run.settings["fault"]["kind"] not in FATAL and _seconds_left(run) > 0:

@@ -63,7 +63,7 @@ def fold(
         measurements |= phase.fold(folding)
     if seen.resources:
         measurements["resources"] = peaks.located(tree_at(measurements, "resources"), measurements)
-    # A foreign cluster may be behind a proxy, whose errors cannot be told from Warren's.
+    # Do not blame Warren for unexpected RPC errors if the cluster was disturbed, or may be behind a user's proxy.
     disturbed = seen.foreign or seen.fault_target or "capacity" in results or value_at(seen.resources, "ended")
     found = {
         "cost": _cost(folding),
@@ -134,7 +134,7 @@ def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dic
 def _cost(run: Folding) -> Measurements:
     seen = run.seen
     calls = [found for name, phase in PHASES.items() for one in run.of_phase(name) if (found := phase.timed_calls(one))]
-    # A cluster that is known only by its API address can have more managers than the one that is sampled.
+    # Also count the managers that preflight found, because the inventory may list only one API address.
     expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
     return cost.measured(
         calls, rows_at(seen.resources, "managers"), expected, seen.clocks | {seen.generator: (0.0, 0.0)}

@@ -18,15 +18,16 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 
-MAIN = "main"  # the generator's name among the hosts that run steps in parallel; the others use their host names
+# The name under which the main generator signals other hosts. Every other host uses its own host name.
+MAIN = "main"
 GRACE = 180.0  # seconds beyond a step's deadline after which other hosts stop waiting for the host that runs it
 POLL = 0.1
 
 
 class Lanes:
-    """Lets a host signal events to the hosts that run steps in parallel with it, and wait for their events.
+    """Lets hosts that run steps in parallel signal events to each other, and wait for those events.
 
-    Each host has a file whose mtime is the time until which the other hosts wait for it.
+    Each host publishes a deadline as the mtime of a file. After that deadline, the other hosts stop waiting for it.
     """
 
     def __init__(self, folder: Path, own: str, pause: Callable[[float], None] = time.sleep) -> None:

@@ -20,7 +20,8 @@ from .run import Run
 from .state import Result
 from .variables import overridable
 
-RELEASE = "claim release"  # the key for the result of releasing the cluster; the space avoids a clash with step keys
+# The key of the record of unlocking the cluster. It contains a space, so it cannot clash with a step's key.
+RELEASE = "claim release"
 cached = functools.cached_property
 
 
@@ -76,7 +77,7 @@ class Outcome:
 
     @cached
     def records(self) -> dict[str, Record]:
-        # A run that keeps its services skips the cleanup, so it checks them last when it unlocks the cluster.
+        # A run that keeps its services has no cleanup, so a failed final check is in the result of unlocking instead.
         release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
         records = {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}

@@ -46,7 +46,10 @@ def _peaks(row: Row, measurements: Measurements) -> dict[str, Row]:
 
 
 def _phase_at(moment: float | None, measurements: Measurements) -> Measurements | None:
-    """Return ``{phase, after}`` for a Unix time: the phase that started last, and the seconds since its start."""
+    """Return the phase that started last before the Unix time ``moment``, as ``{phase, after}``, or None.
+
+    ``after`` is the number of seconds from the phase's start to ``moment``.
+    """
     if moment is None:
         return None
     starts = [start for phase in PHASES.values() for start in phase.other_starts(measurements)]

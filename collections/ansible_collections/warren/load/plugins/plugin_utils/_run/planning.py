@@ -29,7 +29,7 @@ from .variables import Variables
 
 
 def with_earlier_runs(plan: Plan) -> Plan:
-    """Base the estimates for real workers on the earlier runs of the cluster."""
+    """Return the plan with the timings of this cluster's earlier runs, which improve the estimates for real workers."""
     steps, run = plan.schedule.steps, plan.schedule.run.copy()
     run["earlier"] = []
     if run["real_workers"] and all(step["rounds"] == 1 for step in steps):

@@ -84,7 +84,7 @@ def _check_resumed_services(run: Run) -> None:
 
 
 def check_pulls(run: Run, _host: Host) -> None:
-    """Fail if an image that was to be pulled before the load could not be pulled."""
+    """Raise StageError if any host failed to pull an image in advance of the load."""
     hosts = collections.defaultdict(list)
     for name, watched in run.state.watched.items():
         for pull in (one for one in watched["pulls"] if "msg" in one and not one.get("unreachable")):

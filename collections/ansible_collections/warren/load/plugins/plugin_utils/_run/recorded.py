@@ -35,13 +35,17 @@ from . import cluster_lookup
 DIGESTED = ("services_file", "scenario_file", "objectives_file")
 # These settings are recorded as absolute paths.
 PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")
-PER_NODE = OF_NODES | {"binary"}  # binary is included because hosts may need different builds
+# The settings that can differ between nodes. They include `binary`, because hosts may need different builds.
+PER_NODE = OF_NODES | {"binary"}
 
 
 def of_run(
     variables: Variables, templar: Templar, loader: DataLoader, cluster: Mapping[str, object]
 ) -> dict[str, t.Any]:
-    """Return ``{settings, digests}`` from the generator's variables and its result of lookup `cluster`."""
+    """Return the settings and the file checksums to record in a run's results, as ``{settings, digests}``.
+
+    ``variables`` are the generator's variables, and ``cluster`` is the generator's result of the lookup `cluster`.
+    """
     scenario = cluster_lookup.scenario(variables, templar, loader)
     public = public_variables(templar, loader, variables, scenario.settings)
     paths = {name: str(cluster[name]) for name in PATHS if cluster[name]}

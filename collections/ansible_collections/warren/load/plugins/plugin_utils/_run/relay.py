@@ -56,7 +56,10 @@ class Host(t.Protocol):
 
 
 class Clock(t.NamedTuple):
-    """A host's clock is ahead of the controller's by ``low`` to ``high`` seconds. A reading took ``trip`` seconds."""
+    """The offset of a host's clock: it is between ``low`` and ``high`` seconds ahead of the controller's clock.
+
+    ``trip`` is the round-trip time of reading the host's clock, in seconds.
+    """
 
     low: float
     high: float
@@ -116,7 +119,10 @@ class _Relay:
 
 
 class First(_Relay):
-    """The relay of the first generator, which coordinates the others and runs the step's module with ``arguments``."""
+    """The first generator's side of a step that several generators share. It coordinates the other generators.
+
+    ``arguments`` are the arguments of the step's module.
+    """
 
     def __init__(self, host: Host, lanes: Lanes, arguments: Data, samples_dir: Path) -> None:
         super().__init__(host, lanes, arguments["step"], arguments["work_dir"], samples_dir)
@@ -186,7 +192,10 @@ class First(_Relay):
 
 
 class Other(_Relay):
-    """The relay of an additional generator, which runs module _share. ``place`` is its index among the generators."""
+    """An additional generator's side of a step that several generators share.
+
+    ``place`` is the generator's index in the list of generators.
+    """
 
     def __init__(self, host: Host, lanes: Lanes, step: str, work_dir: str, samples_dir: Path, place: int) -> None:
         super().__init__(host, lanes, step, work_dir, samples_dir)
@@ -221,9 +230,10 @@ class Other(_Relay):
         return True
 
     def end(self, lost: str) -> str:
-        """Fetch this generator's samples, and tell the first generator that it has finished.
+        """Fetch this generator's samples, and tell the first generator that this one has finished.
 
-        Return why this generator dropped out of the step, or "" if it did not. ``lost`` is the reason if already known.
+        Return why this generator dropped out of the step, or "" if it did not. If the caller already knows such a
+        reason, it passes the reason as ``lost``.
         """
         if not lost and shares.READY not in self._answered:
             lost = "it missed the start"

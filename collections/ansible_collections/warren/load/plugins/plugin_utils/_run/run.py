@@ -69,7 +69,10 @@ class Run:
 
     @property
     def id(self) -> str:
-        """The run id. A load_run_id that is set on the generator overrides it, unless an earlier run had that id."""
+        """The run's id.
+
+        If the variable load_run_id is set on the generator, its value is used, unless an earlier run had that id.
+        """
         generator = next(iter(self.variables.group("generators")), self.host)
         own = self.variables.get("load_run_id")
         given = own if generator == self.host else self.variables.of_host(generator, "load_run_id") or own
@@ -115,7 +118,7 @@ class Run:
 
     @contextlib.contextmanager
     def phase(self, name: str) -> Iterator[None]:
-        """Time a phase for JUnit, and attribute a StageError to it."""
+        """Record the duration and any StageError of the enclosed block as the phase ``name``, for the JUnit report."""
         began = time.monotonic()
         try:
             yield
@@ -186,7 +189,7 @@ class Run:
     @cached
     def schedule(self) -> Schedule:
         more = {
-            # An overridden load_work_dir can refer to load_run_id, which only a generator has once the run has begun.
+            # Use load_work_dir only where load_run_id is defined, because a user's value may refer to load_run_id.
             "run_dir": self.work_dir if "load_run_id" in self.variables else self._default_work_dir,
             "generators": self.generators,
             "marks": self.marks,
@@ -266,9 +269,10 @@ class Run:
 
     @overridable("load_lock_silence")
     def lock_silence(self) -> float:
-        """The seconds that a run may go without renewing its lease before its lock counts as stale.
+        """The seconds that a run may show no sign of life before its lock counts as stale.
 
-        Only modules renew the lease, so this includes the time for image pulls and for the user's task files.
+        Only modules give signs of life, by renewing the run's lease. The time therefore has to cover image pulls and
+        the user's task files.
         """
         silent = max((step["timeout"] for step in self.schedule.steps if step["phase"] == TASKS), default=0)
         return MARGIN + self.pull_seconds + silent
@@ -387,7 +391,7 @@ class Run:
 
 
 def merged(rows: list[Result], changes: object) -> list[Result]:
-    """Apply changes to objectives. Raises ObjectiveError."""
+    """Return the objectives in ``rows`` with ``changes`` applied. Raises ObjectiveError."""
     return t.cast(list[Result], merge(rows, changes))
 
 

@@ -15,11 +15,14 @@ from .host import Host
 from .run import Run
 from .state import Result
 
-START_SLACK = 10.0  # seconds between a task's timeout and the killing of its processes
+START_SLACK = 10.0  # seconds added to a task's timeout to get the maximum age of the processes that it left
 
 
 def record_error(run: Run, _host: Host) -> Result | None:
-    """Record the failure that a rescue section caught. If a user's task timed out, return where its processes are."""
+    """Record the failure that a rescue section caught.
+
+    If a user's task timed out, return the hosts on which its processes may still be running.
+    """
     result, task = run.variables.raw("ansible_failed_result"), run.variables.raw("ansible_failed_task")
     message, name = str(result.get("msg") or "unknown"), task["name"] or task["action"]
     step: Step | None = run.variables.get("load_step")
@@ -88,7 +91,7 @@ OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
     "finish": conclude.finish,
     "record_error": record_error,
 }
-# Each of these functions also takes the current step, from the variable load_step.
+# The stage functions in OF_STEP get the current step (the variable load_step) as their third argument.
 OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "start_step": steps.start,
     "choose_fault_target": faults.choose_target,
@@ -96,7 +99,7 @@ OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "finish_task_file": steps.finish_task_file,
     "join_step": steps.join,
 }
-# Each of these functions also takes the name of the host that its task is delegated to.
+# The stage functions in OF_HOST get the name of the task's delegate_to host as their third argument.
 OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,

@@ -44,7 +44,7 @@ class PhaseLog(t.TypedDict):
 
 
 class Checked(t.TypedDict):
-    """The scenario as it was when the run began, and what the results record of the settings."""
+    """The scenario, the settings and the checksums of the input files, as they were when the run began."""
 
     scenario: PreparedScenario
     settings: dict[str, object]
@@ -91,7 +91,7 @@ class Fault(t.TypedDict):
 
 
 class Job(t.TypedDict):
-    """A module that runs in the background, and its last request for profiles that was passed on."""
+    """The job id of a module that runs in the background, and the module's last forwarded profiling request."""
 
     job: str
     capture: Result | None

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stages of a step.
+"""The functions that start, run and finish the steps of a scenario.
 
-A lane is the sequence of steps on one host: the generator, or a companion that runs a step beside another.
+The generator runs the main steps. A step that runs in parallel with a main step has its own inventory host, called a
+companion. The sequence of steps on one host is called a lane.
 """
 
 from __future__ import annotations
@@ -57,10 +58,10 @@ def companions(run: Run) -> dict[str, str]:
 
 
 def helpers(run: Run) -> list[dict[str, str]]:
-    """Return the other hosts to add to the play that runs the steps: the additional generators and the bystander.
+    """Return the hosts to add to the play that runs the steps: any additional generators, and an idle local host.
 
-    The bystander is an idle local host. If Ansible drops the generator during the user's tasks, the bystander brings it
-    back into the play.
+    The idle host, called the bystander, brings the generator back into the play if Ansible drops the generator during
+    the user's tasks.
     """
     if run.check_mode or run.errors:
         return []
@@ -131,7 +132,8 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
 
 
 def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Result:
-    if not run.is_shared(step) or "job" in given:  # with "job", the step resumes after its generators have finished
+    # "job" means that the module is already running and all generators have sent their calls, so only poll the module.
+    if not run.is_shared(step) or "job" in given:
         return host.run_phase(phase_of(step).module, given, step["id"], lambda _status: None)
 
     def relay_status(status: Result) -> None:

@@ -25,8 +25,8 @@ CLEANUP = {"cleanup": ("first_delete", "last_gone")}
 def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
     """Return the results' ``timeline``. Events that were not measured are left out.
 
-    ``zero`` is the run's start in Unix seconds, ``faults`` comes from on_one_clock(), and ``measured`` is the run's
-    measurements.
+    ``zero`` is the run's start in Unix seconds, ``faults`` are the faults with their times on the generator's clock,
+    and ``measured`` is the run's measurements.
     """
     bounds = {name: phase.on_timeline for name, phase in PHASES.items() if phase.on_timeline} | CLEANUP
     intervals = [_interval(zero, "fault", text_at(fault, "kind"), text_at(fault, "target"), fault) for fault in faults]

@@ -63,7 +63,10 @@ class Begun(t.TypedDict):
 
 
 def begin(folder: Path, told: t.Mapping[str, object]) -> None:
-    """Write begun.json with the given ``run``, ``marks``, ``plan``, ``steps`` and ``work_dir``. Raises ResultsError."""
+    """Write begun.json, which marks a run as unfinished and holds the data needed to report it if it is killed.
+
+    ``told`` has the keys ``run``, ``marks``, ``plan``, ``steps`` and ``work_dir``. Raises ResultsError.
+    """
     pid = playbook_pid()
     owner = {"machine": process_table.machine(), "pid": pid, "start": process_table.start_time(pid)}
     prepare(folder)

@@ -10,8 +10,8 @@ import typing as t
 from collections.abc import Callable, Mapping
 
 T = t.TypeVar("T")
-# The `load` role defines its variables from earlier releases with defaults that call the lookup warren.load._released.
-# If such a variable's untemplated value does not mention warren.load._released, a playbook has overridden it.
+# In the `load` role, the default of each variable from an earlier release calls the lookup named below.
+# A variable whose untemplated value lacks the name warren.load._released has been overridden by a playbook.
 RELEASED_DEFAULT = "warren.load._released"
 
 
@@ -40,11 +40,11 @@ class Variables:
         return list(self._raw["groups"].get(name, ()))
 
     def of_host(self, host: str, name: str) -> t.Any:
-        """Return what a task has registered or set on a host, or None."""
+        """Return the variable ``name`` of ``host``, or None if the host has no such variable."""
         return self._raw.get(name) if host == self.host else (self._raw["hostvars"].get(host) or {}).get(name)
 
     def first_set(self, name: str) -> str:
-        """Return the value that the first host with this variable has, or ""."""
+        """Return the variable ``name`` from the first host on which it is not empty, or "" if there is no such host."""
         return str(next(filter(None, (self.of_host(host, name) for host in self.group("all"))), ""))
 
 

@@ -77,10 +77,10 @@ def _profiler_arguments(run: Run, profiler: Profiler) -> dict[str, object]:
 
 
 def profilers_to_signal(run: Run) -> list[Profiler]:
-    """Return the profilers that are told, one after another, that the load begins.
+    """Return the profilers to notify that the load begins, in the order in which to notify them.
 
-    Managers come last, so that their CPU profile begins with the load. With many hosts, telling all of them would take
-    too long. Then only the managers are told, and the workers' profilers keep to their own schedule.
+    Managers come last, so that their CPU profile begins with the load. If there are too many hosts to notify in time,
+    the workers are left out, and their profilers keep to their own schedule.
     """
     if run.check_mode or run.errors or not run.settings["profile"]:
         return []

@@ -71,9 +71,9 @@ def redraws(stream: t.TextIO, environ: Mapping[str, str] | None = None) -> bool:
 
 
 class Board:
-    """The rows of the running steps, below all other output.
+    """The progress rows of the running steps, which are drawn below all other output on the terminal.
 
-    The cursor rests at the start of the first row, so erasing works however a resize has rewrapped the rows.
+    The cursor stays at the start of the first row, so that the rows can be erased even after the terminal is resized.
     """
 
     active: t.ClassVar[Board | None] = None
@@ -112,7 +112,7 @@ class Board:
 
     @contextlib.contextmanager
     def above(self, text: str) -> Iterator[None]:
-        """Make room for ``text``, which the caller writes and flushes inside the block."""
+        """Erase the progress rows, let the caller's block write and flush ``text``, then redraw the rows below it."""
         if os.getpid() != self._pid:  # a forked child must not take the lock, which may have been held at the fork
             yield
             return

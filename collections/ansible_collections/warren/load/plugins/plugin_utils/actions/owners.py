@@ -47,11 +47,12 @@ def owner(pid: int) -> Owner:
 
 
 def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) -> tuple[dict[str, t.Any], set[str]]:
-    """Call ``look()``, and return its result and the ids of the runs in its ``claims`` that have ended.
+    """Find the runs that still hold a claim (a reservation of the cluster) although they have ended.
 
-    A claim is a record in the cluster that says which run uses it. A run from this machine has ended if its process is
-    gone. A run from another machine has ended if its claim has expired and is not renewed within SILENCE seconds. With
-    ``patient`` false, expiry alone is enough.
+    ``look()`` returns a module result that lists the claims. Return that result and the ids of the ended runs.
+
+    A run from this machine has ended if its process is gone. A run from another machine has ended if its claim has
+    expired and is not renewed within SILENCE seconds. If ``patient`` is false, expiry alone is enough.
     """
     result = look()
     over = {

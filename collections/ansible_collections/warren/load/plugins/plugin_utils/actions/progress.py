@@ -50,7 +50,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_displ
 
 from .unreachable_hosts import ReachingAction, unreached
 
-# Names that earlier releases defined here, and that have moved to other files, are re-exported.
+# Re-export the names that earlier releases defined in this file, so that old imports keep working.
 __all__ = [
     "FIRST_LINE",
     "FIRST_POLL",
@@ -136,7 +136,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         playbook = playbook_pid()
         owner = quote(lease_text(playbook))
         # Check the folder's owner: another user could replace the lease file with a link to one of our files.
-        # If the disk is full, the lease file stays empty, and the engine checks only the file's age.
+        # Ignore a failed write to the lease file, as on a full disk: the load engine then checks only the file's age.
         prepared = self._low_level_execute_command(
             f"umask 077; mkdir -p {quote(work_dir)} || exit 1; "
             f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "
@@ -231,8 +231,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     def _let_go(self, work_dir: str) -> None:
         """Tell the load engine to stop, by replacing its lease file with a dangling symlink, as lock.py does.
 
-        Unlike a deleted file, the symlink cannot be renewed with ``touch``, and an engine that is still starting sees
-        it.
+        Deleting the file would not be enough, because a later ``touch`` would recreate it. The symlink also stops an
+        engine that is still starting.
         """
         lease = work_dir + "/lease"
         quote = self._connection._shell.quote

@@ -35,7 +35,10 @@ class Lines:
         self._shown_at = self._changed_at + FIRST_LINE - LINE
 
     def update(self, text: str, *, last: bool = False, left: str = "") -> None:
-        """Print ``text`` and the time ``left`` if a new line is due. The ``last`` line is always due."""
+        """Print ``text`` and the remaining time (``left``), unless a line was printed too recently.
+
+        If ``last`` is true, this is the step's final line, which is printed regardless of the time.
+        """
         now = self._clock()
         if text != self._text:
             self._text, self._changed_at = text, now

@@ -29,7 +29,8 @@ ROUNDS = "rounds"  # the value of `repeat` that stands for the setting warren_lo
 KEYS = ("name", "description", "judge_as", "settings", "steps", "objectives")
 STEP_KEYS = ("id", "phase", "tasks", "with", "timeout", "repeat", "beside")
 NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,39}")
-STEP_ID = re.compile(r"[a-z][a-z0-9_]{0,23}")  # a JMESPath identifier; a repeated step gets the suffixes -2, -3, ...
+# A step id must be a JMESPath identifier. It has no hyphen, so the suffixes -2, -3, ... of later rounds are unique.
+STEP_ID = re.compile(r"[a-z][a-z0-9_]{0,23}")
 # A step cannot use these names as its id, because they name parts that every run has.
 RESERVED = ("preflight", "lock", "plan", "resources", "cleanup", "judge", "report", "profiles")
 # The settings that a scenario may set: those of the load and its measurement, but not of the cluster or the controller.

@@ -59,7 +59,7 @@ class PlanData(t.TypedDict):
 
 
 class Profiling(t.TypedDict, total=False):
-    """How many managers and workers are profiled, for how many seconds of CPU, and at which interval."""
+    """The plan for profiling: the numbers of managers and workers, a CPU profile's length, and the interval."""
 
     managers: int
     workers: int
@@ -232,9 +232,9 @@ class Plan:
 
 
 def _shares(options: Options, each: str) -> dict[str, float]:
-    """Return the fraction of the step's calls that each read RPC gets, or each write RPC if ``each`` is "write".
+    """Return each read RPC's fraction of the step's calls, by RPC name. If ``each`` is "write", do so for writes.
 
-    If there is only one such RPC, its key is "" instead of its name.
+    If the result has only one RPC, its key is "" instead of the RPC's name.
     """
     mix = parse_mix(options["latency_methods"])
     total = sum(mix.values())
@@ -243,7 +243,7 @@ def _shares(options: Options, each: str) -> dict[str, float]:
 
 
 def _order(schedule: Schedule) -> str:
-    """Return the step ids in order, or "" if no step is reported separately under its own id."""
+    """Return the step ids as one line for the plan, or "" if no step has its own entry in the results."""
     names = [
         step["id"]
         + (f" x {step['rounds']}" if step["rounds"] > 1 else "")

@@ -98,7 +98,7 @@ def _repeats(entries: list[files.Entry]) -> bool:
 
 
 def _fault_objectives(rows: list[t.Any]) -> set[str]:
-    """Return the scenarios whose objectives check for lost writes."""
+    """Return the names of the scenarios that have an objective on lost writes."""
     return {name for row in rows if row["path"].startswith("audit_writes.") for name in row.get("scenarios", ())}
 
 
@@ -125,7 +125,8 @@ def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.A
             }
             row = defaults | row
         elif str(given.get("id")) in known:
-            row.setdefault("scenarios", [scenario.judge_as])  # a scenario that names an objective enables it
+            # If a scenario mentions a built-in objective, enable that objective for the scenario.
+            row.setdefault("scenarios", [scenario.judge_as])
         changes.append(row)
         try:
             merge(built_in, changes)

@@ -39,7 +39,7 @@ def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) ->
     below = [line for warning in warnings[: _count_fitting(warnings)] for line in _warning_lines(warning)]
     room = LINES - 1 - len(below)
     kinds = [label.partition(" (")[0] for label, _text in facts]
-    # Choose the first line with each label before the second line with any label.
+    # Rank the lines so that every label gets one line before any label gets a second.
     ranked = sorted((kinds[:at].count(kind), RANKS.index(kind), at) for at, kind in enumerate(kinds) if kind in RANKS)
     chosen = [at for _nth, _rank, at in ranked[:room]]
     indent = min(WIDTH // 3, max((width(facts[at][0]) for at in chosen), default=0) + 2)
