@@ -44,16 +44,19 @@ class Containerd:
 
     def __init__(self, socket: str = SOCKET) -> None:
         self.socket = socket
+        # Spawning a process blocks the event loop. Spawn one at a time, so that heartbeats go out in between.
+        self._spawning = asyncio.Lock()
 
     async def ask(self, *words: str) -> str:
         """Run `ctr` with the given arguments and return its output. Raises RuntimeTrouble if the command fails."""
         try:
-            process = await asyncio.create_subprocess_exec(
-                *("ctr", "--address", self.socket, "--namespace", "warren", *words),
-                stdin=asyncio.subprocess.DEVNULL,
-                stdout=asyncio.subprocess.PIPE,
-                stderr=asyncio.subprocess.PIPE,
-            )
+            async with self._spawning:
+                process = await asyncio.create_subprocess_exec(
+                    *("ctr", "--address", self.socket, "--namespace", "warren", *words),
+                    stdin=asyncio.subprocess.DEVNULL,
+                    stdout=asyncio.subprocess.PIPE,
+                    stderr=asyncio.subprocess.PIPE,
+                )
         except OSError as error:
             raise RuntimeTrouble(f"ctr: {error.strerror}") from error
         stdout, stderr = await process.communicate()
