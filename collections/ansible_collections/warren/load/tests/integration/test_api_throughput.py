@@ -60,10 +60,10 @@ def test_a_call_that_is_refused_is_found(sandbox: Sandbox) -> None:
     assert sandbox.processes() == {}
     results = json.loads((sandbox.results / "latest/results.json").read_text(encoding="utf-8"))
     rows = results["judgement"]["objectives"]
-    # One in ten updates has no time at all, which is worse than any.
+    # One in ten updates has no response time, so the tail latency cannot pass.
     verdicts = {row["id"]: row["verdict"] for row in rows}
-    assert verdicts.pop("write-latency-p99") in ("fail", "invalid")  # the second on a busy machine
-    assert [name for name, verdict in verdicts.items() if verdict == "fail"] == ["calls-answered"]
+    assert verdicts["write-latency-p99"] == "not judged"
+    assert [name for name, verdict in verdicts.items() if verdict == "fail"] == ["calls-answered", "calls-refused"]
     lists, updates = results["measurements"]["throughput"]["planned"]["methods"]
     assert lists["ok"] == lists["calls"]
     assert 0 < updates["calls"] - updates["ok"] < updates["calls"] / 5

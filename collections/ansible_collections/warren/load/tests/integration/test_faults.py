@@ -86,13 +86,13 @@ def test_a_fault_that_cannot_be_done_here_is_one_sentence(up: Sandbox) -> None:
 def test_a_leader_is_killed_and_comes_back(up: Sandbox) -> None:
     """The cluster was there before, and is there afterwards, but for who leads.
 
-    What is missed: the writes that are lost and doubled, and what Warren does not do: its workers never turn to the new
-    leader.
+    The run fails because writes are lost or doubled, which also breaks two invariants, and because Warren's workers
+    never turn to the new leader.
     """
     before = up.processes()
     run = up.play("leader-loss", **SHORT)
     assert run.rc == 2
-    assert red(up) == ["lost-writes", "replicas-missing"]
+    assert red(up) == ["wrong-replies", "writes-applied", "lost-writes", "replicas-missing"]
     assert len(up.processes()) == len(before) == 4
 
     found = results(up)

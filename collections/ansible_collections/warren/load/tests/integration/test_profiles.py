@@ -81,13 +81,14 @@ def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[
         *((moment, name) for moment in ("baseline", "load", "after") for name in ("goroutine", "heap", "allocs")),
         *(("during", name) for name in ("goroutine", "heap")),
         ("load", "cpu"),
+        ("steady", "cpu"),
     }
     for one in profiles["captures"]:
         assert f"profiles/{one['file']}" in results["files"]
         assert (folder / "profiles" / one["file"]).stat().st_mode & 0o077 == 0
     assert "profile?seconds=2" in " ".join(listener.asked)
     shown = " ".join(" ".join(run.progress).split())
-    assert "Flame Graphs: profiles/manager-1-load-cpu.html and 1 more" in shown
+    assert "Flame Graphs: profiles/manager-1-load-cpu.html and 2 more" in shown
     shown = " ".join((folder / "report.txt").read_text(encoding="utf-8").split())
     assert "% of the CPU of manager-1 (" in shown
     planned = "heap and goroutines of 1 manager before, every 1 s and after; 2 s of the managers' CPU"

@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 from pathlib import Path
 from typing import Any
 
@@ -59,8 +60,8 @@ def test_a_burst_is_told_tick_by_tick_and_a_late_scheduler_is_found(sandbox: San
     failed = [name for name, verdict in verdicts.items() if verdict == "fail"]
     assert failed == ["schedule-p95", "schedule-rate", "start-p99"]
     (late,) = (found for found in results["findings"] if found["id"] == "scheduling")
-    assert late["severity"] == "warning"
-    assert "period was not measured" in late["because"]
+    assert float(re.match(r"The scheduler placed the load in ([\d.]+) s", late["sentence"])[1]) >= 16
+    assert "scheduler-period" not in {found["id"] for found in results["findings"]}  # only probes measure it
     assert "api-latency-p99" not in verdicts
     assert "latency" not in {phase["name"] for phase in results["run"]["phases"]}
     for name in ("report.txt", "report.md"):

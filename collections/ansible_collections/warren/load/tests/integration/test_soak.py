@@ -125,10 +125,8 @@ def test_what_each_deleted_service_leaves_is_found_and_named(sandbox: Sandbox) -
     assert run.rc == 2
     assert sandbox.processes() == {}
     results, verdicts = judged(sandbox)
-    # Lists with a service that came back are wrong. They count as failed reads, in a share that depends on timing.
-    certain = [name for name in failed(verdicts) if not name.startswith("reads-during-")]
-    assert certain == ["wrong-replies", "leaked-records", *LEAKS]
-    assert "which was deleted" in results["measurements"]["replies"]["examples"][0]
+    assert failed(verdicts) == ["writes-applied", "leaked-records", *LEAKS]
+    assert "writes-undeleted" in {one["id"] for one in results["findings"]}
     leaks = results["measurements"]["leaks"]
     assert leaks["rounds"] == 3
     for key in ("create", "create-2", "create-3"):  # every round keeps its samples
@@ -142,6 +140,7 @@ def test_what_each_deleted_service_leaves_is_found_and_named(sandbox: Sandbox) -
     (sentence,) = [one["sentence"] for one in results["findings"] if one["id"] == "leaked-records"]
     gone = leaks["churned"]
     assert sentence.startswith(f"Warren leaks container records: {gone} services were deleted and ")
-    # Our own cleanup comes after that.
-    assert results["measurements"]["cleanup"]["containers_purged"] == 300
+    # The cleanup comes after that. It finds the records, and leaves them to the removal of the sandbox.
+    cleanup = results["measurements"]["cleanup"]
+    assert (cleanup["containers_found"], cleanup["containers_purged"]) == (300, 0)
     assert verdicts["no-leftover"] == "pass"  # to delete again helps
