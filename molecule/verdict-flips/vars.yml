@@ -29,11 +29,11 @@ verdict_flips:
       - reads-during-create-p99
       - reads-during-delete-p50
       - reads-during-delete-p99
-  - {defect: orphan=10, port: 21800, missed: [no-leftover]}
+  - {defect: lost-delete=1, port: 21800, missed: [no-leftover, writes-applied]}
   # Warren's workers know one manager, the one that died. Without them, no probe service is placed.
   - defect: crash=15
     port: 21800
-    missed: [containers-running, process-stability, scheduler-latency]
+    missed: [containers-running, containers-stable, process-stability, scheduler-latency]
     with: {warren_load_managers: 3, warren_load_await_deadline: 15}
   # Every 5 s: with the fast clock it would stand still for ever.
   - defect: freeze=1500

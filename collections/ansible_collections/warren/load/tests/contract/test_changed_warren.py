@@ -173,6 +173,13 @@ def test_lost_writes_are_one_failure(tmp_path, defect, finding, sentence, monkey
     assert results["measurements"]["await"]["settled"]
 
 
+@pytest.mark.long
+def test_records_that_survive_the_purge_are_leftovers(tmp_path):
+    results = changed("orphan=10", tmp_path, discard=False)
+    assert failed(results) == {"no-leftover"}
+    assert results["measurements"]["cleanup"]["containers_left"] == SERVICES * REPLICAS // 10
+
+
 @pytest.mark.parametrize("discard", [True, False])
 def test_the_cleanup_gives_up_on_deletes_that_do_nothing(tmp_path, discard):
     began = time.monotonic()
