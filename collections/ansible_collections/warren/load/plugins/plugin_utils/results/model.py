@@ -35,6 +35,8 @@ class MeasuredValue(t.TypedDict):
     example: t.NotRequired[str]
     timers: t.NotRequired[float | None]  # the part of a duration spent waiting for Warren's timers
     capped: t.NotRequired[str]  # the setting that capped this rate
+    missing: t.NotRequired[int]  # the number of calls that got no reply
+    worst: t.NotRequired[float | None]  # the value if the missing calls were slower than all others
     starved: t.NotRequired[float]  # the fraction of the value that a manager spent waiting for a CPU
     unjudged: t.NotRequired[str]  # the reason why the value is not judged against a limit
 
