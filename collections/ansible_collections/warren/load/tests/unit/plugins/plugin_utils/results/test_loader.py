@@ -10,6 +10,8 @@ from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.node.profiler.profiling import MOMENTS
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
 from ansible_collections.warren.load.plugins.plugin_utils.results import model
 from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 
@@ -48,3 +50,12 @@ def test_required_keys_are_filled_in(tmp_path):
 )
 def test_the_types_have_the_keys_of_the_schema(typed, described):
     assert set(typed.__annotations__) == set(described["properties"])
+
+
+def test_the_schema_allows_every_key_of_a_number():
+    assert set(Number.__annotations__) <= set(SCHEMA["$defs"]["number"]["properties"])
+
+
+def test_the_schema_allows_every_moment_of_a_profile():
+    capture = SCHEMA["$defs"]["profiles"]["properties"]["captures"]["items"]
+    assert set(MOMENTS) <= set(capture["properties"]["moment"]["enum"])
