@@ -255,6 +255,9 @@ _LATENCY = Fields(
             }
         ),
         "calibration": _CALIBRATION,
+        "turns": Fields(
+            {"round": Leaf(), "overlap": Leaf("%"), "background_cpu": Leaf("%"), "cpu_per_call": Leaf("ms")}
+        ),
         "replies": _REPLIES,
         "warm_up": _WARM_UP,
         "generators": Items(

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
     CUT_OFF,
     Recording,
+    Share,
     closed_loop,
     describe_by_type,
     open_loop,
@@ -24,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
+from ansible_collections.warren.load.plugins.module_utils.engine.turns import Turns
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 
 from .early_sightings import Poller
@@ -157,7 +159,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             )
         return await open_loop(
             create,
-            schedule("constant", options.rate, options.services, 0),
+            slots.own if slots else schedule("constant", options.rate, options.services, 0),
+            share=Share(start=slots.start if slots else None),
             outstanding=options.concurrency,
             patient=True,
             drain=DRAIN,
@@ -167,8 +170,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         )
 
     reads, poller = TimedReads(cluster, reporter, adding=options.services), Poller(cluster, options.run_id, reporter)
+    turns = Turns.of(reporter) if options.rate else None
+    slots = await turns.take(reporter, options.rate, options.services) if turns else None
     async with reads, poller:
         with reporter.table(COLUMNS) as table, Audit() as audit:
+            await reporter.pause(slots.start - time.monotonic() if slots else 0.0)
             async with reads.during():
                 start, start_wall = time.monotonic(), time.time()
                 recording = await create_all()

@@ -6,17 +6,20 @@
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import time
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.engine import turn_costs
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, schedule
-from ansible_collections.warren.load.plugins.module_utils.engine.calls import closed_loop, open_loop
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import Share, closed_loop, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
+from ansible_collections.warren.load.plugins.module_utils.engine.turns import ARRIVALS, Slots, Turns
 
 from .calibration import calibrate
 from .calling import (
@@ -44,7 +47,7 @@ from .slow_calls import profile_if_slow
 from .warming import WarmUp
 
 if t.TYPE_CHECKING:
-    from collections.abc import Awaitable, Callable
+    from collections.abc import AsyncIterator, Awaitable, Callable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
@@ -93,6 +96,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     seconds = lasting(options.arrivals, rate, options.calls) if planned else None
     probes = ProbeServices(cluster, options, reporter)
     sender = Sender(options.generators, 0, options, reporter)
+    turns = _TurnTaking(Turns.of(reporter), sender, reporter)
     with reporter.table(COLUMNS) as table:
         keep = calls_into(table, calls.plan.__getitem__)
         async with calls.through(client, options.timeout, retries) as call:
@@ -105,11 +109,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             else:
                 await warm_up.closed(options.concurrency)
             with collected():
-                await sender.until_start()
-                with Audit() as audit:
-                    started = time.time()
-                    async with probes.during(seconds, options.drawn_from):
-                        recording = await _send(call, offsets, options, reporter, keep, sender)
+                async with turns.during(offsets, rate) as offsets:
+                    await sender.until_start()
+                    with Audit() as audit:
+                        started = time.time()
+                        async with probes.during(seconds, options.drawn_from):
+                            recording = await _send(call, offsets, options, reporter, keep, sender)
             ended = time.time()
             warmed = await warm_up.recording()
     # Finish the probes before checking the replies, because checking would delay a probe's in-flight create.
@@ -161,10 +166,37 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "probes": probed,
         "replies": checks.summary(),
         **sender.measurements,
+        **turns.measurements(recording),
     }
     if planned:
         await profile_if_slow(client, calls, recording, rate, probes, probed, options, reporter)
     return with_ticks(found)
+
+
+class _TurnTaking:
+    """Sends the calls in turns with another run, if ``turns`` is given. Otherwise it changes nothing."""
+
+    def __init__(self, turns: Turns | None, sender: Sender, reporter: Reporter) -> None:
+        self._turns, self._sender, self._reporter = turns, sender, reporter
+        self._slots = Slots(0.0, [], [])
+        self._readings: list[turn_costs.Reading] = []
+
+    @contextlib.asynccontextmanager
+    async def during(self, offsets: list[float], rate: float) -> AsyncIterator[list[float]]:
+        """Yield the offsets at which the block must send its calls."""
+        if self._turns is None:
+            yield offsets
+            return
+        self._slots = await self._turns.take(self._reporter, rate, len(offsets))
+        self._sender.share = Share(start=self._slots.start)
+        async with turn_costs.cpu_readings(self._slots, self._turns.pid_file) as self._readings:
+            yield self._slots.own
+
+    def measurements(self, recording: Recording) -> dict[str, object]:
+        if self._turns is None:
+            return {}
+        found = {"overlap": turn_costs.overlap(self._slots, recording), **turn_costs.costs(self._readings, recording)}
+        return {"arrivals": ARRIVALS, "turns": {"round": self._turns.round, **found}}
 
 
 async def _send(

@@ -33,6 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.engine.turns import WRITE_RATE, Turns
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
@@ -299,14 +300,19 @@ class Cleanup:
         else:
             self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
-    async def write(self, method: str, requests: Iterable[t.Any]) -> None:
-        """Send idempotent requests concurrently. Stop at the first failure; the next poll finds what to resend."""
-        waiting = iter(list(requests))
+    async def write(self, method: str, requests: Iterable[t.Any], due: Iterable[float] = ()) -> None:
+        """Send idempotent requests concurrently. Stop at the first failure; the next poll finds what to resend.
+
+        ``due`` has the monotonic times at which to send the requests, if they must not be sent at once.
+        """
+        waiting, times = iter(list(requests)), iter(due)
         broken = False
 
         async def sender() -> None:
             nonlocal broken
             for request in waiting:
+                if moment := next(times, None):
+                    await asyncio.sleep(moment - time.monotonic())
                 if broken or self._reporter.stopped() or time.monotonic() >= self.until:
                     return
                 self.writes += 1
@@ -349,11 +355,21 @@ class Cleanup:
         service_ids = sorted(
             self.services_left - self.undeletable, key=lambda one: (self._last_unanswered.get(one, 0), one)
         )
+        due = await self._take_turns(len(service_ids))
         self._reporter.event("delete", ids=service_ids)
         self.leftovers.deleting()
         async with self.deletes.batch():
-            await self.write("DeleteService", [request(id=service_id) for service_id in service_ids])
+            await self.write("DeleteService", [request(id=service_id) for service_id in service_ids], due)
         self.last_delete = time.monotonic()
+
+    async def _take_turns(self, deletes: int) -> list[float]:
+        """Wait for the other run of a round, and return when the first attempts to delete are due. Else return []."""
+        turns = Turns.of(self._reporter)
+        if not turns or not deletes or self.last_delete:
+            return []
+        slots = await turns.take(self._reporter, WRITE_RATE, deletes)
+        await self._reporter.pause(slots.start - time.monotonic())
+        return [slots.start + offset for offset in slots.own]
 
     async def push_containers(self) -> bool:
         """Report each record as failed or complete, whichever makes Warren's reconciler take the next purge step.

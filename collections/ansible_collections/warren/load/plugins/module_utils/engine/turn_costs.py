@@ -1,0 +1,88 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Measure what taking turns reveals: the manager's background work, and the calls that outlast their turn.
+
+PRIVATE to the collection. During the other run's turns this manager serves no measured call, so the CPU time that it
+uses then is background work, such as heartbeats and the scheduler's passes.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import bisect
+import contextlib
+import itertools
+import os
+import time
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
+
+if t.TYPE_CHECKING:
+    from collections.abc import AsyncIterator, Sequence
+
+    from .recording import Recording
+    from .turns import Slots
+
+AHEAD = 0.0005  # the CPU time is read this many seconds before each turn, so that reading it delays no call
+LEAST_QUIET = 0.1  # background work is unknown if the manager is free of calls for less than this fraction of the time
+
+Reading = tuple[float, float]  # the seconds since the start of the schedule, and the manager's CPU seconds
+
+
+@contextlib.asynccontextmanager
+async def cpu_readings(slots: Slots, pid_file: str) -> AsyncIterator[list[Reading]]:
+    """Read the manager's CPU time before every turn of either run, into the list that is yielded.
+
+    During the block, the generators of both runs use the same CPU, so that neither can get a faster one.
+    """
+    readings: list[Reading] = []
+    manager = identity.running_record(pid_file)
+
+    async def read() -> None:
+        for offset in sorted([*slots.own, *slots.other]):
+            await asyncio.sleep(slots.start + offset - AHEAD - time.monotonic())
+            if manager and (used := process_table.cpu_clock(manager.pid)) is not None:
+                readings.append((time.monotonic() - slots.start, used))
+
+    allowed = os.sched_getaffinity(0)
+    os.sched_setaffinity(0, {max(allowed)})
+    reading = asyncio.create_task(read())
+    try:
+        yield readings
+    finally:
+        reading.cancel()
+        os.sched_setaffinity(0, allowed)
+
+
+def costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Number]:
+    """Split the manager's CPU time into ``background_cpu`` and ``cpu_per_call``, which are None if unknown."""
+    sent, done = sorted(recording.sent), sorted(recording.done)
+    quiet = [
+        (end - begin, after - before)
+        for (begin, before), (end, after) in itertools.pairwise(readings)
+        if bisect.bisect(sent, end) == bisect.bisect(done, begin)  # every call that was sent had been answered before
+    ]
+    (begin, before), (end, after) = (readings[0], readings[-1]) if readings else ((0.0, 0.0), (0.0, 0.0))
+    calls = sum(begin <= moment <= end for moment in recording.answered().done)
+    seconds = sum(length for length, _used in quiet)
+    if not calls or seconds <= LEAST_QUIET * (end - begin):
+        return {"background_cpu": number(None, "%", 0), "cpu_per_call": number(None, "ms", 0)}
+    background = sum(used for _length, used in quiet) / seconds
+    per_call = (after - before - background * (end - begin)) / calls
+    return {
+        "background_cpu": number(100 * background, "%", len(quiet)),
+        "cpu_per_call": number(1e3 * per_call if per_call > 0 else None, "ms", calls),
+    }
+
+
+def overlap(slots: Slots, recording: Recording) -> Number:
+    """Return the percentage of calls that were still unanswered when the other run's next call was due."""
+    late = sum(
+        bisect.bisect(slots.other, due) != bisect.bisect(slots.other, done)
+        for due, done in zip(recording.intended, recording.done, strict=True)
+    )
+    return number(100 * late / len(recording) if recording else None, "%", len(recording))
