@@ -84,6 +84,10 @@ def _paths(statistic: str) -> tuple[str, ...]:
     return f"latency.response_time.{statistic}", f"latency.service_time.{statistic}"
 
 
+# Only calls that are sent in turns with another run show their cost apart from the manager's background work.
+_CPU_PER_CALL = ("latency.turns.cpu_per_call", "cost.cpu_per_call")
+
+
 class Latency(calls.Calls):
     name = module = "latency"
     title = "Measure latency"
@@ -93,7 +97,8 @@ class Latency(calls.Calls):
     comparable = (
         Measure("api-latency-p50", "API latency p50", "ms", primary=True, paths=_paths("p50"), row=10),
         Measure("api-latency-p99", "API latency p99", "ms", paths=_paths("p99"), row=20),
-        Measure("cpu-per-call", "CPU per call", "ms", primary=True, paths=("cost.cpu_per_call",), row=30),
+        Measure("cpu-per-call", "CPU per call", "ms", primary=True, paths=_CPU_PER_CALL, row=30),
+        Measure("background-cpu", "Background CPU", "%", paths=("latency.turns.background_cpu",), row=35),
         Measure(
             "allocated-per-call", "Allocated per call", "KB", primary=True, paths=("cost.allocated_per_call",), row=40
         ),

@@ -5,7 +5,8 @@
 """Test how each measurement changed between two sets of runs. PRIVATE to the collection.
 
 Each run is one observation. The tests use logarithms, so a change is a ratio. Values that can be zero or negative are
-compared by their difference. docs/compare.md has the method.
+compared by their difference. If the runs were made side by side, each round is one observation. docs/compare.md has
+the method.
 """
 
 from __future__ import annotations
@@ -15,7 +16,7 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, student_reach, welch
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, mean, student_reach, welch
 
 from .measures import GAUGE
 
@@ -48,6 +49,7 @@ class Change:
     high: float | None = None
     more_runs: int | None = None  # extra runs needed per side; None if unknown or if the total exceeds MOST
     scale: float | None = None  # set if the change is a difference: the value that counts as 100 %
+    paired: bool = False  # whether ``base`` and ``new`` have one value each for the same rounds
 
     @property
     def difference(self) -> float | None:
@@ -73,14 +75,20 @@ class Change:
 
 
 def changes(
-    base: Mapping[Measure, Sequence[float]], new: Mapping[Measure, Sequence[float]], threshold: float
+    base: Mapping[Measure, Sequence[float]],
+    new: Mapping[Measure, Sequence[float]],
+    threshold: float,
+    paired: Collection[Measure] = (),
 ) -> list[Change]:
-    """Return a Change for each measure that either side has. ``threshold`` is in percent."""
+    """Return a Change for each measure that either side has. ``threshold`` is in percent.
+
+    The measures in ``paired`` have one value for each round on both sides, in the same order.
+    """
     measures = [one for one in {**base, **new} if one != GAUGE]
     testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= FEWEST]
     alphas = _alphas(testable)
     return [
-        _test_change(one, base[one], new[one], alphas[one], threshold)
+        _test_change(one, base[one], new[one], alphas[one], threshold, paired=one in paired)
         if one in alphas
         else Change(one, base.get(one, ()), new.get(one, ()), UNKNOWN)
         for one in measures
@@ -101,21 +109,25 @@ def has_ratios(measure: Measure, *sides: Sequence[float]) -> bool:
 
 
 def _test_change(
-    measure: Measure, base: Sequence[float], new: Sequence[float], alpha: float, threshold: float
+    measure: Measure, base: Sequence[float], new: Sequence[float], alpha: float, threshold: float, *, paired: bool
 ) -> Change:
     scale = None
     if not has_ratios(measure, base, new):
         before, after = (abs(statistics.fmean(side)) for side in (base, new))
         scale = max(before, measure.limit * measure.signed) or after or 1.0
-    shift = welch(on_scale(base, scale), on_scale(new, scale), LEAST_SPREAD)
+    if paired:
+        shift = mean(differences(base, new, scale), math.sqrt(2) * LEAST_SPREAD)
+    else:
+        shift = welch(on_scale(base, scale), on_scale(new, scale), LEAST_SPREAD)
     low, high = shift.interval(alpha)
     estimate, least, most = (100 * one if scale else percent(one) for one in (shift.estimate, low, high))
-    change = Change(measure, base, new, UNKNOWN, estimate, least, most, scale=scale)
+    change = Change(measure, base, new, UNKNOWN, estimate, least, most, scale=scale, paired=paired)
     if low > 0 or high < 0:
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
     if change.bound <= 2 * threshold:
         return dataclasses.replace(change, verdict=NO_CHANGE)
-    return dataclasses.replace(change, more_runs=_more_runs(shift, min(len(base), len(new)), alpha, threshold))
+    more_runs = _more_runs(shift, min(len(base), len(new)), alpha, threshold, paired=paired)
+    return dataclasses.replace(change, more_runs=more_runs)
 
 
 def on_scale(values: Sequence[float], scale: float | None) -> list[float]:
@@ -123,14 +135,19 @@ def on_scale(values: Sequence[float], scale: float | None) -> list[float]:
     return [value / scale if scale else math.log(value) for value in values]
 
 
-def _more_runs(shift: Shift, have: int, alpha: float, threshold: float) -> int | None:
+def differences(base: Sequence[float], new: Sequence[float], scale: float | None) -> list[float]:
+    """Return the change in each round, on the scale of on_scale()."""
+    return [after - before for before, after in zip(on_scale(base, scale), on_scale(new, scale), strict=True)]
+
+
+def _more_runs(shift: Shift, have: int, alpha: float, threshold: float, *, paired: bool) -> int | None:
     """Estimate, with a margin, how many more runs per side would give a verdict if the measured change holds."""
     size = abs(shift.estimate)
     wanted = 0.8 * max(size, math.log1p(threshold / 50) - size)
     variance = shift.error**2 * have
     normal = statistics.NormalDist().inv_cdf(1 - alpha / 2)
     for runs in range(max(have + 1, math.ceil(variance * (normal / wanted) ** 2)), MOST + 1):
-        if student_reach(alpha, 2 * runs - 2) * math.sqrt(variance / runs) <= wanted:
+        if student_reach(alpha, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= wanted:
             return runs - have
     return None
 

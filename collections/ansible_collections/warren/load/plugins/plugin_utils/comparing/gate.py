@@ -15,8 +15,8 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import st
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
-from . import outcomes
-from .changes import FASTER, FEWEST, LEAST_SPREAD, NO_CHANGE, SLOWER, UNKNOWN, Change, changes, on_scale
+from . import outcomes, rounds
+from .changes import FASTER, FEWEST, LEAST_SPREAD, NO_CHANGE, SLOWER, UNKNOWN, Change, changes, differences, on_scale
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -60,15 +60,19 @@ def threshold_of(given: object) -> float:
 def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate:
     """Compare two sets of runs. A non-empty ``error`` makes the verdict "error" and becomes its reason."""
     before, after = outcomes.compared_values(base, new)
-    found = changes(before, after, threshold)
-    failures = list(outcomes.failures(base, new))
+    pairs = rounds.rounds_of(base, new)
+    paired = rounds.paired_values(pairs)
+    for measure, values in paired.items():
+        before[measure], after[measure] = values
+    found = changes(before, after, threshold, paired)
+    failures = [*outcomes.failures(base, new), *rounds.failures(pairs)]
     if error:
         verdict, green, sentence = ERROR, False, error
     elif failures:
         verdict, green, sentence = BROKEN, False, " ".join(failures[:3])
     else:
         verdict, green, sentence = conclude(found, threshold)
-        if doubts := " ".join(list(outcomes.doubts(base, new))[:3]):
+        if doubts := " ".join([*outcomes.doubts(base, new), *rounds.doubts(pairs)][:3]):
             sentence = doubts if green else f"{sentence} {doubts}"
             verdict, green = UNKNOWN if green else verdict, False
     return Gate(verdict, green, sentence, threshold, found, failures)
@@ -114,11 +118,25 @@ def _large_loss(change: Change, threshold: float) -> bool:
         return False
     if change.difference is not None and abs(change.difference) < change.measure.limit * threshold / 100:
         return False
+    if change.paired:
+        moved = abs(statistics.fmean(change.new) - statistics.fmean(change.base))
+        return moved >= change.measure.limit * threshold / 100 and _doubled_in_rounds(change)
     factor = 100 / max(100 - change.loss, 1) if change.measure.higher_is_better else 1 + change.loss / 100
     base, new = (on_scale(side, change.scale) for side in (change.base, change.new))
     error = max(statistics.stdev(base), LEAST_SPREAD) * math.sqrt(1 / len(base) + 1 / len(new))
     unusual = abs(statistics.fmean(new) - statistics.fmean(base)) > student_reach(0.1, len(base) - 1) * error
     return factor >= (_LARGE if unusual else _HUGE)
+
+
+def _doubled_in_rounds(change: Change) -> bool:
+    """Return whether a measurement is worse in every round, and twice as bad in two or more and in all but one.
+
+    Tails and the times of a few writes often differ by a factor of two in a single round, so their mean would block by
+    chance. Stalls in some rounds have a rule of their own, in rounds.py.
+    """
+    sign = -1 if change.measure.higher_is_better else 1
+    losses = sorted(sign * one for one in differences(change.base, change.new, change.scale))
+    return losses[0] > 0 and losses[min(1, len(losses) - 2)] >= (_HUGE - 1 if change.scale else math.log(_HUGE))
 
 
 def size_text(change: Change) -> str:

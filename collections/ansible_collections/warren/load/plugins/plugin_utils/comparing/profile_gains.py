@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 import statistics
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.pprof.flame import runs_flame_graph
@@ -27,7 +27,7 @@ from .profile_shares import Part, Share, Shares, rates
 from .profile_usage import ALLOCATIONS, CPU, Usage, read_usage
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Sequence
+    from collections.abc import Callable, Collection, Iterator, Sequence
     from pathlib import Path
 
     from .profile_owners import Owner
@@ -77,8 +77,11 @@ class _Candidate(t.NamedTuple):
     replaced: float  # usage rate of the top-level Warren functions that exist only in the base
 
 
-def profile_gains(base: Sequence[Path], new: Sequence[Path]) -> Gains:
-    """Compare the profiles in two sets of run folders. Each unusable profile is reported in a note."""
+def profile_gains(base: Sequence[Path], new: Sequence[Path], risen: Collection[str] = ()) -> Gains:
+    """Compare the profiles in two sets of run folders. Each unusable profile is reported in a note.
+
+    ``risen`` has the kinds of profile in which calls are known to cost more, from runs that were made side by side.
+    """
     notes: list[str] = []
     old, now = _read(base, "base", notes), _read(new, "new", notes)
     seen = [functions(usage for runs in side.values() for usage in runs) for side in (old, now)]
@@ -92,6 +95,8 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path]) -> Gains:
             pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, shares)
             candidates += _candidates(subject, shares, seen[1], notes)
     gains = [gain for each in candidates if (gain := _gain(each, ALPHA / len(candidates)))]
+    for kind in set(risen) - {gain.kind for gain in gains if gain.function}:
+        gains += _likeliest([each for each in candidates if each.subject[0] == kind and each.share.method])
     named: dict[tuple[str, str, str], Gain] = {}
     for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
         if gain.function:
@@ -180,19 +185,33 @@ def _rate(parts: Sequence[Part]) -> float:
     return statistics.fmean(part.amount / part.work for part in parts)
 
 
-def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0) -> Shift:
-    """Run Welch's test on the runs' usage rates, assuming a spread of at least the profiler's sampling error."""
+def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0, *, pooled: bool = False) -> Shift:
+    """Run Welch's test on the runs' usage rates, assuming a spread of at least the profiler's sampling error.
+
+    With ``pooled``, assume only that error. The machine's changes between rounds affect both sides alike.
+    """
     parts = [*share.base, *share.new]
     sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
     base, new = ([part.amount / work(part) for part in side] for side in (share.base, share.new))
-    return welch([value + offset for value in base], new, sampling)
+    shift = welch([value + offset for value in base], new, sampling)
+    return shift._replace(error=sampling * math.sqrt(1 / len(base) + 1 / len(new))) if pooled else shift
 
 
-def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
+def _likeliest(candidates: Sequence[_Candidate]) -> list[Gain]:
+    """Return the largest gain that sampling alone does not explain, if there is one.
+
+    The calls are known to cost more, so this only ranks the functions, and needs no correction for their number.
+    """
+    gains = [gain for each in candidates if (gain := _gain(each, 2 * ALPHA, pooled=True)) and gain.function]
+    largest = sorted(gains, key=lambda gain: -gain.share)[:1]
+    return [replace(gain, sentence=f"Most likely, {gain.sentence}") for gain in largest]
+
+
+def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain | None:
     (kind, process), share, total, replaced = candidate
     base, new = _rate(share.base) + replaced, _rate(share.new)
     work = statistics.fmean(part.work for part in (*share.base, *share.new))
-    shift = _shift(share, lambda part: part.work, replaced)
+    shift = _shift(share, lambda part: part.work, replaced, pooled=pooled)
     if shift.estimate < max(LEAST_RISE * base, LEAST_SHARE * total / work) or shift.p > alpha:
         return None
     if not share.method:

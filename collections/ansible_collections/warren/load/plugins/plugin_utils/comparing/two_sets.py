@@ -19,6 +19,7 @@ from .changes import FASTER, FEWEST, MOST, NO_CHANGE, SLOWER, UNKNOWN, Change, h
 from .conditions import edited
 from .gate import Gate, bound_text, decide, fails, percent_text, size_text
 from .profile_gains import Gains, profile_gains
+from .profile_usage import ALLOCATIONS, CPU
 from .set_report import GATE, SetReport, programs, remarks, set_report, unlike
 
 if t.TYPE_CHECKING:
@@ -37,17 +38,31 @@ APART = (
     "The two sides ran at different times, so a busier machine can look like a slower program. ab.yml alternates the "
     "runs to avoid this."
 )
+PAIRED = (
+    "Each change comes from the rounds in which both programs answered alternate calls. CPU per call leaves out the "
+    "background work, which is given in percent of a core."
+)
 NO_GAIN = "No function gained more CPU or allocations than chance explains."
+# The kind of profile that explains an increase of each measure.
+_PROFILES = {"api-latency-p50": CPU, "cpu-per-call": CPU, "allocated-per-call": ALLOCATIONS}
 _SPEED_UNITS = ("ms", "s", "1/s", "1/min")
 
 
 def report(
-    base: RunSet, new: RunSet, threshold: float, *, error: str = "", same_settings: bool = False, series: str = ""
+    base: RunSet,
+    new: RunSet,
+    threshold: float,
+    *,
+    error: str = "",
+    same_settings: bool = False,
+    series: str = "",
+    method: str = "",
 ) -> SetReport:
     """Return the report that compares two sets of runs.
 
     ``same_settings`` says that one command made all runs, so only the tested programs can explain a difference in their
-    conditions. ``series`` is the id of the series that can be resumed to add runs.
+    conditions. ``series`` is the id of the series that can be resumed to add runs. ``method`` is a phrase that says how
+    that series ran the programs, and why.
     """
     documents = [*base.documents, *new.documents]
     differing = unlike(documents)
@@ -59,15 +74,19 @@ def report(
         error = "These runs had different test conditions, so their values cannot be compared."
     error = error or (edited(documents) if same_settings else "")
     gate = decide(base, new, threshold, error)
-    notes = [*differing, *remarks(sides), *([] if same_settings or _overlap_in_time(base, new) else [APART])]
+    paired = any(change.paired for change in gate.changes)
+    notes = [*([f"The programs ran {method}."] if method else []), *[PAIRED] * paired, *differing, *remarks(sides)]
+    notes += [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
     hollow = any("hollow" in (one["run"].get("marks") or ()) for one in documents)
     searches = [tree_at(one["measurements"], "capacity") for one in documents]
     notes += [HOLLOW] * hollow + [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
     sections = [_measurements(gate.changes, threshold)] if gate.changes else []
     data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
+    data |= {"method": method} if method else {}
     pages: dict[str, str] = {}
     if any(document["run"].get("profiling") for document in documents):
-        gains = profile_gains(base.folders, new.folders)
+        worse = [one.measure.id for one in gate.changes if one.paired and one.verdict == SLOWER]
+        gains = profile_gains(base.folders, new.folders, [_PROFILES[name] for name in worse if name in _PROFILES])
         pages = gains.pages
         sections += [_functions(gains)] if gains.gains or pages else []
         data["functions"] = [{"function": gain.function, "kind": gain.kind} for gain in gains.gains]
