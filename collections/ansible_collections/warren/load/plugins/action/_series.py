@@ -33,11 +33,20 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.screen import s
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, whole, write
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
-from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request, supervisor
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, request, rounds, supervisor
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
-from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress
+from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, Start
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
-from ansible_collections.warren.load.plugins.plugin_utils.series.record import MOST_RUNS, RUNS, SIDES, Series
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
+    FEWEST_ROUNDS,
+    MOST_ROUNDS,
+    MOST_RUNS,
+    RUNS,
+    SEQUENTIAL,
+    SIDE_BY_SIDE,
+    SIDES,
+    Series,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
@@ -74,10 +83,18 @@ class ActionModule(ControllerAction):
         series = _series(kind, cluster, runs, identity)
         display = SeriesDisplay(kind)
         scenario = text_at(variables, "warren_load_scenario_file")
-        display.say(_plan(series, scenario or cluster["scenario_file"] or playbook))
         managers = public_variables(self._templar, self._loader, task_vars).given("managers")
         if limit := request.same_managers(programs.values(), managers, Path(cluster["programs_dir"])):
             variables |= limit
+        paired = method.Choice({})
+        if kind == "ab" and (series.method == SIDE_BY_SIDE or not cluster["resume"]):
+            paired = method.choose(playbook, variables, task_vars, self._templar, self._loader)
+            sources = [program.source for program in programs.values()]
+            _set_method(series, paired.obstacle or rounds.obstacle(cluster, sources, arguments))
+        display.say(_plan(series, scenario or cluster["scenario_file"] or playbook))
+        if series.method == SEQUENTIAL:
+            display.say(_method_text(series))
+        if limit:
             display.say("both programs get 1 manager, because one of them cannot have more")
         if self._task.check_mode:
             return {"changed": False, "green": True}
@@ -89,25 +106,28 @@ class ActionModule(ControllerAction):
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
         with _locked(series, display) as lock, contextlib.closing(display):
 
-            def start(name: str, own: dict[str, object], log: Path, on_output: t.Callable[[str], None]) -> int:
-                given = [*arguments, f"--extra-vars={json.dumps(variables | own)}"]
-                job = supervisor.Job(
+            def job(name: str, own: dict[str, object], log: Path) -> supervisor.Job:
+                return supervisor.Job(
                     playbook=name,
-                    arguments=given,
+                    arguments=[*arguments, f"--extra-vars={json.dumps(variables | own)}"],
                     log=str(log),
                     own_cluster=kind == "ab" or disposable,
                     collections=constants.COLLECTIONS_PATHS,
                 )
-                return launch.run(job, on_output, [lock])
 
-            def play(own: dict[str, object], log: Path, progress: Progress) -> int:
-                return start(playbook, own, log, functools.partial(display.on_output, progress))
+            def play(starts: list[Start], progress: Progress) -> list[int]:
+                on_output = functools.partial(display.on_output, progress)
+                if series.method != SIDE_BY_SIDE:
+                    return [launch.run(job(playbook, one.variables, one.log), on_output, [lock]) for one in starts]
+                binaries = {side: one.on_this_machine(Path(cluster["programs_dir"])) for side, one in programs.items()}
+                maker = rounds.Rounds(series.folder.name, cluster, paired.variables, binaries, job)
+                return launch.run_together(maker.jobs(starts, progress.number), on_output, [lock])
 
             # Remove nodes that a killed run started for itself, because the next run would otherwise reuse them.
             if {node.get("labels", {}).get("run") for node in running} == {"yes"}:
                 display.say("removing the nodes that a killed run left")
                 base = programs["base"].variables() if programs else {}
-                start(supervisor.CLEANUP, base, series.folder / "cleanup.log", lambda _line: None)
+                launch.run(job(supervisor.CLEANUP, base, series.folder / "cleanup.log"), lambda _line: None, [lock])
             stopped = Driver(series, programs, play, display.say).run()
         with whole(series.folder):
             return _publish(series, _build_report(series, threshold, stopped))
@@ -128,12 +148,32 @@ def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, 
     return series
 
 
+def _set_method(series: Series, obstacle: str) -> None:
+    """Record how a comparison runs. ``obstacle`` says why it cannot run side by side. Raises ResultsError."""
+    if obstacle and series.method == SIDE_BY_SIDE:
+        raise ResultsError(
+            f"Cannot resume {series.folder.name} side by side, because {obstacle}: change that, or run without -e "
+            "resume."
+        )
+    series.method = SEQUENTIAL if obstacle else SIDE_BY_SIDE
+    series.reason = obstacle or "both clusters fit on this machine"
+
+
+def _method_text(series: Series) -> str:
+    how = "side by side" if series.method == SIDE_BY_SIDE else "one after the other"
+    return f"{how}, because {series.reason}" if series.method else ""
+
+
 def _plan(series: Series, load: str) -> str:
     runs = many(series.runs, "run")
-    if series.kind == "ab":
+    if series.method == SIDE_BY_SIDE:
+        fitting = f"as many rounds as fit in 5 minutes ({FEWEST_ROUNDS} to {MOST_ROUNDS})"
+        runs = f"both programs side by side, {many(series.runs, 'round') if series.given_runs else fitting}"
+    elif series.kind == "ab":
         runs = runs if series.given_runs else f"as many runs as fit in 20 minutes ({RUNS} to {MOST_RUNS})"
         runs += " of each program, in random order"
-    done = f", {len(series.attempts)} done" if series.attempts else ""
+    made = len(series.attempts) // (2 if series.method == SIDE_BY_SIDE else 1)
+    done = f", {made} done" if made else ""
     return f"{load.removeprefix('warren.load.')}: {runs}{done}"
 
 
@@ -163,7 +203,9 @@ def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
     base, new = (
         with_broken(series.results(side), [one for one in failed if one.parent.name == side]) for side in SIDES["ab"]
     )
-    return two_sets.report(base, new, threshold, error=stopped, same_settings=True, series=series.folder.name)
+    return two_sets.report(
+        base, new, threshold, error=stopped, same_settings=True, series=series.folder.name, method=_method_text(series)
+    )
 
 
 def _publish(series: Series, report: SetReport) -> dict[str, object]:

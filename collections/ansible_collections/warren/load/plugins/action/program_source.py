@@ -8,15 +8,10 @@ from __future__ import annotations
 
 import typing as t
 from pathlib import Path
-from urllib.request import getproxies_environment
-
-from ansible.module_utils.urls import open_url
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import SourceError, find
-
-PATIENCE = 60  # timeout of a download request, in seconds
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import SourceError, find, open_release
 
 
 class ActionModule(ControllerAction):
@@ -24,14 +19,12 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """Find the programs on the controller, or download them."""
-        # Without proxy variables, Python asks macOS for its proxies, and that crashes a forked Ansible worker.
-        use_proxy = bool(getproxies_environment())
         try:
             files = find(
                 options["source"],
                 options["sha256"],
                 Path(options["dest"]),
-                lambda url: open_url(url, timeout=PATIENCE, follow_redirects="safe", use_proxy=use_proxy),
+                open_release,
                 self._task.check_mode,
             )
         except SourceError as error:

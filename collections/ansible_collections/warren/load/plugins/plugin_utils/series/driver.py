@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.wording import
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, prepare, runs_in
 
-from .record import Attempt, Series
+from .record import SIDE_BY_SIDE, Attempt, Series
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping
@@ -31,9 +31,9 @@ IN_A_ROW = 3
 
 
 class Progress(t.NamedTuple):
-    """The progress of a series, which is at run ``number`` of ``total``.
+    """The progress of a series, which is at run or round ``number`` of ``total``.
 
-    ``begun`` is that run's monotonic start time, and ``each`` is the mean seconds per run.
+    ``begun`` is its monotonic start time, and ``each`` is the mean seconds of the earlier ones.
     """
 
     number: int
@@ -41,9 +41,10 @@ class Progress(t.NamedTuple):
     side: str
     begun: float
     each: float | None
+    unit: str = "run"
 
     def name(self) -> str:
-        return f"run {self.number} of {self.total}" + (f" ({self.side})" if self.side else "")
+        return f"{self.unit} {self.number} of {self.total}" + (f" ({self.side})" if self.side else "")
 
     def left(self) -> str:
         """Format the remaining time, such as ``12:30 left``. Empty during the first run."""
@@ -53,60 +54,94 @@ class Progress(t.NamedTuple):
         return f"{clock(seconds)} left"
 
 
+class Start(t.NamedTuple):
+    """A run to start: the side that it tests, its extra variables, and its log file."""
+
+    side: str
+    variables: dict[str, object]
+    log: Path
+
+
 @dataclasses.dataclass
 class Driver:
-    """Executes a series. ``play`` runs the load test with extra variables and a log file, and returns the exit code."""
+    """Executes a series. ``play`` starts one run, or both runs of a round, and returns their exit codes."""
 
     series: Series
     programs: Mapping[str, Program]
-    play: Callable[[dict[str, object], Path, Progress], int]
+    play: Callable[[list[Start], Progress], list[int]]
     say: Callable[[str], None]
 
     def run(self) -> str:
         """Execute the runs, without retries. Return the reason if the series stopped early, else ""."""
         series = self.series
         failed = dict.fromkeys(series.order(), 0)
-        while progress := _next_run(series):
-            side = progress.side
-            program = self.programs.get(side)
-            if program and program.identity() != series.identity[program.option]:
-                return (
-                    f"{program.option} changed during the comparison: restore the build that the comparison started "
-                    "with, and resume."
-                )
-            attempt, ended = self._run_once(progress)
-            series.attempts.append(attempt)
+        while progress := _progress(series):
+            starts = self._next_starts()
+            for program in (self.programs[one.side] for one in starts if one.side in self.programs):
+                if program.identity() != series.identity[program.option]:
+                    return (
+                        f"{program.option} changed during the comparison: restore the build that the comparison "
+                        "started with, and resume."
+                    )
+            ended = self._execute(starts, progress)
+            series.attempts += [attempt for attempt, _text in ended]
             series.save()
-            coming = _next_run(series)
-            name = progress._replace(total=len(series.order())).name()
-            self.say(", ".join(filter(None, (f"{name}: {ended}", coming and coming.left()))))
-            failed[side] = failed[side] + 1 if attempt.error else 0
-            worked = any(one.side == side and not one.error for one in series.attempts)
-            if failed[side] >= IN_A_ROW - (not worked):
-                runs = f"{side} runs".strip()
-                return f"Stopped because {failed[side]} {runs} in a row ended with an error: {attempt.error}"
+            self._announce(progress, ended)
+            for attempt, _text in ended:
+                side = attempt.side
+                failed[side] = failed[side] + 1 if attempt.error else 0
+                worked = any(one.side == side and not one.error for one in series.attempts)
+                if failed[side] >= IN_A_ROW - (not worked):
+                    runs = f"{side} runs".strip()
+                    return f"Stopped because {failed[side]} {runs} in a row ended with an error: {attempt.error}"
         return ""
 
-    def _run_once(self, progress: Progress) -> tuple[Attempt, str]:
-        side, folder = progress.side, self.series.folder / progress.side
-        log = self.series.folder / "logs" / (f"{progress.number:02d}-{side}".rstrip("-") + ".log")
-        prepare(log.parent)
-        variables: dict[str, object] = {
-            "warren_load_results_dir": str(folder),
-            "warren_load_seed": self.series.next_seed(),
-        }
-        variables |= self.programs[side].variables() if side in self.programs else {}
-        before = runs_in(folder)
-        code = self.play(variables | {"load_series": True}, log, progress)
-        seconds = time.monotonic() - progress.begun
-        run = next((name for name in runs_in(folder) if name not in before), "")
-        verdict, error = _outcome(folder, run, code, folder / "junit.xml")
-        return Attempt(side, run, error, round(seconds, 1)), f"error: {error} See {shown(log)}" if error else verdict
+    def _next_starts(self) -> list[Start]:
+        series, made, starts = self.series, len(self.series.attempts), []
+        for number, side in enumerate(series.order()[made : made + _at_once(series)], made + 1):
+            variables: dict[str, object] = {
+                "warren_load_results_dir": str(series.folder / side),
+                "warren_load_seed": series.next_seed(),
+                "load_series": True,
+            }
+            variables |= self.programs[side].variables() if side in self.programs else {}
+            log = series.folder / "logs" / (f"{number:02d}-{side}".rstrip("-") + ".log")
+            starts.append(Start(side, variables, log))
+        return starts
+
+    def _execute(self, starts: list[Start], progress: Progress) -> list[tuple[Attempt, str]]:
+        """Execute runs at the same time. Return the attempt of each, with a text on how it ended."""
+        prepare(self.series.folder / "logs")
+        before = {one.side: runs_in(self.series.folder / one.side) for one in starts}
+        codes = self.play(starts, progress)
+        seconds = round((time.monotonic() - progress.begun) / len(starts), 1)
+        ended = []
+        for (side, _variables, log), code in zip(starts, codes, strict=True):
+            folder = self.series.folder / side
+            run = next((name for name in runs_in(folder) if name not in before[side]), "")
+            verdict, error = _outcome(folder, run, code, folder / "junit.xml")
+            ended.append((Attempt(side, run, error, seconds), f"error: {error} See {shown(log)}" if error else verdict))
+        return ended
+
+    def _announce(self, progress: Progress, ended: list[tuple[Attempt, str]]) -> None:
+        name = progress._replace(total=len(self.series.order()) // len(ended)).name()
+        texts = sorted(f"{attempt.side} {text}" if len(ended) > 1 else text for attempt, text in ended)
+        coming = _progress(self.series)
+        self.say(", ".join(filter(None, (f"{name}: {', '.join(texts)}", coming and coming.left()))))
 
 
-def _next_run(series: Series) -> Progress | None:
-    order, made = series.order(), len(series.attempts)
-    return Progress(made + 1, len(order), order[made], time.monotonic(), series.each) if made < len(order) else None
+def _at_once(series: Series) -> int:
+    return 2 if series.method == SIDE_BY_SIDE else 1
+
+
+def _progress(series: Series) -> Progress | None:
+    """Return the progress at the start of the next run or round, or None if the series is complete."""
+    order, made, each = series.order(), len(series.attempts), series.each
+    if made >= len(order):
+        return None
+    if series.method == SIDE_BY_SIDE:
+        return Progress(made // 2 + 1, len(order) // 2, "", time.monotonic(), each and 2 * each, "round")
+    return Progress(made + 1, len(order), order[made], time.monotonic(), each)
 
 
 def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:

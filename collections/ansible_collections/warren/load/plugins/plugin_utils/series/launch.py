@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start one playbook of a series with the options of this ansible-playbook. PRIVATE to the collection."""
+"""Start the playbooks of a series with the options of this ansible-playbook. PRIVATE to the collection."""
 
 from __future__ import annotations
 
+import contextlib
 import json
 import os
 import select
@@ -73,6 +74,30 @@ def run(job: supervisor.Job, on_output: Callable[[str], None], held: Sequence[in
     ``on_output`` is called with each line of output, and with "" after each idle second. If it raises, the supervisor
     stops the run and cleans up in the background. The supervisor keeps the descriptors in ``held`` open until it exits.
     """
+    return run_together([job], on_output, held)[0]
+
+
+def run_together(jobs: Sequence[supervisor.Job], on_output: Callable[[str], None], held: Sequence[int]) -> list[int]:
+    """Run several jobs at the same time, each as run() does, and return their exit codes."""
+    with contextlib.ExitStack() as stack:
+        processes = [_start(job, held, stack) for job in jobs]
+        unfinished = {t.cast("t.IO[bytes]", process.stdout).fileno(): b"" for process in processes}
+        while unfinished:
+            ready = select.select(list(unfinished), [], [], 1)[0]
+            if not ready:
+                on_output("")
+            for output in ready:
+                if not (chunk := os.read(output, 65536)):
+                    del unfinished[output]
+                    continue
+                *lines, unfinished[output] = (unfinished[output] + chunk).split(b"\n")
+                for line in lines:
+                    on_output(line.decode("utf-8", "replace"))
+        return [process.wait() for process in processes]
+
+
+def _start(job: supervisor.Job, held: Sequence[int], stack: contextlib.ExitStack) -> subprocess.Popen[bytes]:
+    """Start a supervisor, which stops its job when ``stack`` is closed."""
     collections = [str(Path(COLLECTION).parents[2]), *job["collections"]]
     process = subprocess.Popen(  # pylint: disable=consider-using-with
         [sys.executable, "-P", supervisor.__file__],
@@ -83,16 +108,8 @@ def run(job: supervisor.Job, on_output: Callable[[str], None], held: Sequence[in
         pass_fds=held,
         start_new_session=True,
     )
-    with t.cast("t.IO[bytes]", process.stdin) as lease, t.cast("t.IO[bytes]", process.stdout) as output:
-        lease.write(json.dumps(job).encode() + b"\n")
-        lease.flush()
-        rest = b""
-        while True:
-            if select.select([output], [], [], 1)[0]:
-                if not (chunk := os.read(output.fileno(), 65536)):
-                    return process.wait()
-                *lines, rest = (rest + chunk).split(b"\n")
-                for line in lines:
-                    on_output(line.decode("utf-8", "replace"))
-            else:
-                on_output("")
+    lease = stack.enter_context(t.cast("t.IO[bytes]", process.stdin))
+    stack.enter_context(t.cast("t.IO[bytes]", process.stdout))
+    lease.write(json.dumps(job).encode() + b"\n")
+    lease.flush()
+    return process

@@ -30,11 +30,16 @@ SIDES = {"ab": ("base", "new"), "repeat": ("",)}
 SEEDS = 10**9  # warren_load_seed must be below this
 RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml adds runs, up to MOST_RUNS per side, within BUDGET seconds
+FEWEST_ROUNDS, MOST_ROUNDS, ROUNDS_BUDGET = 4, 8, 4.5 * 60  # the same for a side-by-side comparison
+SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 
 @dataclasses.dataclass(frozen=True)
 class Attempt:
-    """A run that has ended. ``run`` is its id if it has results, and ``error`` says why it has no verdict."""
+    """A run that has ended. ``run`` is its id if it has results, and ``error`` says why it has no verdict.
+
+    The two runs of a round each count for half of the round's ``seconds``.
+    """
 
     side: str
     run: str
@@ -48,6 +53,8 @@ class Series:
 
     ``given_runs`` is the number of runs that the user asked for, or None for the default.
     ``identity`` describes the series' inputs. The series can be resumed only if they are unchanged.
+    ``method`` is how an A/B comparison runs its programs, and ``reason`` is a clause that says why. Both are empty in a
+    series of an earlier release, which is sequential.
     """
 
     folder: Path
@@ -56,6 +63,8 @@ class Series:
     seed: int
     identity: dict[str, object]
     attempts: list[Attempt] = dataclasses.field(default_factory=list)
+    method: str = ""
+    reason: str = ""
 
     @classmethod
     def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, object]) -> Series:
@@ -84,7 +93,8 @@ class Series:
                 )
             attempts = [Attempt(**one) for one in saved["attempts"]]
             numbers = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
-            return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts)
+            method = str(saved.get("method", "")), str(saved.get("reason", ""))
+            return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts, *method)
 
     def save(self) -> None:
         """Write the record, and point ``latest-KIND`` at the folder."""
@@ -102,17 +112,19 @@ class Series:
     @property
     def runs(self) -> int:
         """The number of runs per side. The default depends only on how long runs take, never on their results."""
+        rounds = self.method == SIDE_BY_SIDE
+        least, most, budget = (FEWEST_ROUNDS, MOST_ROUNDS, ROUNDS_BUDGET) if rounds else (RUNS, MOST_RUNS, BUDGET)
         if self.given_runs or self.kind != "ab" or not self.each:
-            return self.given_runs or RUNS
+            return self.given_runs or least
         made = len(self.attempts)
-        fit = made + max(0, int((BUDGET - sum(one.seconds for one in self.attempts)) / self.each))
-        return max(RUNS, min(MOST_RUNS, fit // 2), (made + 1) // 2)
+        fit = made + max(0, int((budget - sum(one.seconds for one in self.attempts)) / self.each))
+        return max(least, min(most, fit // 2), (made + 1) // 2)
 
     def order(self) -> list[str]:
         """Return the side, such as base or new, that each run tests.
 
         The order is in blocks of ABBA or BAAB, which cancel a steady drift of the host's speed. Adding runs does not
-        change the order of the earlier ones.
+        change the order of the earlier ones. Side by side, each pair is a round, whose first run sends the first call.
         """
         sides = SIDES[self.kind]
         chance = random.Random(self.seed)

@@ -7,12 +7,12 @@
 from __future__ import annotations
 
 import dataclasses
-import io
 import os
 import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.node import programs as binaries
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FEWEST
@@ -48,13 +48,22 @@ class Program:
             raise ResultsError(f"{self.option} is missing: give -e base_binary=PATH -e new_binary=PATH.")
         if self.source == SIMULATOR:
             return SIMULATOR
+        return ",".join(file["sha256"] for file in self._find(Path(os.devnull), only_look=True).values())
+
+    def on_this_machine(self, downloads: Path) -> str:
+        """Return the value of warren_load_binary for a run that cannot download anything. Raises ResultsError."""
+        if self.source == SIMULATOR:
+            return SIMULATOR
+        files, own = self._find(downloads, only_look=False), binaries.own_architecture()
+        if file := files.get(own) or files.get(binaries.ANY):
+            return file["path"]
+        raise ResultsError(f"{self.option} has no program for this machine: give one that was built for linux/{own}.")
+
+    def _find(self, downloads: Path, *, only_look: bool) -> dict[str, dict[str, str]]:
         try:
-            found = program_sources.find(
-                self.source, self.sha256, Path(os.devnull), lambda _url: io.BytesIO(), only_look=True
-            )
+            return program_sources.find(self.source, self.sha256, downloads, program_sources.open_release, only_look)
         except (program_sources.SourceError, OSError) as error:
             raise ResultsError(str(error).replace("warren_load_binary", self.option)) from error
-        return ",".join(file["sha256"] for file in found.values())
 
 
 def same_managers(programs: Iterable[Program], typed: object, downloads: Path) -> dict[str, int]:

@@ -6,6 +6,7 @@
 
 PRIVATE to the collection. It reads a job as one line of JSON, and copies the playbook's output to the job's log and to
 stdout. EOF on stdin means that the controller has died: the playbook is then killed, and cleanup.yml runs.
+A job in namespaces of its own needs no cleanup.yml, only the removal of its folder.
 It imports nothing from the collection.
 """
 
@@ -16,14 +17,17 @@ import json
 import os
 import re
 import select
+import shutil
 import signal
 import subprocess
 import sys
+import time
 import typing as t
 
 CLEANUP = "warren.load.cleanup"
 _NORMAL_EXIT_CODES = (0, 2)  # exit codes of a load test that reached its own cleanup
 _POLL_SECONDS = 0.2
+_KILL_SECONDS = 5.0  # the longest wait for the processes of a killed job to end
 _PLAN = re.compile(r"Plan of run ([\w-]+)")
 
 
@@ -35,10 +39,20 @@ class Job(t.TypedDict):
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
+    enter: t.NotRequired[list[str]]  # a command that runs the playbook in new namespaces, which end with it
+    folder: t.NotRequired[str]  # with ``enter``: the folder that holds all of the job's state
 
 
 def main() -> int:
     job: Job = json.loads(sys.stdin.readline())
+    try:
+        return _supervise(job)
+    finally:
+        if "folder" in job:
+            shutil.rmtree(job["folder"], ignore_errors=True)
+
+
+def _supervise(job: Job) -> int:
     run_id = ""  # parsed from the plan in the output, which the run prints before it creates anything
     with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
 
@@ -51,7 +65,7 @@ def main() -> int:
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
         code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
-        if code not in _NORMAL_EXIT_CODES and (run_id or job["own_cluster"]):
+        if code not in _NORMAL_EXIT_CODES and "enter" not in job and (run_id or job["own_cluster"]):
             _play(CLEANUP, job | {"arguments": [*job["arguments"], f"-eload_only_run={run_id}"]}, relay, lambda: False)
     return code
 
@@ -61,7 +75,7 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Do not use ansible-runner: it always writes the environment and the arguments to a file, secrets included.
     with subprocess.Popen(
-        [sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
+        [*job.get("enter", ()), sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -84,7 +98,18 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
                 break
         if partial:
             relay(partial.decode("utf-8", "replace"))
+    if "enter" in job:
+        _await_end(process.pid)
     return process.returncode if process.returncode >= 0 else 128 - process.returncode
+
+
+def _await_end(group: int) -> None:
+    """Wait until a process group is empty. The first process of a pid namespace ends only after all the others."""
+    end = time.monotonic() + _KILL_SECONDS
+    with contextlib.suppress(ProcessLookupError):
+        while time.monotonic() < end:
+            os.killpg(group, 0)
+            time.sleep(_POLL_SECONDS / 10)
 
 
 if __name__ == "__main__":

@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Start the two runs of a round, each in network, mount and pid namespaces of its own. PRIVATE to the collection.
+
+Warren has fixed ports and a fixed socket in /run, so two clusters cannot share a network or that folder. The kernel
+removes the namespaces and kills their processes when the run's playbook ends, however it ends.
+"""
+
+from __future__ import annotations
+
+import dataclasses
+import json
+import os
+import re
+import sys
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.node import commands, state_folder
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+
+from . import supervisor
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Mapping
+
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+    from .driver import Start
+
+PLAYBOOK = "warren.load._side"
+ENTER = [
+    # Other programs disturb the comparison less at this priority. Without the right to it, nice warns and goes on.
+    *("nice", "-n", "-15"),
+    *("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
+    # The shell stays as pid 1, to reap the processes whose parents have ended.
+    *("sh", "-c", 'ip link set lo up && mount -t tmpfs -o mode=755 tmpfs /run && "$@"; exit $?', "sh"),
+    # Temporary files vanish with the private /run, even if the run is killed.
+    *("env", "TMPDIR=/run", "ANSIBLE_LOCAL_TEMP=/run/local", "ANSIBLE_REMOTE_TEMP=/run/remote"),
+    # Turn the junit callback off, so that the run writes its own junit.xml. Ansible refuses an empty list here.
+    "ANSIBLE_CALLBACKS_ENABLED=warren.load.quiet",
+]
+_HIDDEN = re.compile(r"(?:^|[=@\s\"'])(?:/var)?/run/")
+_PATIENCE = 30.0  # seconds for trying out the namespaces
+
+
+def obstacle(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]) -> str:
+    """Return a clause that says why this machine cannot run a round, or "" if it can.
+
+    ``sources`` are the programs, and ``arguments`` is the command line that the runs inherit.
+    """
+    if sys.platform != "linux" or not state_folder.is_root():
+        return "network namespaces need root on Linux"
+    if error := commands.run([*ENTER, "true"], _PATIENCE)[1]:
+        return f"this machine cannot create namespaces ({error})"
+    paths = [cluster["state_dir"], cluster["results_dir"], sys.executable, COLLECTION, os.curdir, *sources]
+    if any(_HIDDEN.search(text) for text in (*map(os.path.realpath, paths), *arguments)):
+        return "the runs need a file in /run, which their namespaces would hide"
+    return ""
+
+
+@dataclasses.dataclass(frozen=True)
+class Rounds:
+    """Makes the jobs of a series' rounds.
+
+    ``variables`` are those of every run, and ``binaries`` has each side's program on this machine. ``job`` returns the
+    job for a playbook, its variables and its log file.
+    """
+
+    series: str
+    cluster: Settings
+    variables: Mapping[str, object]
+    binaries: Mapping[str, str]
+    job: Callable[[str, dict[str, object], Path], supervisor.Job]
+
+    def jobs(self, starts: list[Start], number: int) -> list[supervisor.Job]:
+        """Create the folders of round ``number``, and return the jobs that use and remove them. Raises ResultsError."""
+        folders = [f"{self.cluster['state_dir']}/{self.series}-{start.side}" for start in starts]
+        jobs = []
+        for start, own, other in zip(starts, folders, reversed(folders), strict=True):
+            turns = {"round": f"{self.series}/{number}", "seed": start.variables["warren_load_seed"]}
+            turns |= {"first": start is starts[0], "own": own, "other": other}
+            variables = {**self.variables, **start.variables, "load_turns": turns, "warren_load_state_dir": own}
+            variables |= {"warren_load_binary": self.binaries[start.side], "warren_load_binary_sha256": ""}
+            job = self.job(PLAYBOOK, variables, start.log)
+            job["arguments"].append(f"--inventory={self._prepare(own)}")
+            jobs.append(job | {"enter": ENTER, "folder": own})
+        return jobs
+
+    def _prepare(self, folder: str) -> str:
+        """Create a run's empty folder. Return an inventory that has the sandbox's hosts, even if the user gave none."""
+        cluster, path = self.cluster, f"{folder}/hosts.json"
+        host = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
+        host["warren_load_sandbox"] = True
+        groups = {
+            "managers": {"hosts": {cluster["manager_hosts"][0]: host}},
+            "generators": {"hosts": {cluster["generator"]: {**host, "generator_python": cluster["python"]}}},
+        }
+        try:
+            state_folder.remove(folder)
+            state_folder.make(folder)
+            state_folder.write(path, json.dumps(groups))
+        except state_folder.StateFolderError as error:
+            raise ResultsError(str(error)) from error
+        except OSError as error:
+            raise ResultsError(state_folder.not_written("A round's state", folder, error)) from error
+        return path
