@@ -128,7 +128,9 @@ class ActionModule(ControllerAction):
                 display.say("removing the nodes that a killed run left")
                 base = programs["base"].variables() if programs else {}
                 launch.run(job(supervisor.CLEANUP, base, series.folder / "cleanup.log"), lambda _line: None, [lock])
-            stopped = Driver(series, programs, play, display.say).run()
+            together = series.method == SIDE_BY_SIDE
+            with rounds.sandbox_locked(cluster, series.folder.name) if together else contextlib.nullcontext():
+                stopped = Driver(series, programs, play, display.say).run()
         with whole(series.folder):
             return _publish(series, _build_report(series, threshold, stopped))
 

@@ -64,7 +64,8 @@ class ActionModule(ControllerAction):
         environment = {"program": None, "hosts": [], **options["environment"]}
         options["environment"] = {**environment, "controller": _controller()}
         secrets = known_to(task_vars, self._templar.template)
-        if not self.of_killed and (command := self._command()):
+        # One side of a round cannot be repeated alone, so its command is not recorded.
+        if not (self.of_killed or "load_turns" in task_vars) and (command := self._command()):
             options["run"] = {"command": command, **options["run"]}
         problem = ""
         folder = run_folder(options["results_dir"], run_id(options["run"]))

@@ -24,7 +24,7 @@ attributes:
     support: full
 options:
   kind:
-    description: V(ab) alternates two programs, and V(repeat) runs one.
+    description: V(ab) compares two programs, side by side if possible, and V(repeat) runs one.
     type: str
     choices: [ab, repeat]
     required: true

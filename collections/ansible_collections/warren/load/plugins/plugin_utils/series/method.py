@@ -77,7 +77,7 @@ def _defaults(run: Run) -> dict[str, object]:
     return {
         "create_rate": WRITE_RATE,
         "latency_arrivals": "constant",
-        "profile": True,
+        "profile": not run.settings["simulated"],
         "profile_seconds": math.ceil(options["latency_warm_up"] + options["latency_seconds"]),
         "memory_profile_rate": HEAP_SAMPLE,
     }

@@ -10,6 +10,7 @@ removes the namespaces and kills their processes when the run's playbook ends, h
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
 import os
@@ -19,13 +20,15 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands, state_folder
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import signals_raise
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from . import supervisor
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
+    from collections.abc import Callable, Iterable, Iterator, Mapping
 
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -44,6 +47,7 @@ ENTER = [
     "ANSIBLE_CALLBACKS_ENABLED=warren.load.quiet",
 ]
 _HIDDEN = re.compile(r"(?:^|[=@\s\"'])(?:/var)?/run/")
+_LOCK_EXPIRY = 3600.0  # seconds; only shown, because the lock of a local process lasts as long as that process
 _PATIENCE = 30.0  # seconds for trying out the namespaces
 
 
@@ -60,6 +64,23 @@ def obstacle(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]
     if any(_HIDDEN.search(text) for text in (*map(os.path.realpath, paths), *arguments)):
         return "the runs need a file in /run, which their namespaces would hide"
     return ""
+
+
+@contextlib.contextmanager
+def sandbox_locked(cluster: Settings, series: str) -> Iterator[None]:
+    """Hold the sandbox's lock, so that the rounds and a load test cannot disturb each other. Raises ResultsError."""
+    path, now = cluster["lock_file"], lock.uptime()
+    with signals_raise():
+        try:
+            lock.acquire(path, lock.new_lock(cluster["name"], series, _LOCK_EXPIRY, now, os.getpid()), now)
+        except (lock.Locked, state_folder.StateFolderError) as error:
+            raise ResultsError(str(error)) from error
+        except OSError as error:
+            raise ResultsError(state_folder.not_written("The lock", path, error)) from error
+        try:
+            yield
+        finally:
+            lock.release(path, series, lock.uptime())
 
 
 @dataclasses.dataclass(frozen=True)
