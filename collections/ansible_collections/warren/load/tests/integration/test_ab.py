@@ -11,11 +11,14 @@ import xml.etree.ElementTree as ET
 
 import pytest
 
-from ansible_collections.warren.load.tests.support import stored_runs
+from ansible_collections.warren.load.tests.support import netns, stored_runs
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place
 from ansible_collections.warren.load.tests.support.worlds import free_ports
 
 SAME = {"base_binary": "simulator", "new_binary": "simulator", "runs": 2}
+# A schedule of its own keeps a comparison sequential, even for root.
+SEQUENTIAL = {**SAME, "warren_load_latency_arrivals": "poisson"}
+needs_namespaces = pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and network namespaces")
 
 
 @pytest.fixture
@@ -44,17 +47,50 @@ def strike_in_run(place, play, number, blow):
     assert place.locks() == []
 
 
+@needs_namespaces
+def test_programs_run_side_by_side_and_resume_after_ctrl_c(place):
+    strike_in_run(place, place.start("ab", **SAME), 3, signal.SIGINT)
+    assert list(place.state.glob("ab-*")) == []
+    assert len(read(place, "latest-ab/series.json")["attempts"]) == 2
+
+    play = place.start("ab", **SAME, resume="latest")
+    code = play.wait()
+    place.wait_until_gone()
+    assert (place.locks(), list(place.state.glob("ab-*"))) == ([], [])
+    summary = read(place, "latest-ab/summary.json")
+    assert code == (0 if summary["green"] else 2)
+    assert (summary["method"].partition(",")[0], summary["differences"]) == ("side by side", [])
+    compared = {change["id"] for change in summary["changes"] if len(change["base"]) == len(change["new"]) == 2}
+    assert compared >= {"api-latency-p50", "create-p50", "delete-p50"}
+    for runs in zip(summary["runs"]["base"], summary["runs"]["new"], strict=True):
+        base, new = (
+            read(place, f"latest-ab/{side}/{run}/results.json")["measurements"]["latency"]
+            for side, run in zip(("base", "new"), runs, strict=True)
+        )
+        assert base["turns"]["round"] == new["turns"]["round"]
+        assert base["answers"]["start"] == pytest.approx(new["answers"]["start"], abs=0.5)
+    assert "round 2 of 2" in play.output
+    assert "WARNING" not in play.output
+
+
+@pytest.mark.long
+@needs_namespaces
+def test_a_killed_round_leaves_nothing(place):
+    strike_in_run(place, place.start("ab", **SAME), 1, signal.SIGKILL)
+    assert list(place.state.glob("ab-*")) == []
+
+
 @pytest.mark.long
 def test_a_killed_comparison_cleans_up_and_resumes(place):
-    strike_in_run(place, place.start("ab", **SAME), 2, signal.SIGKILL)
+    strike_in_run(place, place.start("ab", **SEQUENTIAL), 2, signal.SIGKILL)
     (first,) = read(place, "latest-ab/series.json")["attempts"]
     assert "error" in cases(place.results / "junit.xml")["ab runs to its end"]
 
-    other = place.start("ab", **SAME, resume="latest", services=7)
+    other = place.start("ab", **SEQUENTIAL, resume="latest", services=7)
     assert other.wait() == 2
     assert "because warren_load_services changed" in " ".join(other.output.split())
 
-    play = place.start("ab", **SAME, resume="latest")
+    play = place.start("ab", **SEQUENTIAL, resume="latest")
     code = play.wait()
     place.wait_until_gone()
     summary = read(place, "latest-ab/summary.json")
@@ -64,6 +100,7 @@ def test_a_killed_comparison_cleans_up_and_resumes(place):
     assert summary["differences"] == []
     assert summary["changes"][0]["low"] < summary["changes"][0]["high"]
     assert "run 4 of 4" in play.output
+    assert summary["notes"][0].startswith("The programs ran one after the other, because ")
     assert "WARNING" not in play.output
     assert cases(place.results / "latest-ab/junit.xml").items() < cases(place.results / "junit.xml").items()
 

@@ -298,3 +298,15 @@ def test_calls_are_those_answered_and_the_warm_up(tmp_path):
 )
 def test_what_the_compiler_adds_to_a_name_is_dropped(suffix):
     assert stable_name(SCHEDULE + suffix) == SCHEDULE
+
+
+def test_the_likeliest_function_is_named_if_calls_are_known_to_cost_more(runs):
+    def rounds(name, factor):
+        speeds = enumerate((0.6, 1.0, 1.5, 0.8, 1.3))
+        return [runs(f"{name}{at}", {**PROGRAM, READ: factor * speed}, count=1)[0] for at, speed in speeds]
+
+    base, new = rounds("base", 1.0), rounds("new", 1.2)
+    assert named(profile_gains(base, new)) == []
+    (gain,) = profile_gains(base, new, ["CPU"]).gains
+    assert gain.sentence.startswith("Most likely, api.(*Server).ListServices uses ")
+    assert named(profile_gains(base, base, ["CPU"])) == []

@@ -11,7 +11,7 @@ import pytest
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, request
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver
-from ansible_collections.warren.load.plugins.plugin_utils.series.record import Attempt, Series
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import SIDE_BY_SIDE, Attempt, Series
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 from ansible_collections.warren.load.tests.support import stored_runs
 
@@ -28,18 +28,23 @@ class Bench:
         identity = {program.option: program.identity() for program in self.programs.values()}
         self.series = Series.new(home, "ab", runs, 7, identity)
         self.failing, self.interrupt, self.given, self.said = failing, interrupt, [], []
+        self.batches = []
 
-    def play(self, variables, _log, progress):
+    def play(self, starts, progress):
         if progress.number == self.interrupt:
             self.interrupt = 0
             raise KeyboardInterrupt
+        self.batches.append([one.side for one in starts])
+        return [self.run_one(one.side, one.variables, int(one.log.name[:2])) for one in starts]
+
+    def run_one(self, side, variables, number):
         self.given.append(variables)
-        folder = self.series.folder / progress.side
-        if progress.number in self.failing or progress.side in self.failing:
+        folder = self.series.folder / side
+        if number in self.failing or side in self.failing:
             folder.mkdir(exist_ok=True)
             (folder / "junit.xml").write_text('<testcase><error type="refused" message="Port in use."/></testcase>')
             return 2
-        stored_runs.store(folder, stored_runs.run(progress.number))
+        stored_runs.store(folder, stored_runs.run(number))
         return 0
 
     def run(self):
@@ -63,6 +68,29 @@ def test_the_default_fits_20_minutes_within_limits(tmp_path, seconds, runs):
     while len(series.attempts) < len(order := series.order()):
         series.attempts.append(Attempt(order[len(series.attempts)], "run", "", seconds))
     assert len(series.attempts) == 2 * runs
+
+
+@pytest.mark.parametrize(("seconds", "rounds"), [(10, 8), (52, 5), (60, 4), (600, 4)])
+def test_the_default_rounds_fit_5_minutes_within_limits(tmp_path, seconds, rounds):
+    series = Series.new(tmp_path, "ab", None, 1, {})
+    series.method = SIDE_BY_SIDE
+    while len(series.attempts) < len(order := series.order()):
+        series.attempts += [Attempt(side, "run", "", seconds / 2) for side in order[len(series.attempts) :][:2]]
+    assert len(series.attempts) == 2 * rounds
+
+
+def test_rounds_swap_sides_and_resume_after_the_last_whole_one(tmp_path):
+    bench = Bench(tmp_path, runs=4, failing=[3], interrupt=3)
+    bench.series.method = SIDE_BY_SIDE
+    with pytest.raises(KeyboardInterrupt):
+        bench.run()
+    bench.series = Series.find(tmp_path, "ab", "latest")
+    assert bench.run() == ""
+    assert all(sorted(batch) == ["base", "new"] for batch in bench.batches)
+    assert [bench.batches[0], bench.batches[2]] == [bench.batches[1][::-1], bench.batches[3][::-1]]
+    assert [one["warren_load_seed"] for one in bench.given] == [7, 7, 8, 8, 9, 9, 10, 10]
+    assert "error: Port in use." in bench.said[1]
+    assert bench.said[-1] == "round 4 of 4: base pass, new pass"
 
 
 def test_each_run_gets_its_program_and_each_pair_a_seed(tmp_path):

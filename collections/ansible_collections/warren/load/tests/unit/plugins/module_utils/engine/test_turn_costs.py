@@ -1,0 +1,45 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.engine import turn_costs
+from ansible_collections.warren.load.plugins.module_utils.engine.recording import Recording
+from ansible_collections.warren.load.plugins.module_utils.engine.turns import Slots, alternating
+
+OFFSETS = alternating(100, 2000, 1)
+SLOTS = Slots(0.0, OFFSETS[::2], OFFSETS[1::2])
+
+
+def simulate(call, burst):
+    """Return the readings and calls of a manager that needs ``call`` seconds a call, and ``burst`` seconds every 5 s."""
+    recording = Recording()
+    for index, due in enumerate(SLOTS.own):
+        recording.add(index, due, due, due + call)
+
+    def used(moment):
+        answered = sum(done <= moment for done in recording.done)
+        return answered * call + sum(min(burst, max(0.0, moment - begin)) for begin in (2, 7, 12, 17))
+
+    return [(moment, used(moment)) for moment in (offset - turn_costs.AHEAD for offset in OFFSETS)], recording
+
+
+@pytest.mark.parametrize(("call", "burst"), [(0.001, 0.1), (0.001, 0.5), (0.002, 0.1)])
+def test_background_work_and_calls_do_not_count_for_each_other(call, burst):
+    found = turn_costs.costs(*simulate(call, burst))
+    assert found["cpu_per_call"]["value"] == pytest.approx(1e3 * call, rel=0.02)
+    assert found["background_cpu"]["value"] == pytest.approx(100 * burst / 5, rel=0.08)
+
+
+def test_costs_are_unknown_without_readings_or_quiet_time():
+    readings, recording = simulate(0.02, 0.1)
+    for given in (readings, []):
+        assert [one["value"] for one in turn_costs.costs(given, recording).values()] == [None, None]
+
+
+@pytest.mark.parametrize(("call", "percent"), [(0.003, 0), (0.005, 50), (0.007, 100)])
+def test_calls_that_outlast_their_turn_are_counted(call, percent):
+    assert turn_costs.overlap(SLOTS, simulate(call, 0)[1])["value"] == pytest.approx(percent, abs=5)
