@@ -15,7 +15,7 @@ SLOTS = Slots(0.0, OFFSETS[::2], OFFSETS[1::2])
 
 
 def simulate(call, burst):
-    """Return the readings and calls of a manager that needs ``call`` seconds a call, and ``burst`` seconds every 5 s."""
+    """Return the readings and calls of a manager that needs ``call`` s a call, and ``burst`` s every 5 s."""
     recording = Recording()
     for index, due in enumerate(SLOTS.own):
         recording.add(index, due, due, due + call)
