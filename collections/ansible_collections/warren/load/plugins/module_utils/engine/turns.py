@@ -26,9 +26,9 @@ if t.TYPE_CHECKING:
 
 ARRIVALS = "alternating"  # the name of the schedule in the results
 FILE = "turns.json"  # the phases take turns if the run's folder has this file
-POLL = 0.01  # seconds between looks for the other run
+POLL = 0.01  # seconds between polls for the other run
 LEAD = 0.15  # seconds from the arrival of the later run to the first call
-PATIENCE = 30.0  # seconds that a phase waits for the other run, which has begun the same step
+MEET_TIMEOUT = 30.0  # seconds that a phase waits for the other run, which has begun the same step
 # Gaps between calls vary by this fraction. Equal gaps would tie each run to one phase of the kernel's timer tick.
 JITTER = 0.2
 WRITE_RATE = 40.0  # creates or deletes per second of each run
@@ -98,7 +98,7 @@ class Turns:
         """
         point = f"{reporter.step}.calls"
         arrived = self.arrive(point)
-        while self.awaits(point) and time.monotonic() < arrived + PATIENCE and not reporter.stopped():
+        while self.awaits(point) and time.monotonic() < arrived + MEET_TIMEOUT and not reporter.stopped():
             await reporter.pause(POLL)
         start = max(arrived, self._other_arrival(point)) + LEAD
         offsets = alternating(rate, calls, self.seed)

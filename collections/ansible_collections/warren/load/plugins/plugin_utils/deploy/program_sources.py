@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import A
 ARCHITECTURES = ("amd64", "arm64")
 PLACE = "{arch}"
 LARGEST = 1024 * untrusted.MEGABYTE  # maximum bytes of a release; Warren's is about 100 MB
-PATIENCE = 60  # timeout of a download request, in seconds
+DOWNLOAD_TIMEOUT = 60  # seconds
 FILES = 1000  # maximum number of files in a release archive
 RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
 DIGEST = re.compile(r"[0-9a-f]{64}")
@@ -49,7 +49,7 @@ def open_release(url: str) -> t.IO[bytes]:
     """Open a URL for downloading. This is the ``opener`` for find()."""
     # Without proxy variables, Python asks macOS for its proxies, and that crashes a forked Ansible worker.
     use_proxy = bool(getproxies_environment())
-    return t.cast("t.IO[bytes]", open_url(url, timeout=PATIENCE, follow_redirects="safe", use_proxy=use_proxy))
+    return t.cast("t.IO[bytes]", open_url(url, timeout=DOWNLOAD_TIMEOUT, follow_redirects="safe", use_proxy=use_proxy))
 
 
 def find(

@@ -48,7 +48,7 @@ ENTER = [
 ]
 _HIDDEN = re.compile(r"(?:^|[=@\s\"'])(?:/var)?/run/")
 _LOCK_EXPIRY = 3600.0  # seconds; only shown, because the lock of a local process lasts as long as that process
-_PATIENCE = 30.0  # seconds for trying out the namespaces
+_TRIAL_TIMEOUT = 30.0  # seconds for trying out the namespaces
 
 
 def obstacle(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]) -> str:
@@ -58,7 +58,7 @@ def obstacle(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]
     """
     if sys.platform != "linux" or not state_folder.is_root():
         return "network namespaces need root on Linux"
-    if error := commands.run([*ENTER, "true"], _PATIENCE)[1]:
+    if error := commands.run([*ENTER, "true"], _TRIAL_TIMEOUT)[1]:
         return f"this machine cannot create namespaces ({error})"
     paths = [cluster["state_dir"], cluster["results_dir"], sys.executable, COLLECTION, os.curdir, *sources]
     if any(_HIDDEN.search(text) for text in (*map(os.path.realpath, paths), *arguments)):

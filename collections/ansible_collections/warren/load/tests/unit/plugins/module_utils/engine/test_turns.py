@@ -46,7 +46,7 @@ def test_two_runs_get_alternate_calls_of_one_schedule(pair, monkeypatch):
 
 @pytest.mark.parametrize("end", [turns.Turns.leave, lambda side: shutil.rmtree(side.own)], ids=["failed", "killed"])
 def test_nobody_waits_for_a_run_that_has_ended(pair, end, monkeypatch):
-    monkeypatch.setattr(turns, "PATIENCE", 3600)
+    monkeypatch.setattr(turns, "MEET_TIMEOUT", 3600)
     assert pair[0].awaits("latency")
     end(pair[1])
     assert not pair[0].awaits("latency")
@@ -54,7 +54,7 @@ def test_nobody_waits_for_a_run_that_has_ended(pair, end, monkeypatch):
 
 
 def test_a_run_goes_on_alone_if_the_other_never_arrives(pair, monkeypatch):
-    monkeypatch.setattr(turns, "PATIENCE", 0.3)
+    monkeypatch.setattr(turns, "MEET_TIMEOUT", 0.3)
     began = time.monotonic()
     assert asyncio.run(take(pair[0])).start >= began + 0.3
 
