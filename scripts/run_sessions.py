@@ -141,7 +141,8 @@ def summary(outcomes: list[Outcome], seconds: float) -> str:
     lines += [f"FAILED {name}" for name in list(total.failures)[:NAMES]]
     if len(total.failures) > NAMES:
         lines.append(f"and {len(total.failures) - NAMES} more: see .cache/logs")
-    lines += [f"done in {seconds // 60:.0f} min {seconds % 60:.0f} s", str(total)]
+    minutes, rest = divmod(round(seconds), 60)
+    lines += [f"done in {minutes} min {rest} s", str(total)]
     return "\n".join(lines)
 
 

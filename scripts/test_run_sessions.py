@@ -92,6 +92,10 @@ def test_the_end_names_the_failures_and_counts() -> None:
     ]
 
 
+def test_the_duration_rounds_up_to_a_whole_minute() -> None:
+    assert "done in 9 min 0 s" in run_sessions.summary([], 539.7).splitlines()
+
+
 def test_a_name_that_is_no_session_is_one_sentence() -> None:
     with pytest.raises(SystemExit, match=r"^uint is no part of the tests; these are: lint, ruff, unit$"):
         run_sessions.chosen(["uint"], {"unit": [], "ruff": ["lint"]})
