@@ -273,7 +273,7 @@ def _profiles(profiles: Profiling) -> str:
         return ""
     whose = [many(count, kind) for count, kind in ((managers, "manager"), (workers, "worker")) if count]
     interval = f", every {number(profiles['interval'])} s" if profiles["interval"] else ""
-    cpu = f"; {number(profiles['seconds'])} s of the managers' CPU" if managers else ""
+    cpu = f"; the managers' CPU, {number(profiles['seconds'])} s at a time" if managers else ""
     return f"heap and goroutines of {' and '.join(whose)} before{interval} and after{cpu}"
 
 

@@ -282,10 +282,10 @@ def test_the_plan_says_what_is_profiled():
         return dict(plan_facts(given, make_plan(given))).get("Profiles")
 
     assert told(profiled) == (
-        "heap and goroutines of 3 managers and 1 worker before, every 15 s and after; 30 s of the managers' CPU"
+        "heap and goroutines of 3 managers and 1 worker before, every 15 s and after; the managers' CPU, 30 s at a time"
     )
     assert told({**profiled, "workers": 0, "interval": 0}) == (
-        "heap and goroutines of 3 managers before and after; 30 s of the managers' CPU"
+        "heap and goroutines of 3 managers before and after; the managers' CPU, 30 s at a time"
     )
     assert told({}) is None
 
