@@ -9,6 +9,7 @@ import contextlib
 import multiprocessing
 import os
 import signal
+import sys
 import typing as t
 
 if t.TYPE_CHECKING:
@@ -33,10 +34,17 @@ def playbook_pid() -> int:
 
 @contextlib.contextmanager
 def signals_raise() -> Iterator[None]:
-    """Raise Ended on SIGINT and SIGTERM, which Ansible forwards to its workers."""
+    """Raise Ended on SIGINT and SIGTERM, which Ansible forwards to its workers.
 
-    def end(_number: int, _frame: object) -> t.NoReturn:
-        raise Ended
+    Ansible sends both after Ctrl-C, so a signal is ignored while the cleanup for an earlier Ended is running.
+    """
+
+    def end(_number: int, _frame: object) -> None:
+        handled = sys.exception()
+        while handled and not isinstance(handled, Ended):
+            handled = handled.__context__
+        if not handled:
+            raise Ended
 
     before = {number: signal.signal(number, end) for number in (signal.SIGINT, signal.SIGTERM)}
     try:

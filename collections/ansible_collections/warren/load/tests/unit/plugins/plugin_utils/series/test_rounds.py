@@ -5,11 +5,13 @@
 from __future__ import annotations
 
 import os
+import signal
 import sys
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import Ended
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.series import rounds
 from ansible_collections.warren.load.tests.support.runs import make_run
@@ -52,4 +54,21 @@ def test_rounds_lock_the_sandbox(cluster):
         with pytest.raises(ResultsError, match=r"is in use by .*run ab-1"), rounds.sandbox_locked(cluster, "ab-2"):
             pass
         assert os.path.exists(cluster["lock_file"])
+    assert not os.path.exists(cluster["lock_file"])
+
+
+def test_a_second_signal_does_not_interrupt_the_unlocking(cluster, monkeypatch):
+    """After Ctrl-C, Ansible forwards SIGINT to its worker, and then terminates it."""
+    release = rounds.lock.release
+
+    def terminated_release(*arguments):
+        try:
+            raise OSError
+        except OSError:
+            signal.raise_signal(signal.SIGTERM)
+        release(*arguments)
+
+    monkeypatch.setattr(rounds.lock, "release", terminated_release)
+    with pytest.raises(Ended), rounds.sandbox_locked(cluster, "ab-1"):
+        signal.raise_signal(signal.SIGINT)
     assert not os.path.exists(cluster["lock_file"])
