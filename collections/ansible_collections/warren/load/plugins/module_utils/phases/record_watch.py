@@ -50,7 +50,9 @@ class Changes:
         self._journal = into or reporter.journal
         self.roll = Roll(reporter, into)
         events = list(journal.read(self._journal.path))
-        services = [row for row in of_run(events) if row["deleted"] is None]
+        rows = of_run(events)
+        self._known = {one for row in rows for one in row["ids"]}
+        services = [row for row in rows if row["deleted"] is None]
         self._alive = {one for row in services for one in row["ids"]} - of_journal(events)["ended"].keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._ran: dict[str, float] = {}  # the containers that were running at the last poll, with that poll's time
@@ -64,7 +66,9 @@ class Changes:
         running = [one for one in records if is_running(one)]
         counts = Counter(one.service_id for one in running)
         changed = {one: counts[one] for one in counts | self._counts if counts[one] != self._counts[one]}
-        ended = sorted(self._alive - alive)
+        new = {one.id for one in records} - self._known  # these may have ended already
+        self._known |= new
+        ended = sorted((self._alive | new) - alive)
         if ended or changed:
             ran = {one: self._ran[one] for one in ended if one in self._ran}
             self._journal.write(self._phase, {"event": RECORDS, "at": at, "of": changed, "ended": ended, "ran": ran})

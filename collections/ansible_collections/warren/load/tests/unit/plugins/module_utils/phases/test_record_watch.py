@@ -54,6 +54,22 @@ def test_records_that_end_go_and_come(service, cluster, tmp_path):
     assert journaled(tmp_path)["running"] == [(10.0, 3), (20.0, 1)]
 
 
+def test_a_container_that_starts_and_fails_between_two_polls_ends_at_the_second(service, cluster, tmp_path):
+    def ours():
+        return [one for one in cluster.containers.values() if one.service_id == service.id]
+
+    with Reporter(tmp_path, "recovery", None) as reporter:
+        changes = record_watch.Changes(reporter)
+        changes.take(ours(), 10.0)
+        brief = cluster.add_container(service, state="failed")
+        for at in (11.0, 12.0):
+            changes.take(ours(), at)
+    with Reporter(tmp_path, "cleanup", None) as reporter:
+        record_watch.Changes(reporter).take(ours(), 20.0)
+    events = journal.read(tmp_path / "journal.jsonl")
+    assert [(event["at"], event["ended"]) for event in events if event.get("ended")] == [(11.0, [brief.id])]
+
+
 def test_beside_a_phase_ids_are_journaled_at_once(service, cluster, tmp_path, monkeypatch):
     monkeypatch.setattr(record_watch, "HEARTBEAT", 0.001)
     monkeypatch.setattr(record_watch, "SHARE", 0)
