@@ -142,5 +142,6 @@ def test_what_each_deleted_service_leaves_is_found_and_named(sandbox: Sandbox) -
     assert sentence.startswith(f"Warren leaks container records: {gone} services were deleted and ")
     # The cleanup comes after that. It finds the records, and leaves them to the removal of the sandbox.
     cleanup = results["measurements"]["cleanup"]
-    assert (cleanup["containers_found"], cleanup["containers_purged"]) == (300, 0)
+    assert cleanup["containers_found"] == 300
+    assert cleanup["containers_purged"] <= 1  # one record may be purged, to see when the reconciler has run
     assert verdicts["no-leftover"] == "pass"  # to delete again helps
