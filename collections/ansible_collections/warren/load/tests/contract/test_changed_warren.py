@@ -141,13 +141,23 @@ def test_a_broken_read_fails(tmp_path):
     assert findings(results)["rpc-refused-GetService"].startswith("GetService failed in ")
 
 
+def test_a_read_of_the_wrong_container_fails(tmp_path):
+    assert failed(changed("wrong-container", tmp_path)) == {"wrong-replies"}
+
+
+def test_refused_heartbeats_fail(tmp_path):
+    results = changed("refused-heartbeat", tmp_path)
+    assert failed(results) == {"calls-refused"}
+    assert findings(results)["rpc-refused-Heartbeat"].startswith("Heartbeat failed in ")
+
+
 def test_a_slow_read_is_a_finding(tmp_path):
     results = changed("slow-containers=150", tmp_path)
     assert not failed(results)
     assert findings(results)["rpc-slow-ListContainers"].startswith("ListContainers took ")
 
 
-@pytest.mark.parametrize("defect", ["newest-missing", "wrong-field=20"])
+@pytest.mark.parametrize("defect", ["newest-missing", "wrong-field=20", "twice-listed=20"])
 def test_wrong_replies_are_one_failure_with_their_true_latency(tmp_path, defect):
     results = changed(defect, tmp_path)
     assert failed(results) == {"wrong-replies"}

@@ -59,7 +59,7 @@ class Service:
         self.manager = manager
         self.store = manager.store
         self.noun = "task" if manager.dialect is Dialect.TASKS else "container"
-        self.creates = self.updates = self.deletes = self.delete_calls = self.lists = 0
+        self.creates = self.updates = self.deletes = self.delete_calls = self.lists = self.heartbeats = 0
         self._lock = asyncio.Lock()  # blocks ListServices in the simulated bugs `list-lock` and `delete-lock`
         self._undead: set[str] = set()
         self._background: set[asyncio.Task[None]] = set()
@@ -130,6 +130,9 @@ class Service:
         """
         manager = self.manager
         self._get_or_refuse(self.store.nodes, request.node_id, "node")
+        self.heartbeats += 1
+        if manager.defects.hits("refused-heartbeat", self.heartbeats):
+            raise Refused("heartbeat queue is full")
         manager.leaks.heartbeat()
         await manager.limits.before_heartbeat(len(request.container_statuses))
         resources = request.available_resources.SerializeToString() if request.HasField("available_resources") else None
@@ -336,6 +339,9 @@ class Service:
             return b""
         if defects.hits("short-list", self.lists):
             return services.join(list(services)[:-1])
+        if defects.hits("twice-listed", self.lists):
+            listed = list(services)
+            return services.join(listed[:-1] + listed[:1])
         if defects.hits("wrong-field", self.lists):
             reply = message("ListServicesResponse")(services=list(services))
             for service in reply.services:
@@ -437,6 +443,9 @@ class Service:
 
     async def get_container(self, request: t.Any) -> bytes:
         container = self._get_or_refuse(self.store.containers, request.id, self.noun)
+        if "wrong-container" in self.manager.defects:
+            replicas = self.store.containers.of_service(container.service_id)
+            container = next((one for one in replicas if one.id != container.id), container)
         if "stale-container" in self.manager.defects:
             stale = message("Container").FromString(container.SerializeToString())
             stale.actual_state, stale.runtime_container_id = "pending", ""
