@@ -6,7 +6,8 @@
 
     python -m ansible_collections.warren.load.tests.confusion [--clean 300] [--defect 150] [--folder .cache/confusion]
 
-What has run is kept by the state of the code, so that it goes on where it was interrupted.
+150 runs cannot tell an error rate of 1 % from one of 3 %. A case with a wrong verdict therefore gets seven times as
+many runs, and is judged on all of them. Results are cached per version of the code, so an interrupted run resumes.
 """
 
 from __future__ import annotations
@@ -28,6 +29,7 @@ COLLECTION = Path(__file__).parents[2]
 PAGE = COLLECTION / "docs/trust.md"
 MARK = "<!-- error rates -->"
 ALARMS, MISSES = 0.01, 0.02  # goals: shares of clean runs and of runs with a defect that may be judged wrongly
+FOLLOW_UP = 7  # a case with a wrong verdict gets this multiple of the runs
 AT_ONCE = 10  # runs that a process does before it reports
 
 
@@ -114,6 +116,19 @@ def with_summary(page: str, text: str) -> str:
     return f"{before}{MARK}\n{text}\n{MARK}\n{after}"
 
 
+def missing_jobs(done: t.Sequence[t.Mapping[str, t.Any]], clean: int, defect: int) -> list[tuple[int, str, list[int]]]:
+    """Return (case number, scale, seeds) for the runs that are still missing."""
+    ran = Counter((one["case"], one["scale"]) for one in done)
+    doubtful = {(one["case"], one["scale"]) for one in done if one["wrong"]}
+    jobs = []
+    for number, case in enumerate(CASES):
+        for scale in case.scales:
+            wanted = (clean if case.clean else defect) * (FOLLOW_UP if (case.name, scale) in doubtful else 1)
+            seeds = [secrets.randbits(48) for _run in range(wanted - ran[case.name, scale])]
+            jobs += [(number, scale, seeds[at : at + AT_ONCE]) for at in range(0, len(seeds), AT_ONCE)]
+    return jobs
+
+
 def main() -> int:
     """Run what is missing, print the table, and update the manual. Return 1 if a goal is missed."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -124,19 +139,13 @@ def main() -> int:
     given.folder.mkdir(parents=True, exist_ok=True)
     path = given.folder / f"{code()}.jsonl"
     done = [json.loads(line) for line in path.read_text(encoding="utf-8").splitlines()] if path.exists() else []
-    ran = Counter((one["case"], one["scale"]) for one in done)
-    jobs = []
-    for number, case in enumerate(CASES):
-        for scale in case.scales:
-            missing = (given.clean if case.clean else given.defect) - ran[case.name, scale]
-            seeds = [secrets.randbits(48) for _run in range(missing)]
-            jobs += [(number, scale, seeds[at : at + AT_ONCE]) for at in range(0, len(seeds), AT_ONCE)]
     with path.open("a", encoding="utf-8") as kept, concurrent.futures.ProcessPoolExecutor() as pool:
-        for number, rows in enumerate(pool.map(judged, *zip(*jobs, strict=True)) if jobs else (), 1):
-            done += rows
-            kept.write("".join(f"{json.dumps(row)}\n" for row in rows))
-            kept.flush()
-            sys.stderr.write(f"\r{number} of {len(jobs)} parts")
+        while jobs := missing_jobs(done, given.clean, given.defect):
+            for number, rows in enumerate(pool.map(judged, *zip(*jobs, strict=True)), 1):
+                done += rows
+                kept.write("".join(f"{json.dumps(row)}\n" for row in rows))
+                kept.flush()
+                sys.stderr.write(f"\r{number} of {len(jobs)} parts")
     text, good = table(done)
     sys.stderr.write("\n")
     sys.stdout.write(f"{text}\n\n{'All goals are met.' if good else 'A goal is missed.'}\n")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.tests.confusion.__main__ import bounds, table
+from ansible_collections.warren.load.tests.confusion.__main__ import bounds, missing_jobs, table
 from ansible_collections.warren.load.tests.confusion.cases import CASES, wrong
 from ansible_collections.warren.load.tests.confusion.worlds import run
 
@@ -31,3 +31,10 @@ def test_what_is_judged_wrongly_misses_the_goal():
     text, good = table([*rows, {**rows[0], "wrong": "api-latency-p99: fail"}])
     assert not good
     assert "| 51 | 1 | 2.0 % (0.0 to 10.4) |" in text
+
+
+def test_a_case_with_a_wrong_verdict_gets_more_runs():
+    rows = [{"case": case.name, "scale": scale, "wrong": ""} for case in CASES for scale in case.scales]
+    assert missing_jobs(rows, 1, 1) == []
+    rows[0]["wrong"] = "api-latency-p99: fail"
+    assert [(number, scale, len(seeds)) for number, scale, seeds in missing_jobs(rows, 1, 1)] == [(0, "small", 6)]
