@@ -9,3 +9,4 @@ bugfixes:
   - With ``warren_load_keep``, a run whose final checks fail no longer passes.
   - After the recovery from a fault on a manager, the leader's replies are checked fully again. Containers that were stopped on healthy workers are a finding.
   - A rollout gives up after 90 s without any change, and a cleanup that deletes no service is no longer prolonged by new containers.
+  - A container that a fault ends between two polls no longer fails ``containers-stable``.
