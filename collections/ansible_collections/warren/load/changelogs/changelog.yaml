@@ -58,3 +58,53 @@ releases:
         name: scale
         namespace: ''
     release_date: '2026-12-26'
+  0.3.0:
+    changes:
+      bugfixes:
+        - A capacity search that a cap stopped below its target is ``inconclusive``.
+        - A failed call no longer counts as a response time, and a value that was
+          not measured is no longer shown as 0.
+        - A p95 or p99 with too few samples is judged and shown as the maximum.
+        - An inventory variable that cannot be resolved no longer stops a run that
+          does not need it.
+        - Comparisons no longer correct changes by the send lag, and ``history.yml``
+          allows for correlation between neighboring runs.
+        - The cleanup and the wait for containers end early if they cannot succeed.
+      major_changes:
+        - A run that misses an objective captures profiles and names Warren's function
+          and line. Runs also measure the managers' disks and network.
+        - As root in the sandbox, ``ab.yml`` runs both programs at once, for about
+          5 minutes. A comparison exits with 2 if a new run crashed, lost a write
+          or lacks evidence, or if a large loss is undecided.
+        - Every scenario fails if containers are replaced or duplicated, a process
+          crashes, a reply is wrong, a call is refused, or an acknowledged write has
+          no effect. A Warren that passed before can therefore fail.
+        - Scheduler latency is judged on the probe services. The burst of creates
+          is reported as containers placed per second, and ``scheduler-burst.yml``
+          still judges it.
+      minor_changes:
+        - The GitHub action ``.github/actions/load-test`` runs a load test or a comparison
+          in one step.
+        - The arguments ``base``, ``new``, ``run``, ``runs``, ``threshold`` and ``playbook``
+          are no longer read from the inventory. Use ``-e``.
+        - The defaults for managers, ports and address ranges adapt to the program
+          and the machine.
+        - The report times every RPC. Slow RPCs, and goroutines, files or memory that
+          keep rising, are findings.
+        - '``history.yml`` begins with the state of the newest runs. With ``-e gate=true``,
+          it fails if they failed or got worse.'
+        - '``hosts-up.yml`` warns of a size that Warren cannot hold, and logs in to
+          the first cloud host before it creates the others. ``warren_load_all_regions``
+          is now true by default.'
+      release_summary: Every scale runs on Warren v1.6.0 with its defaults. A run
+        passes only if the cluster behaved throughout, a failed run names its cause,
+        and ``ab.yml`` compares two builds side by side. To upgrade, let running tests
+        finish, install this version, and run ``cleanup.yml`` if a run was interrupted.
+        Then repeat your stored baselines, because the measuring method is now 3.
+        ``docs/compatibility.md`` has the details.
+      security_fixes:
+        - '``ab.yml`` and ``repeat.yml`` no longer write the environment and the ``-e``
+          options, which can hold secrets, to a temporary file.'
+    fragments:
+      - 0.3.0.yml
+    release_date: '2026-12-28'
