@@ -52,6 +52,11 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+def _may_be_pulling(evidence: Evidence) -> bool:
+    """Return whether real workers were ready, and had to pull the image themselves."""
+    return bool(evidence.get("containers.hosts") and evidence.count("await.nodes_ready")) and not evidence.pulled_before
+
+
 def running(evidence: Evidence) -> Iterator[Finding]:
     expected, at_end = evidence.value("await.expected"), evidence.value("await.running")
     if expected is None or at_end is None or at_end >= expected:
@@ -68,6 +73,11 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         because = "No node was ready to run the containers."
     if seen := evidence.rows("await.missing"):
         because = " ".join([*map(str, seen), *([because] if because.startswith("Workers missed") else [])])
+    if not at_end and states.keys() == {"pending"} and _may_be_pulling(evidence):
+        because = (
+            "The workers may still be pulling the image: -e warren_load_image_pull=before pulls it before the load. "
+            + because
+        ).strip()
     yield Finding(
         "not-running",
         "problem",

@@ -61,6 +61,7 @@ class Evidence:
         self.marks = texts_at(document, "run.marks")
         self.phases = rows_at(document, "run.phases")
         self.keep = bool(lookup(document, "run.keep"))
+        self.pulled_before = lookup(document, "run.settings.image_pull") == "before"
         self.scenario = text_at(document, "run.scenario") or "load"
         self.objectives = [entry["id"] for entry in rows_at(document, "judgement.objectives")]
         self.missed = [entry["id"] for entry in rows_at(document, "judgement.objectives") if entry.get("failing")]

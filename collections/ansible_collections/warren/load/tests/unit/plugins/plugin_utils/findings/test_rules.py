@@ -351,6 +351,24 @@ def test_why_containers_are_missing_stands_below_that_they_are():
     assert "Workers missed heartbeat deadlines" in found.because
 
 
+@pytest.mark.parametrize(
+    ("waited", "hosts", "settings", "named"),
+    [
+        ({}, ["worker-1"], {}, True),
+        ({}, ["worker-1"], {"image_pull": "before"}, False),
+        ({}, [], {}, False),
+        ({"running": 1}, ["worker-1"], {}, False),
+        ({"states": {"pending": 5, "failed": 1}}, ["worker-1"], {}, False),
+        ({"nodes_ready": 0}, ["worker-1"], {}, False),
+    ],
+)
+def test_image_pulls_are_suspected_if_no_container_of_real_workers_got_past_pending(waited, hosts, settings, named):
+    waited = {"expected": 6, "running": 0, "states": {"pending": 6}, "nodes_ready": 1} | waited
+    document = {"run": {"settings": settings}, "measurements": {"await": waited, "containers": {"hosts": hosts}}}
+    (found,) = [finding for finding in find(document) if finding.id == "not-running"]
+    assert ("warren_load_image_pull=before" in found.because) is named
+
+
 def test_one_look_is_no_load():
     measured = {"await": {"polls": 1, "poll_time": 0.03, "duration": 0.06}}
     assert sentences(measured) == []
