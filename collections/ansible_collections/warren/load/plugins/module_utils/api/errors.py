@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 import typing as t
+import urllib.parse
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
@@ -134,6 +135,9 @@ _NOT_FOUND = re.compile(r"\b(service|node|container|task|secret|volume|ingress|c
 _NOT_IMPLEMENTED = ("not yet implemented",)
 # gRPC's error texts for a request that was never processed: no connection, or a refused stream (REFUSED_STREAM).
 _REFUSED = "connection refused"
+_GRPC_REFUSED = re.compile(
+    r"failed to connect to all addresses; last error: \w+: ipv[46]:(\S+): .*Connection refused.*"
+)
 _NEVER_SENT = (
     "failed to connect to all addresses",
     _REFUSED,
@@ -176,6 +180,8 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
     if code == "UNKNOWN":
         return _classify_text(details, method)
     if code == "UNAVAILABLE":
+        if refusal := _GRPC_REFUSED.fullmatch(details):
+            details = f"{_REFUSED} by {urllib.parse.unquote(refusal[1])}"
         never_sent = any(text in details.lower() for text in _NEVER_SENT)
         return Unreachable(details, code, method, sent=not never_sent, refused=_REFUSED in details.lower())
     if code != "DEADLINE_EXCEEDED" and _RESET in details.lower():

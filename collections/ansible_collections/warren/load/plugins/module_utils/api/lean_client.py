@@ -141,7 +141,8 @@ class LeanClient:
             self._connection = connection
             self._connections.append(connection)
         except OSError as error:  # includes TimeoutError
-            self._connect_error = f"failed to connect to {self.address} ({str(error) or 'no answer in time'})"
+            reason = "refused" if isinstance(error, ConnectionRefusedError) else str(error) or "no answer in time"
+            self._connect_error = f"failed to connect to {self.address} ({reason})"
             self._fail_waiting(self._connect_error)
             raise Unreachable(self._connect_error, sent=False) from error
         finally:

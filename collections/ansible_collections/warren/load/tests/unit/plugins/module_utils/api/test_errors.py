@@ -71,3 +71,12 @@ def test_codes(code: str, text: str, kind: type[errors.WarrenError], unknown: bo
     error = errors.classify(code, text)
     assert error.__class__ is kind
     assert errors.outcome_is_unknown(error) is unknown
+
+
+@pytest.mark.parametrize(
+    ("target", "address"), [("ipv4:10.0.0.1:80", "10.0.0.1:80"), ("ipv6:%5B::1%5D:80", "[::1]:80")]
+)
+def test_a_refused_connection_has_a_short_message(target, address):
+    last = f"UNKNOWN: {target}: Failed to connect to remote host: Connection refused"
+    error = errors.classify("UNAVAILABLE", f"failed to connect to all addresses; last error: {last}")
+    assert (error.details, error.sent, error.refused) == (f"connection refused by {address}", False, True)
