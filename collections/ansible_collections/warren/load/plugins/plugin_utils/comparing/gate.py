@@ -97,7 +97,7 @@ def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]
     if risky or len(unknown) == len(deciding):
         return UNKNOWN, False, open_text or "The runs have no measurement to compare."
     if slower := [one for one in found if one.verdict == SLOWER]:
-        return SLOWER, True, f"{_listed(slower)}: within {limit}. {open_text}".strip()
+        return SLOWER, True, f"{_listed(slower)}: below {limit}, so the comparison passes. {open_text}".strip()
     faster = [one for one in found if one.verdict == FASTER]
     gains = f"{_listed(faster)}. " if faster else ""
     # A small gain does not make a program faster while a larger loss is possible.
