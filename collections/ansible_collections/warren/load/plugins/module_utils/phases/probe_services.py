@@ -13,6 +13,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import math
 import time
 import typing as t
 
@@ -143,15 +144,18 @@ class ProbeServices:
                 one.stalled = stalls.within(one.sent, one.done) - stalled_midway(stalls.within, one.sent, one.done)
         return measurements(self._probes)
 
-    async def repeat(self, end: float, slow_create: float | None) -> None:
+    async def repeat(self, end: float, slow_create: float | None) -> float:
         """Create and delete unmeasured probe services while Warren is profiled, until the monotonic time ``end``.
 
         Call this after finish(). If ``slow_create`` is given, a create that takes that many seconds is followed by the
         next without a pause. Otherwise probes are created only to keep the scheduler busy.
+
+        Return the longest wait of these probes for the scheduler, in seconds. It is infinite if one was never placed.
         """
         self._closing.clear()
         self._pending.clear()
-        most = len(self._probes) + MOST_REPEATED
+        first = len(self._probes)
+        most = first + MOST_REPEATED
         with call_times.recording():  # keep these calls out of the run's RPC figures
             polling = asyncio.create_task(self._poll_during_window())
             try:
@@ -164,6 +168,8 @@ class ProbeServices:
                 self._closing.set()
                 await polling
             await self._remove()
+        created = (one for one in self._probes[first:] if one.id)
+        return max((math.inf if one.placed is None else one.placed - one.created for one in created), default=math.inf)
 
     async def _remove(self) -> None:
         """Wait for the pending probes to be placed, and delete them even if they are not."""

@@ -99,7 +99,7 @@ async def profile_if_slow(
     options: CallOptions,
     reporter: Reporter,
 ) -> None:
-    """If the ``timed`` calls or the probe services missed a limit, repeat them while Warren is profiled."""
+    """If the ``timed`` calls or the probe services missed a limit, repeat and profile them until the miss recurs."""
     if not reporter.limits or options.arrivals in RISING or not timed:
         return
     limit = _missed_limit(timed, calls, reporter.limits)
@@ -113,12 +113,13 @@ async def profile_if_slow(
         reporter.progress(0, 0, "calls", "a limit was missed: repeating the calls to capture profiles")
         reporter.request_capture(*families, seconds=seconds)
         end = time.monotonic() + CAPTURE_LEAD + seconds
-        slowest, _none = await asyncio.gather(
+        slowest, longest_wait = await asyncio.gather(
             _repeat(client, calls, rate, (end - seconds, end), options, reporter),
-            probes.repeat(end, slow_create) if by_probes else asyncio.sleep(0),
+            probes.repeat(end, slow_create) if by_probes else asyncio.sleep(0, math.inf),
         )
         await reporter.pause(max(0.0, end - time.monotonic()))
-        if limit is None or slowest > limit:
+        wait_recurred = "containers" not in by_probes or longest_wait >= reporter.limits["scheduler-latency"]
+        if wait_recurred and (limit is None or slowest > limit):
             return
 
 

@@ -127,6 +127,10 @@ def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable
     if stacks.total() < LEAST_GOROUTINES:
         return
     top = groups[0]
+    if kind == "scheduler":  # it is idle most of the time, even if some of its passes stall
+        least = max(LEAST_GOROUTINES, LEAST_SHARE * stacks.total())
+        stalls = (group for group in groups if next(iter(group)).state not in (IDLE, RUNNING))
+        top = next((group for group in stalls if group.total() >= least), top)
     counts = [sum(dump[stack] for stack in top) for dump in dumps]
     site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
     usual = top.most_common(1)[0][0]

@@ -271,3 +271,15 @@ def test_the_probes_after_a_wait_are_repeated_too(limited, cluster):
     given = await_containers.Options(RUN_ID, interval=0.01, probes=1, **PROBING)
     ran = limited({"scheduler-latency": 0.4}, await_containers, given)
     assert (ran.reason, bool(ran.repeated), len(cluster.services)) == ("containers", True, 1)
+
+
+@pytest.mark.parametrize(("recurs", "rounds"), [(True, 1), (False, 3)])
+def test_profiling_goes_on_until_a_slow_placement_recurs(limited, cluster, tmp_path, monkeypatch, recurs, rounds):
+    add = cluster.add_container
+
+    def place(service, delay, state):
+        return add(service, delay=delay if recurs or not cluster.containers else 0.01, state=state)
+
+    monkeypatch.setattr(cluster, "add_container", place)
+    limited({"scheduler-latency": 0.4}, given=latency.Options(RUN_ID, calls=40, rate=40.0, probes=3, **PROBING))
+    assert json.loads((tmp_path / "status.json").read_text())["capture"]["number"] == rounds

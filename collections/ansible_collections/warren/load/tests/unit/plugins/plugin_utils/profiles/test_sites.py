@@ -178,3 +178,9 @@ def test_under_sudo_the_caller_can_read_the_profiles(tmp_path, monkeypatch):
     members = {"captures/m/memory-1/heap.pb.gz": made.encoded(heap({LIST: MB}))}
     captured.analyze(archive(tmp_path, members), tmp_path / "profiles")
     assert owners == {"profiles": 1234, "m-memory-1-heap.pb.gz": 1234}
+
+
+@pytest.mark.parametrize(("asleep", "state", "share"), [(4, "sleeping", 20.0), (2, "blocked", 90.0)])
+def test_a_scheduler_that_is_mostly_idle_does_not_hide_a_stall(asleep, state, share):
+    (site,) = sites.of_dumps([dump(HOLDING)] * asleep + [dump(TICKING)] * (20 - asleep))
+    assert (site["state"], site["share"]) == (state, share)
