@@ -192,6 +192,7 @@ rows:
     - One row for each process, with C(name), C(kind), C(host), C(pid) and C(source).
     - C(rss) and C(rss_peak) are in MB (1 MB = 1 MiB), and C(rss_peak_at) is a Unix time. C(cpu) is the CPU seconds that
       the process used while it was sampled, and C(cpu_share) and C(cpu_share_peak) are in % of a core.
+    - C(mapped_at_peak) is the part of C(rss_peak) that was backed by files, in MB. It is missing if it is unknown.
     - C(open_files), C(threads) and C(goroutines) are the last sampled values. Their peaks have the suffix C(_peak).
       C(restarts) counts restarts, and C(ended) says whether the process has exited.
     - C(log) has the number of log lines of each kind since the sampler started, and the first line of each kind. The

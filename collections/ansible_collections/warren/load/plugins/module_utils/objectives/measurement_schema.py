@@ -104,6 +104,7 @@ _PROCESS = Fields(
         "rss": Leaf("MB"),
         "rss_peak": Leaf("MB"),
         "rss_peak_at": Leaf(),
+        "mapped_at_peak": Leaf("MB"),
         "cpu": Leaf("s"),
         "cpu_share": Leaf("%"),
         "cpu_share_peak": Leaf("%"),

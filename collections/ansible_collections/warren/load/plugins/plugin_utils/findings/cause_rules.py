@@ -28,6 +28,7 @@ SLOW_APPLY = 30.0  # ms; the longest acceptable time to apply a Raft entry, whic
 SLOW_ROUND_TRIP = 10.0  # ms between managers; each Raft commit takes a round trip, and Warren commits serially
 FULL = 64.0  # a disk with fewer free MB than this is reported as nearly full
 BUSY = 0.5  # a process that uses less CPU than this, in cores, is not blamed for a missed objective
+OUTLIER = 4  # a wait for the scheduler is an outlier if it is this many times the median
 MOST_CAUSES = 3  # the maximum number of causes to report for each family of related objectives
 WEAK = 0.4  # omit a possible cause if its score is below this fraction of the best cause's score
 _STATES = {
@@ -108,6 +109,19 @@ def sites(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("capture-failed", "note", error)
 
 
+def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
+    if "scheduler-latency" in evidence.missed and (waits := _rare_waits(evidence)):
+        median, longest = (quantity(seconds, "s") for seconds in waits)
+        measured = f"half of the probe services were placed within {median}, but the slowest took {longest}"
+        yield Finding("scheduler-stalls", "warning", f"The scheduler stalls at times: {measured}")
+
+
+def _rare_waits(evidence: Evidence) -> tuple[float, float] | None:
+    """Return the probes' median and longest wait, if the longest is an outlier. A timer makes it twice the median."""
+    median, longest = (evidence.value(f"latency.probes.scheduling_latency.{name}") for name in ("p50", "max"))
+    return (median, longest) if median is not None and longest is not None and longest > OUTLIER * median else None
+
+
 def _amount(site: Measurements) -> float:
     return (value_at(site, "share") or 0.0) / 100 * (value_at(site, "total") or 0.0)
 
@@ -123,6 +137,8 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
     if kind == "scheduler" and family == "containers":
         # A mostly idle scheduler can explain only a high scheduling latency, which then comes from its slow timer.
         idle = 0.3 * share if "scheduler-latency" in evidence.missed and share > 0.8 else 0.0
+        if len(texts_at(site, "frames")) == 1 and _rare_waits(evidence):  # a slow timer would delay every probe
+            idle = 0.0
         return idle if state == "blocked" else share * (0.2 if state == "running" else 1.0)
     if kind == "worker" and family == "containers":
         return share * min(1.0, total) * (0.1 if state == "running" else 1.0)

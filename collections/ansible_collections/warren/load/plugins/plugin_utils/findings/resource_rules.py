@@ -90,6 +90,21 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
             yield Finding("memory-unknown", "note", sentence, because)
 
 
+def mapped_files(evidence: Evidence) -> Iterator[Finding]:
+    """Report a memory peak of a manager that consists mostly of mapped files, which no heap profile shows."""
+    if "manager-memory" not in evidence.missed:
+        return
+    row = max(evidence.processes("managers"), key=lambda one: value_at(one, "rss_peak") or 0.0, default={})
+    peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
+    if peak and mapped and mapped > peak / 2:
+        sentence = f"{number(mapped)} MB of the {number(peak)} MB peak of {row['name']} were mapped files, not heap"
+        log, database = value_at(row, "disk.raft_log"), value_at(row, "disk.database")
+        because = ""
+        if log and database:
+            because = f"Its Raft log grew to {number(log)} MB, and its database to {number(database)} MB."
+        yield Finding("memory-mapped", "problem", sentence, because)
+
+
 def measuring(evidence: Evidence) -> Iterator[Finding]:
     """Warn if the calls sent to measure latency or throughput may have caused the managers' memory peak."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")

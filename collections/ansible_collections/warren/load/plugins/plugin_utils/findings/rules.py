@@ -80,6 +80,8 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     cause_rules.disk,
     cause_rules.network,
     cause_rules.sites,
+    cause_rules.scheduler_stalls,
+    resource_rules.mapped_files,
     call_rules.audit_void,
     unreadable_records,
     invariant_rules.writes,

@@ -41,7 +41,7 @@ _EVIDENCE = {
         "burst-",
     ),
     "rollout": ("unconverged-", "downtime-", "not-stopped-"),
-    "memory": ("memory-grows", "rising-memory", "fills-up"),
+    "memory": ("memory-mapped", "memory-grows", "rising-memory", "fills-up"),
     "leaks": ("leak",),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }

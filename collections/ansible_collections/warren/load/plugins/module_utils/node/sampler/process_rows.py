@@ -48,6 +48,7 @@ def row_of(
     cpu, peak, peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
     count = len(series.times)
+    largest = series.rss.index(max(series.rss))
     instances = len(dict.fromkeys(series.identities))
     goroutines = pages.get(sampling.GOROUTINES)
     open_files, open_files_peak = _last_and_peak(series.open_files)
@@ -59,7 +60,7 @@ def row_of(
         "source": "/proc" if process_table.has_proc() else "ps",
         "rss": megabytes(series.rss[-1], 1),
         "rss_peak": megabytes(max(series.rss), count),
-        "rss_peak_at": series.times[series.rss.index(max(series.rss))],
+        "rss_peak_at": series.times[largest],
         "cpu": measurement(cpu, "s", count, 2),
         "cpu_share": measurement(100 * cpu / span if cpu is not None and span else None, "%", count, 2),
         "cpu_share_peak": measurement(peak, "%", count, 1),
@@ -77,6 +78,8 @@ def row_of(
         "open_files_growth": None,
         "goroutines_growth": None,
     }
+    if mapped := series.rss[largest] - series.private[largest]:  # 0 means that the system does not report it
+        row["mapped_at_peak"] = megabytes(mapped, 1)
     if target.kind != "other":
         row["open_files_growth"] = count_growth(series, series.open_files, window, min(shortest, SHORTEST_COUNT))
         row["goroutines_growth"] = count_growth(

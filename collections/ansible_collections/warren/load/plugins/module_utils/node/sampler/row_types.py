@@ -71,6 +71,7 @@ class ProcessRow(_ProcessFields, total=False):
 
     host: str
     log: dict[str, object] | None
+    mapped_at_peak: Figure
     cpu_share_peak_at: float | None
     goroutines_peak_at: float | None
     metrics: dict[str, dict[str, float]]

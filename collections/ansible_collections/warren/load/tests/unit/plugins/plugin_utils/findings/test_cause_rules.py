@@ -185,3 +185,34 @@ def test_the_cleanup_command_has_the_run_s_inventory(small):
     ]
     small["run"]["command"] = {"inventory": ["my hosts.yml"], "playbooks": ["load.yml"], "settings": {}}
     assert report(small).problems[0].next_steps[0].endswith("warren.load.cleanup -i 'my hosts.yml'")
+
+
+def probed(options, median, longest):
+    latency = {"p50": {"value": median, "unit": "s"}, "max": {"value": longest, "unit": "s"}}
+    counts = {"sent": 40, "failed": 0, "unplaced": 0}
+    options["measurements"]["latency"]["probes"] = {**counts, "scheduling_latency": latency}
+
+
+@pytest.mark.parametrize(("median", "blamed"), [(9.7, True), (3.4, False)], ids=["slow timer", "rare stall"])
+def test_the_timer_is_blamed_only_if_the_typical_wait_is_long(small, median, blamed):
+    miss(small, "scheduler-latency")
+    probed(small, median, 20.5)
+    idle = site("scheduler.run", ["containers"], kind="scheduler", state="blocked", frames=["scheduler.run (s.go:1)"])
+    text = top(report(small, [idle]))
+    assert ("scheduler.run" in text) == blamed
+    assert ("half of the probe services were placed within 3.4 s, but the slowest took 20.5 s" in text) != blamed
+
+
+def test_a_rare_stall_inside_a_pass_is_named(small):
+    miss(small, "scheduler-latency")
+    probed(small, 3.4, 20.5)
+    blocked = site("scheduler.pass", ["containers"], kind="scheduler", state="blocked")
+    assert "scheduler.pass" in top(report(small, [blocked]))
+
+
+@pytest.mark.parametrize(("mapped", "named"), [(417.0, True), (60.0, False), (None, False)])
+def test_mapped_files_are_named_if_they_are_most_of_the_peak(small, mapped, named):
+    miss(small, "manager-memory")
+    found = report(small, rss_peak=580.0, mapped_at_peak=mapped, disk={"raft_log": 392.0, "database": 16.0})
+    sentence = "417 MB of the 580 MB peak of manager-1 were mapped files, not heap."
+    assert (f"{sentence} Its Raft log grew to 392 MB, and its database to 16 MB." in top(found)) == named

@@ -71,3 +71,9 @@ def test_from_a_page_alone():
     assert (row["source"], row["restarts"], row["open_files_peak"]) == ("metrics", 1, 6)
     assert "Only the metrics page" in data_gaps.missing_data_notes(target, {**row, "log": None})[0]
     assert process_rows.row_of_page(target, {}) is None
+
+
+def test_mapped_files_are_taken_at_the_peak():
+    known = made([10, 30, 20])
+    known.private = made([9, 12, 1]).private
+    assert process_rows.row_of(Target("m"), known, {}, NONE)["mapped_at_peak"]["value"] == 18
