@@ -16,8 +16,8 @@ description:
   - O(state=taken) captures goroutine, heap, allocation and CPU profiles now, and mutex and block profiles if the
     program has them enabled.
   - O(state=started) captures a baseline and starts a background collector.
-  - O(state=load) tells the collector that the load is starting. The collector then profiles the managers' CPU and the
-    memory of all processes.
+  - O(state=load) tells the collector that the load is starting. The collector then profiles the CPU and the memory
+    of all processes.
   - O(state=settled) captures goroutines and heap after the load has been removed.
   - O(state=stopped) waits for the profile in progress, stops the collector, captures the final profiles and returns all
     of them.

@@ -91,7 +91,7 @@ def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[
     assert "Flame Graphs: profiles/manager-1-load-cpu.html and 2 more" in shown
     shown = " ".join((folder / "report.txt").read_text(encoding="utf-8").split())
     assert "% of the CPU of manager-1 (" in shown
-    planned = "heap and goroutines of 1 manager before, every 1 s and after; the managers' CPU, 2 s at a time"
+    planned = "heap and goroutines of 1 manager before, every 1 s and after; CPU, 2 s at a time"
     assert {"label": "Profiles", "text": planned} in results["plan"]["facts"]
 
     # An hour later, say: what the recorded program leaks meanwhile.

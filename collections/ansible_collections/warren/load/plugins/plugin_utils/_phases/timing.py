@@ -32,6 +32,7 @@ PURGE = (0.003, 0.015)  # the low and high estimate of the seconds to purge one 
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
 LIKE = 1.5  # the factor by which a run may be faster or slower than earlier runs
 FINISH = 30.0  # seconds allowed for a hold or settle step to finish replacing or deleting services
+OVERLOAD = 172.0  # seconds that an overloaded manager adds: 70 for probe services, 42 for profiles and 60 for deletes
 START = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT  # seconds until a new replica is reported running, at most
 
 
@@ -55,12 +56,24 @@ def creating(options: RunOptions) -> Span:
 
 def starting(options: RunOptions, containers: int, earlier: Span | None = None) -> Span:
     """Estimate the time until the containers run. With real workers, prefer the estimate from ``earlier`` runs."""
-    scans = 0.0 if options["costs"] == "ideal" else 4 * options["services"] * containers * SCAN
-    low, high = 0.0, START / speed_up(options) + containers * SCHEDULE + scans
+    low, high = 0.0, START / speed_up(options) + _scheduling(options, containers)
     if options["real_workers"]:
         fast, slow = per_container(options)
         low, high = earlier or (containers * fast, high + containers * slow)
     return min(low, options["await_deadline"]), min(high, options["await_deadline"])
+
+
+def timeouts(options: RunOptions, containers: int) -> Span | None:
+    """Estimate the time that an overloaded manager adds to the other steps. None if the load is too small for that."""
+    if options["costs"] == "ideal" or _scheduling(options, containers) < options["await_deadline"]:
+        return None
+    return 0.0, OVERLOAD
+
+
+def _scheduling(options: RunOptions, containers: int) -> float:
+    """Return the high estimate of the seconds that the scheduler needs to place the containers."""
+    scans = 0.0 if options["costs"] == "ideal" else 4 * options["services"] * containers * SCAN
+    return containers * SCHEDULE + scans
 
 
 def cleanup(options: RunOptions, containers: int) -> Span:

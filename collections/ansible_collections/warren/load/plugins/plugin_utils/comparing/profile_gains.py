@@ -142,7 +142,7 @@ def _comparable(
         )
     elif min(len(base), len(new)) < FEW_RUNS:
         notes.append(f"With fewer than {FEW_RUNS} runs per side, profiles can detect only very large increases.")
-    if kind == CPU and (missing := sum(run.misses_latency for run in runs)):
+    if subject == (CPU, "managers") and (missing := sum(run.misses_latency for run in runs)):
         notes.append(
             f"In {missing} of {many(len(runs), 'run')}, the CPU profile covers little or none of the latency step: "
             "raise warren_load_profile_seconds."

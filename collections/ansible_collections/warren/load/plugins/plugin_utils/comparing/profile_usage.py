@@ -84,7 +84,8 @@ def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
     found, problems = {}, []
     for processes, by_name in rows.items():
         for kind, capture in ((CPU, _cpu), (ALLOCATIONS, _allocations)):
-            if (kind, processes) == (CPU, "workers"):  # a load test takes no CPU profiles of workers
+            profiled = any(row["profile"] == "cpu" for own in by_name.values() for row in own)
+            if (kind, processes) == (CPU, "workers") and not profiled:  # a large cluster, or a run of release 0.2
                 continue
             try:
                 captures = [capture(folder / "profiles", own) for own in by_name.values()]

@@ -110,6 +110,8 @@ class Plan:
                 spans[step["id"]] = (before[0] + low, before[1] + high)
         if not self._run["keep"]:
             spans["cleanup"] = timing.cleanup(self._run, self.schedule.demand.records)
+        if overload := timing.timeouts(self._run, self.schedule.demand.containers):
+            spans["timeouts"] = overload
         return spans | {"total": (sum(span[0] for span in spans.values()), sum(span[1] for span in spans.values()))}
 
     @functools.cached_property
@@ -273,7 +275,7 @@ def _profiles(profiles: Profiling) -> str:
         return ""
     whose = [many(count, kind) for count, kind in ((managers, "manager"), (workers, "worker")) if count]
     interval = f", every {number(profiles['interval'])} s" if profiles["interval"] else ""
-    cpu = f"; the managers' CPU, {number(profiles['seconds'])} s at a time" if managers else ""
+    cpu = f"; CPU, {number(profiles['seconds'])} s at a time" if managers else ""
     return f"heap and goroutines of {' and '.join(whose)} before{interval} and after{cpu}"
 
 

@@ -356,7 +356,7 @@ def run(taker: Taker, interval: float, seconds: float, ends: _StopFlag) -> None:
         now = time.monotonic()
         if cpu is None and os.path.exists(os.path.join(taker.folder, LOAD)):
             # Capture the CPU profile in a thread, so that it does not delay the memory profiles.
-            cpu = threading.Thread(target=_try_capture, args=(taker, "load", "manager", ("cpu",)), daemon=True)
+            cpu = threading.Thread(target=_try_capture, args=(taker, "load", "", ("cpu",)), daemon=True)
             cpu.start()
             soon, taken = now + SOON, 0
             due = soon + wait(0, interval)

@@ -149,9 +149,17 @@ def test_a_background_function_is_named_per_second_with_its_caller(runs):
     assert re.search(r"per second \(\+\d+ %\) when called by scheduler\.\(\*Scheduler\)\.run,", found.gains[0].sentence)
 
 
-def test_workers_are_compared_by_their_allocations(runs):
-    found = profile_gains(runs("base", kind="worker"), runs("new", {**PROGRAM, TICKS: 20.0}, kind="worker"))
-    assert [(gain.process, gain.kind) for gain in found.gains] == [("workers", "allocations")]
+@pytest.mark.parametrize(("has_cpu", "kinds"), [(True, ["CPU", "allocations"]), (False, ["allocations"])])
+def test_workers_are_compared_by_the_profiles_that_they_have(runs, has_cpu, kinds):
+    base, new = runs("base", kind="worker"), runs("new", {**PROGRAM, TICKS: 20.0}, kind="worker")
+    for path in () if has_cpu else (folder / "results.json" for folder in base + new):
+        document = json.loads(path.read_text())
+        profiles = document["measurements"]["profiles"]
+        profiles["captures"] = [row for row in profiles["captures"] if row["profile"] != "cpu"]
+        path.write_text(json.dumps(document))
+    found = profile_gains(base, new)
+    assert [(gain.process, gain.kind) for gain in found.gains] == [("workers", kind) for kind in kinds]
+    assert not found.notes
 
 
 def test_a_saving_is_no_gain(runs):

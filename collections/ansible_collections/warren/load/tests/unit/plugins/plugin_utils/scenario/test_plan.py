@@ -129,6 +129,11 @@ def test_a_faster_clock_and_a_deadline_shorten_it():
     assert "cleanup" not in durations(options(keep=True))
 
 
+def test_a_load_that_may_overload_the_manager_includes_the_timeouts():
+    assert durations(options(services=1000, replicas=10))["timeouts"] == (0.0, 172.0)
+    assert "timeouts" not in durations(options(services=200))
+
+
 def test_samples():
     found = {entry["id"]: entry for entry in make_plan(options(latency_calls=100))["samples"]}
     assert set(found) == {"p50", "p99", "s"}
@@ -282,10 +287,10 @@ def test_the_plan_says_what_is_profiled():
         return dict(plan_facts(given, make_plan(given))).get("Profiles")
 
     assert told(profiled) == (
-        "heap and goroutines of 3 managers and 1 worker before, every 15 s and after; the managers' CPU, 30 s at a time"
+        "heap and goroutines of 3 managers and 1 worker before, every 15 s and after; CPU, 30 s at a time"
     )
     assert told({**profiled, "workers": 0, "interval": 0}) == (
-        "heap and goroutines of 3 managers before and after; the managers' CPU, 30 s at a time"
+        "heap and goroutines of 3 managers before and after; CPU, 30 s at a time"
     )
     assert told({}) is None
 

@@ -304,9 +304,7 @@ def test_memory_is_looked_at_beside_the_cpu_profile_and_of_workers_too(monkeypat
     ends.ask(0, None)
     running.join()
     rows = profiling.read_rows(str(tmp_path))
-    assert [(row["process"], row["profile"]) for row in rows if row["kind"] == "worker"] == [
-        ("worker-1", name) for name in profiling.MEMORY
-    ]
+    assert [row["profile"] for row in rows if row["kind"] == "worker"] == [*profiling.MEMORY, "cpu"]
     assert rows[-1]["profile"] == "cpu"
     # As it was when each began.
     assert {row["load"]["services"] for row in rows if row["kind"] == "manager"} == {50}
