@@ -212,7 +212,10 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
     base, new = _rate(share.base) + replaced, _rate(share.new)
     work = statistics.fmean(part.work for part in (*share.base, *share.new))
     shift = _shift(share, lambda part: part.work, replaced, pooled=pooled)
-    if shift.estimate < max(LEAST_RISE * base, LEAST_SHARE * total / work) or shift.p > alpha:
+    if shift.estimate < max(LEAST_RISE * base, LEAST_SHARE * total / work):
+        return None
+    callee = _main_contributor(share, lambda owner: owner.callee)
+    if shift.p > alpha and not (pooled and _callee_gained(share, callee, alpha)):
         return None
     if not share.method:
         # The same work in a shorter run would look like a gain per second, so the total usage must have risen too.
@@ -221,7 +224,6 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
             return None
     per = f"{share.method} call" if share.method else "second"
     low, high = shift.interval(alpha)
-    callee = _main_contributor(share, lambda owner: owner.callee)
     lines = _lines(share.new, callee)
     return Gain(
         kind=kind,
@@ -237,6 +239,13 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
         high=high,
         share=shift.estimate * work / total,
     )
+
+
+def _callee_gained(share: Share, callee: str, alpha: float) -> bool:
+    """Test one callee's part of a function alone. It has fewer samples than the whole function, and so less noise."""
+    base, new = ([part.spent_in(callee) for part in side] for side in (share.base, share.new))
+    shift = _shift(share._replace(base=base, new=new), lambda part: part.work, pooled=True)
+    return shift.estimate > 0 and shift.p <= alpha / len(rates(share.new, lambda owner: owner.callee))
 
 
 def _main_contributor(share: Share, key: Callable[[Owner], str]) -> str:

@@ -35,6 +35,10 @@ class Part(t.NamedTuple):
         """The total usage in nanoseconds or bytes."""
         return sum(self.amounts.values())
 
+    def spent_in(self, callee: str) -> Part:
+        """Return only the usage in ``callee``, or in the function itself if that is empty."""
+        return self._replace(amounts={each: amount for each, amount in self.amounts.items() if each.callee == callee})
+
 
 class Share(t.NamedTuple):
     """One function's usage in each run of both sides, per call of ``method``, or per second if that is empty."""

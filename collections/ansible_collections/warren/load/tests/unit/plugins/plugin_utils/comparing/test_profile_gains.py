@@ -318,3 +318,12 @@ def test_the_likeliest_function_is_named_if_calls_are_known_to_cost_more(runs):
     (gain,) = profile_gains(base, new, ["CPU"]).gains
     assert gain.sentence.startswith("Most likely, api.(*Server).ListServices uses ")
     assert named(profile_gains(base, base, ["CPU"])) == []
+
+
+def test_a_small_new_callee_is_named_although_the_callers_noise_hides_it(runs):
+    extra = (*GRPC, f"{HANDLER}:41", f"{W}pkg/api.checksum")
+    for trial in range(8):
+        base = runs(f"base{trial}", {READ: 1.0}, calls=60)
+        new = runs(f"new{trial}", {READ: 1.0, extra: 0.22}, calls=60)
+        gains = [gain for gain in profile_gains(base, new, ["CPU"]).gains if gain.kind == "CPU"]
+        assert [gain.sentence.endswith("most of it in api.checksum.") for gain in gains] == [True]
