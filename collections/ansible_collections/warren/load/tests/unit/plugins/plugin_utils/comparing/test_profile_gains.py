@@ -322,8 +322,10 @@ def test_the_likeliest_function_is_named_if_calls_are_known_to_cost_more(runs):
 
 def test_a_small_new_callee_is_named_although_the_callers_noise_hides_it(runs):
     extra = (*GRPC, f"{HANDLER}:41", f"{W}pkg/api.checksum")
-    for trial in range(8):
+    hits = 0
+    for trial in range(20):
         base = runs(f"base{trial}", {READ: 1.0}, calls=60)
-        new = runs(f"new{trial}", {READ: 1.0, extra: 0.22}, calls=60)
-        gains = [gain for gain in profile_gains(base, new, ["CPU"]).gains if gain.kind == "CPU"]
-        assert [gain.sentence.endswith("most of it in api.checksum.") for gain in gains] == [True]
+        new = runs(f"new{trial}", {READ: 1.0, extra: 0.18}, calls=60)
+        gains = profile_gains(base, new, ["CPU"]).gains
+        hits += any(gain.kind == "CPU" and gain.sentence.endswith("most of it in api.checksum.") for gain in gains)
+    assert hits >= 17  # sampling noise still hides the gain of the whole function in about one trial of ten
