@@ -30,7 +30,7 @@ SIDES = {"ab": ("base", "new"), "repeat": ("",)}
 SEEDS = 10**9  # warren_load_seed must be below this
 RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml adds runs, up to MOST_RUNS per side, within BUDGET seconds
-FEWEST_ROUNDS, MOST_ROUNDS, ROUNDS_BUDGET = 4, 8, 4.5 * 60  # the same for a side-by-side comparison
+FEWEST_ROUNDS, MOST_ROUNDS, ROUNDS_BUDGET = 4, 8, 285.0  # side by side; set-up and the report take 10 s more
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 

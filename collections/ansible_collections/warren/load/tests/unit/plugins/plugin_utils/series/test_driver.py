@@ -70,7 +70,7 @@ def test_the_default_fits_20_minutes_within_limits(tmp_path, seconds, runs):
     assert len(series.attempts) == 2 * runs
 
 
-@pytest.mark.parametrize(("seconds", "rounds"), [(10, 8), (52, 5), (60, 4), (600, 4)])
+@pytest.mark.parametrize(("seconds", "rounds"), [(10, 8), (52, 5), (56, 5), (60, 4), (600, 4)])
 def test_the_default_rounds_fit_5_minutes_within_limits(tmp_path, seconds, rounds):
     series = Series.new(tmp_path, "ab", None, 1, {})
     series.method = SIDE_BY_SIDE
