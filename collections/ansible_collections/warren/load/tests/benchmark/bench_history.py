@@ -133,7 +133,7 @@ def main() -> int:
         size = write_runs(Path(name, "results"), 1000, options.run)
         timed = [playbooks.run(Path(name), "history") for _each in range(3)]
         seconds, page = statistics.median(one[0] for one in timed), Path(name, "results/history/history.html")
-        print(next(line for line in timed[0][1].splitlines() if line.startswith("History: 1000 runs")))
+        print(next(line.strip() for line in timed[0][1].splitlines() if "History: 1000 runs" in line))
         cpu = (os.times().children_user + os.times().children_system) / len(timed)
         print(f"history.yml, runs of {size / 1e3:.0f} kB: {seconds:.1f} s ({cpu:.1f} s of CPU), at most 10 s")
         print(f"history.html: {page.stat().st_size / 1e6:.1f} MB")
