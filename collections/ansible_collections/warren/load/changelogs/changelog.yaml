@@ -89,6 +89,8 @@ releases:
           are no longer read from the inventory. Use ``-e``.
         - The defaults for managers, ports and address ranges adapt to the program
           and the machine.
+        - With ``profile=true``, real workers get a CPU profile too, so a comparison
+          can name a worker's function.
         - The report times every RPC. Slow RPCs, and goroutines, files or memory that
           keep rising, are findings.
         - '``history.yml`` begins with the state of the newest runs. With ``-e gate=true``,

@@ -91,7 +91,7 @@ def main() -> int:
         results = Path(sys.argv[1]).resolve() if sys.argv[1:] else folder
         os.environ["XDG_STATE_HOME"] = str(folder / "state")
         archive = str(nginx_image.write(folder / "nginx.tar"))
-        # Pull first, so that both managers are of similar age: a Raft commit allocates more after a log compaction.
+        # Pull first, so that both managers are of similar age: an older one can allocate more per Raft commit.
         image = {"warren_load_image_archive": archive, "warren_load_image_pull": "before"}
         real = load_test(folder, results / "real", warren_load_worker_kind="real", **image)
         hollow = load_test(folder, results / "hollow", warren_load_worker_kind="hollow")
