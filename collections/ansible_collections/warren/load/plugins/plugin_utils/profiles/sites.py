@@ -126,11 +126,8 @@ def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable
     groups = _grouped(stacks, lambda stack: stack.key)
     if stacks.total() < LEAST_GOROUTINES:
         return
-    top = groups[0]
-    if kind == "scheduler":  # it is idle most of the time, even if some of its passes stall
-        least = max(LEAST_GOROUTINES, LEAST_SHARE * stacks.total())
-        stalls = (group for group in groups if next(iter(group)).state not in (IDLE, RUNNING))
-        top = next((group for group in stalls if group.total() >= least), top)
+    # The scheduler is idle most of the time, even if some of its passes stall.
+    top = (kind == "scheduler" and _stalled(groups, stacks.total())) or groups[0]
     counts = [sum(dump[stack] for stack in top) for dump in dumps]
     site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
     usual = top.most_common(1)[0][0]
@@ -144,6 +141,13 @@ def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable
     if holder:
         site["holder"] = holder
     yield site
+
+
+def _stalled(groups: Sequence[Counter[_Stack]], total: int) -> Counter[_Stack] | None:
+    """Return the largest group that is neither idle nor running, if it is large enough to count as evidence."""
+    least = max(LEAST_GOROUTINES, LEAST_SHARE * total)
+    stalls = (group for group in groups if next(iter(group)).state not in (IDLE, RUNNING))
+    return next((group for group in stalls if group.total() >= least), None)
 
 
 def _applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
