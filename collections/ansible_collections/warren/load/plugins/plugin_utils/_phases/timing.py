@@ -63,13 +63,6 @@ def starting(options: RunOptions, containers: int, earlier: Span | None = None) 
     return min(low, options["await_deadline"]), min(high, options["await_deadline"])
 
 
-def timeouts(options: RunOptions, containers: int) -> Span | None:
-    """Estimate the time that an overloaded manager adds to the other steps. None if the load is too small for that."""
-    if options["costs"] == "ideal" or _scheduling(options, containers) < options["await_deadline"]:
-        return None
-    return 0.0, OVERLOAD
-
-
 def _scheduling(options: RunOptions, containers: int) -> float:
     """Return the high estimate of the seconds that the scheduler needs to place the containers."""
     scans = 0.0 if options["costs"] == "ideal" else 4 * options["services"] * containers * SCAN

@@ -81,6 +81,12 @@ class Plan:
     def _run(self) -> RunOptions:
         return self.schedule.run
 
+    @property
+    def _may_overload(self) -> bool:
+        """Whether heartbeats could overload the manager if Warren puts every container on one node."""
+        costly = self._run["heartbeats"] == "full" and self._run["costs"] != "ideal"
+        return bool(self.workers) and costly and self.schedule.demand.records > HEAVY_NODE
+
     def data(self) -> PlanData:
         return {
             "services": self.schedule.demand.services,
@@ -110,8 +116,8 @@ class Plan:
                 spans[step["id"]] = (before[0] + low, before[1] + high)
         if not self._run["keep"]:
             spans["cleanup"] = timing.cleanup(self._run, self.schedule.demand.records)
-        if overload := timing.timeouts(self._run, self.schedule.demand.containers):
-            spans["timeouts"] = overload
+        if self._may_overload:
+            spans["timeouts"] = (0.0, timing.OVERLOAD)
         return spans | {"total": (sum(span[0] for span in spans.values()), sum(span[1] for span in spans.values()))}
 
     @functools.cached_property
@@ -190,7 +196,7 @@ class Plan:
         found += dict.fromkeys(text for label, text in self._step_lines if label == NOTE)
         if not self.workers:
             found.append("No worker is ready: no container will be created, and none will run.")
-        elif containers > HEAVY_NODE and run["heartbeats"] == "full" and run["costs"] != "ideal":
+        elif self._may_overload:
             found.append(
                 f"If Warren puts the {containers} containers on one node, as v1.6.0 does, the run may time out: with "
                 f"more than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline."

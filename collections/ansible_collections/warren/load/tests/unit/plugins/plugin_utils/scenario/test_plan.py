@@ -129,9 +129,12 @@ def test_a_faster_clock_and_a_deadline_shorten_it():
     assert "cleanup" not in durations(options(keep=True))
 
 
-def test_a_load_that_may_overload_the_manager_includes_the_timeouts():
-    assert durations(options(services=1000, replicas=10))["timeouts"] == (0.0, 172.0)
-    assert "timeouts" not in durations(options(services=200))
+@pytest.mark.parametrize("await_deadline", [300.0, 1000.0])
+def test_a_load_that_may_overload_the_manager_includes_the_timeouts(await_deadline):
+    massive = {"services": 1000, "replicas": 10, "await_deadline": await_deadline}
+    assert durations(options(**massive))["timeouts"] == (0.0, 172.0)
+    for lighter in ({"services": 100}, {"costs": "ideal"}, {"heartbeats": "changes"}, {"workers": 0}):
+        assert "timeouts" not in durations(options(**massive | lighter))
 
 
 def test_samples():
