@@ -130,6 +130,12 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
     """Score how well a function in a profile explains why a family of objectives was missed, from 0 to about 1."""
     share, total = (value_at(site, "share") or 0.0) / 100, value_at(site, "total") or 0.0
     kind, state = site["kind"], site.get("state")
+    if family == "memory" and (manager := evidence.mostly_mapped()) and manager["name"] == site["process"]:
+        # Mapped files grow with Raft commits. The heap matters only if another memory objective was missed too.
+        if kind != "heap":
+            return share * min(1.0, total) if state == "raft" else 0.0
+        if not {"memory-bounded", "memory-plateau"} & set(evidence.missed):
+            return 0.0
     if kind in ("heap", "goroutines"):
         return share
     if kind == "cpu":

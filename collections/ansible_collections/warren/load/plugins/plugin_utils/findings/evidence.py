@@ -112,6 +112,12 @@ class Evidence:
         """Return the rows of the sampled processes of the given kinds, or of all kinds."""
         return [row for kind in kinds or ("managers", "workers", "others") for row in self.table(f"resources.{kind}")]
 
+    def mostly_mapped(self) -> Measurements | None:
+        """Return the manager that exceeded the memory limit, if mapped files were most of its peak."""
+        row = max(self.processes("managers"), key=lambda one: value_at(one, "rss_peak") or 0.0, default={})
+        peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
+        return row if "manager-memory" in self.missed and peak and mapped and mapped > peak / 2 else None
+
     def timed_methods(self) -> set[str]:
         """Return the RPCs that the latency and throughput steps timed."""
         return {*tree_at(self.measurements, "latency.mix"), *tree_at(self.measurements, "throughput.mix")}

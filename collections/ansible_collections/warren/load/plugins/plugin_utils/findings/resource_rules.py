@@ -92,11 +92,8 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
 
 def mapped_files(evidence: Evidence) -> Iterator[Finding]:
     """Report a memory peak of a manager that consists mostly of mapped files, which no heap profile shows."""
-    if "manager-memory" not in evidence.missed:
-        return
-    row = max(evidence.processes("managers"), key=lambda one: value_at(one, "rss_peak") or 0.0, default={})
-    peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
-    if peak and mapped and mapped > peak / 2:
+    if row := evidence.mostly_mapped():
+        peak, mapped = value_at(row, "rss_peak") or 0.0, value_at(row, "mapped_at_peak") or 0.0
         sentence = f"{number(mapped)} MB of the {number(peak)} MB peak of {row['name']} were mapped files, not heap"
         log, database = value_at(row, "disk.raft_log"), value_at(row, "disk.database")
         because = ""
@@ -109,7 +106,7 @@ def measuring(evidence: Evidence) -> Iterator[Finding]:
     """Warn if the calls sent to measure latency or throughput may have caused the managers' memory peak."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
     sends_calls = evidence.get(f"{phase}.method") or evidence.get(f"{phase}.planned")
-    if not sends_calls or "manager-memory" not in evidence.missed or most is None:
+    if not sends_calls or "manager-memory" not in evidence.missed or most is None or evidence.mostly_mapped():
         return
     rate = evidence.value("latency.rate_planned")
     asked = f", at {number(rate)} calls a second of {evidence.get('latency.method')}" if rate else ""

@@ -49,6 +49,7 @@ _EVIDENCE = {
 _FAILS_PHASE = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
 DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
 MOST_STEPS = 3  # the maximum number of recommended next steps, over all problems in the report
+_PREMISES = ("memory-mapped",)  # findings that are listed before the causes, because they explain why those matter
 SLOW_HARDWARE = ("slow-disk", "slow-network")
 _WAIT_FOR_COMMITS = {
     "creates",
@@ -179,6 +180,7 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
     matching = dict.fromkeys(one for prefix in prefixes for one in findings if one.id.startswith(prefix))
     related = tuple(sorted(matching, key=lambda one: one.severity != "problem"))
     evidence = [f"{one.sentence} {one.because}".strip() for one in related]
+    premises = [text for one, text in zip(related, evidence, strict=True) if one.id in _PREMISES]
     note = str(cause["note"])
     if note and not any(note.removeprefix("for example, ") in text for text in evidence):
         evidence.insert(0, note)
@@ -187,6 +189,7 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
     # List a busy host before causes in Warren's code only if the busy host is why the objective is invalid.
     in_code = bool(named) and named[0].id.endswith(_WAITS_IN_CODE)
     evidence = [*evidence, *sentences] if verdict == "invalid" and not in_code else [*sentences, *evidence]
+    evidence.sort(key=lambda text: text not in premises)
     if not evidence and cause.get("shown"):
         evidence.append(f"Measured {cause['shown']}.")
     if verdict != "fail":

@@ -36,6 +36,7 @@ LARGEST = 16 << 20  # maximum size of one profile, in bytes
 LONGEST = 30.0  # maximum duration of a requested capture, in seconds
 DUMP_INTERVAL = 0.3  # seconds between goroutine dumps
 DUMP_PAUSE = 5  # after a slow goroutine dump, pause for this multiple of the dump's duration
+MEMORY_DUMPS = 2.0  # seconds of goroutine dumps that accompany a heap profile
 GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
 MOST_CAPTURES = 12  # maximum number of captures per process
 MOST_BYTES = 128 << 20  # maximum total size of all saved profiles, in bytes
@@ -85,8 +86,10 @@ class Captures:
             self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, end))
 
     def start_heap(self, process: str, url: str) -> None:
-        folder = self._new_folder(process, MEMORY)
+        """Start a heap profile in the background, and goroutine dumps that show which calls fill the Raft log."""
+        folder, end = self._new_folder(process, MEMORY), time.monotonic() + MEMORY_DUMPS
         self._in_background(process, "heap", lambda: self._save(process, url, folder, "heap"))
+        self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, end))
 
     def close(self) -> None:
         """Record the profiles that are lost because the sampler exits."""

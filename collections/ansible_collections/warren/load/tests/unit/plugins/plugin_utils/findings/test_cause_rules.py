@@ -216,3 +216,16 @@ def test_mapped_files_are_named_if_they_are_most_of_the_peak(small, mapped, name
     found = report(small, rss_peak=580.0, mapped_at_peak=mapped, disk={"raft_log": 392.0, "database": 16.0})
     sentence = "417 MB of the 580 MB peak of manager-1 were mapped files, not heap."
     assert (f"{sentence} Its Raft log grew to 392 MB, and its database to 16 MB." in top(found)) == named
+
+
+@pytest.mark.parametrize(("mapped", "blamed", "spared"), [(438.0, "Apply", "Persist"), (60.0, "Persist", "Apply")])
+def test_memory_is_blamed_on_the_raft_log_s_writer_or_on_the_heap(small, mapped, blamed, spared):
+    miss(small, "manager-memory")
+    heap = site("manager.Persist", ["memory"], kind="heap")
+    writer = site("manager.Apply", ["memory"], kind="calls", rpc="Heartbeat", state="raft")
+    reader = site("api.List", ["memory"], kind="calls", rpc="ListContainers", state="running")
+    (problem,) = report(small, [heap, writer, reader], rss_peak=556.0, mapped_at_peak=mapped).problems
+    (step,) = problem.next_steps
+    assert step.endswith(f"function=manager.{blamed}")
+    assert not [line for line in problem.evidence if spared in line or "api.List" in line]
+    assert ("were mapped files" in problem.evidence[0]) == (blamed == "Apply")

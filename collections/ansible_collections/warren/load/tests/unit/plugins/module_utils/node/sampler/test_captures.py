@@ -81,7 +81,9 @@ def test_a_request_is_served_between_samples(folder, pprof):
 def test_the_heap_of_a_process_above_its_limit_is_captured(folder, pprof):
     start(folder, [pprof.target], memory_limits={"manager": 1})
     wait_for(Path(folder, "captures/manager-1/memory-1/heap.pb.gz").exists)
-    assert profiles(sampler.collect(folder, "run-1", NONE)["captures"]) == {"memory-1/heap.pb.gz"}
+    wait_for(Path(folder, "captures/manager-1/memory-1/goroutine-1.pb.gz").exists)
+    assert "memory-1/heap.pb.gz" in profiles(sampler.collect(folder, "run-1", NONE)["captures"])
+    assert set(pprof.paths) == {"heap", "goroutine"}
 
 
 def test_the_heap_is_captured_again_only_after_growth(tmp_path):
