@@ -34,8 +34,10 @@ ALLOWED_SKIPS = ROOT / ".ci/allowed-skips.txt"
 SIDE_BY_SIDE = 2  # sessions; most have several workers, and more would starve the clusters under test
 LINES = 60  # of each failure that are shown
 ALL_LINES = 1000  # of all failures; the others are named
+COMMAND_LINES = 5  # before and after each failed command, in the summary
 NAMES = 300  # of failures under the summary
 BLOCK = re.compile(r"=+ \S+ (\S+): \w+")  # what nox puts above the output of a session
+FAILED_COMMAND = re.compile(r"nox > Command .* failed with exit code")
 
 
 @dataclass
@@ -126,8 +128,19 @@ def details(outcome: Outcome) -> list[str]:
     return lines
 
 
-def summary(outcomes: list[Outcome], seconds: float) -> str:
-    """Sessions, reasons of skips, names of failures, and the count of all."""
+def failed_commands(output: Iterable[str]) -> list[str]:
+    """Return each failed command with the lines around it. This includes the commands of nested nox runs."""
+    found = []
+    for text in output:
+        lines = text.splitlines()
+        for index, line in enumerate(lines):
+            if FAILED_COMMAND.match(line):  # the output precedes this line, or follows it if the command was silent
+                found += lines[max(0, index - COMMAND_LINES) : index + 1 + COMMAND_LINES]
+    return found[:NAMES]
+
+
+def summary(outcomes: list[Outcome], seconds: float, commands: Iterable[str] = ()) -> str:
+    """Sessions, reasons of skips, failed commands, names of failures, and the count of all."""
     total = Outcome("")
     reasons: collections.Counter[str] = collections.Counter()
     lines = ["", "=" * 80]
@@ -138,6 +151,7 @@ def summary(outcomes: list[Outcome], seconds: float) -> str:
         total.failures |= {f"{outcome.name}: {name}": text for name, text in outcome.failures.items()}
         reasons.update(reason for _, reason in outcome.skips)
     lines += [f"skipped {count}: {reason}" for reason, count in reasons.most_common()]
+    lines += commands
     lines += [f"FAILED {name}" for name in list(total.failures)[:NAMES]]
     if len(total.failures) > NAMES:
         lines.append(f"and {len(total.failures) - NAMES} more: see .cache/logs")
@@ -192,7 +206,7 @@ def main(names: list[str]) -> int:
         refuse_skips(outcome, allowed)
     shown = [line for outcome in outcomes for line in details(outcome)]
     print("\n".join(shown[:ALL_LINES]))
-    print(summary(outcomes, time.monotonic() - started), flush=True)
+    print(summary(outcomes, time.monotonic() - started, failed_commands(output.values())), flush=True)
     return int(any(outcome.failures for outcome in outcomes))
 
 

@@ -92,6 +92,13 @@ def test_the_end_names_the_failures_and_counts() -> None:
     ]
 
 
+def test_the_end_shows_the_command_that_failed_in_a_nested_run() -> None:
+    failure = ["nox > Command uv pip install x failed with exit code 2:", "error: Failed to fetch"]
+    commands = run_sessions.failed_commands(["all is well\n", "\n".join(failure)])
+    lines = run_sessions.summary([Outcome("lint-3.11", 1, 0, {"lint-3.11": "why"})], 1, commands).splitlines()
+    assert lines[-5:-2] == [*failure, "FAILED lint-3.11: lint-3.11"]
+
+
 def test_the_duration_rounds_up_to_a_whole_minute() -> None:
     assert "done in 9 min 0 s" in run_sessions.summary([], 539.7).splitlines()
 
