@@ -156,8 +156,13 @@ def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> l
     families = {causes.family(entry) for entry in group}
     commits = families & _WAIT_FOR_COMMITS or any(entry["id"].startswith("write-latency") for entry in group)
     hardware = [one for one in findings if one.id in SLOW_HARDWARE and commits]
-    sites = [one for one in findings if one.id.startswith("cause-") and families & set(one.id.split("-")[1].split("+"))]
+    sites = [one for one in findings if families & _explained_families(one)]
+    sites.sort(key=lambda one: causes.family(group[0]) not in _explained_families(one))  # the root's causes first
     return hardware + sites if all(one.id.endswith(_WAITS_FOR_HARDWARE) for one in sites[:1]) else sites + hardware
+
+
+def _explained_families(finding: Finding) -> set[str]:
+    return set(finding.id.split("-")[1].split("+")) if finding.id.startswith("cause-") else set()
 
 
 def _merged(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:

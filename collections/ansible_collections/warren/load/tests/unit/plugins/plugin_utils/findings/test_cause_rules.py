@@ -229,3 +229,12 @@ def test_memory_is_blamed_on_the_raft_log_s_writer_or_on_the_heap(small, mapped,
     assert step.endswith(f"function=manager.{blamed}")
     assert not [line for line in problem.evidence if spared in line or "api.List" in line]
     assert ("were mapped files" in problem.evidence[0]) == (blamed == "Apply")
+
+
+def test_the_cause_of_the_first_miss_precedes_that_of_a_consequence(small):
+    for name in ("containers-running", "scheduler-latency", "api-latency-p50"):
+        miss(small, name)
+    waiting = site("api.wait", **SLEEP | {"state": "lock", "share": 100.0})
+    (problem,) = report(small, [waiting, site("api.scan", ["containers"], kind="cpu")]).problems
+    assert "api.scan" in problem.evidence[0]
+    assert "api.wait" in problem.evidence[1]
