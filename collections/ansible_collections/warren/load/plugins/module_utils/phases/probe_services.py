@@ -38,6 +38,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
+    from .messages import ContainerRecord
+
 MOST = 1000  # maximum value of the ``probes`` option
 CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader
 PLACEMENT_TIMEOUT = 35.0  # seconds to wait for a probe's container; above the critical limit for scheduling latency
@@ -47,6 +49,7 @@ POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, on War
 FINAL_POLL_INTERVAL = 0.2
 POLL_PAUSE = 20  # pause for this multiple of the last polls' duration, so that polling adds little load
 LONGEST_POLL_PAUSE = 5.0  # maximum seconds of the pause that follows slow polls
+MOST_POLLED_SINGLY = 10  # after the timed calls, more pending probes than this are polled with one unfiltered list
 MOST_REPEATED = 40  # maximum number of unmeasured probe services to create each time Warren is profiled
 # While Warren is profiled, keep this many probe services waiting for placement, so that the scheduler has work.
 # A larger backlog of probe services would delay the scenario's next step.
@@ -246,12 +249,15 @@ class ProbeServices:
     async def _poll(self) -> float:
         """Poll each pending probe, and delete those that were placed. Return the seconds that the reads took.
 
-        The server filters by service, so a reply has one record, and decoding it does not delay the timed calls.
+        While calls are timed, the server filters by service, so that decoding a reply does not delay them. Each such
+        read can take seconds on an overloaded manager, so afterwards a backlog of probes shares one read.
         """
         took, self._managers_gone = 0.0, False
-        for probe in list(self._pending):
+        closing, pending = self._closing.is_set(), list(self._pending)
+        together = closing and len(pending) > MOST_POLLED_SINGLY
+        for probes in [pending] if together else [[one] for one in pending]:
             began = time.monotonic()
-            request = message("ListContainersRequest")(service_id=probe.id)
+            request = message("ListContainersRequest")(service_id="" if together else probes[0].id)
             try:
                 reply = await self._cluster.read("ListContainers", request, timeout=self._timeout(10.0))
             except WarrenError as error:
@@ -259,15 +265,19 @@ class ProbeServices:
                 self._managers_gone = isinstance(error, Unreachable) and error.refused
                 return time.monotonic() - began
             took += time.monotonic() - began
-            probe.polled = began
-            records = [one for one in reply.containers if one.service_id == probe.id]
-            self._roll.take(records)
-            stamps = [nanoseconds(one.created_at) / 1e9 for one in records if one.node_id]
-            if stamps:
-                probe.placed, probe.polled = min(stamps), time.monotonic()
-                self._pending.remove(probe)
-                await self._delete(probe)
+            for probe in probes:
+                probe.polled = began
+                await self._delete_if_placed(probe, [one for one in reply.containers if one.service_id == probe.id])
+            if self._closing.is_set() and not closing:
+                break  # the window has ended, and _wait() polls the rest
         return took
+
+    async def _delete_if_placed(self, probe: Probe, records: list[ContainerRecord]) -> None:
+        self._roll.take(records)
+        if stamps := [nanoseconds(one.created_at) / 1e9 for one in records if one.node_id]:
+            probe.placed, probe.polled = min(stamps), time.monotonic()
+            self._pending.remove(probe)
+            await self._delete(probe)
 
     async def _delete(self, probe: Probe) -> None:
         self._reporter.event("delete", ids=[probe.id])

@@ -9,6 +9,7 @@ listed, so a difference counts only if a later list confirms it. Failed calls ar
 
 from __future__ import annotations
 
+import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
@@ -37,6 +38,7 @@ if t.TYPE_CHECKING:
     Fields = dict[str, object]  # the fields of a record that are set, by name
 
 ROUNDS = 3
+REPEAT_WITHIN = 10.0  # seconds after which no further round starts, because the manager is slow
 TIMEOUT = 5.0  # seconds for one call
 CONTROL_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
 ATTEMPTS = 2  # a read is not called again after this many timeouts or lost connections in a row
@@ -113,7 +115,10 @@ async def check(
 
 def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
     """Yield the read calls to check. Each round looks up the first, middle or last record of each list in ``lists``."""
+    end = time.monotonic() + REPEAT_WITHIN
     for turn in range(ROUNDS):
+        if turn and time.monotonic() >= end:
+            return
         yield from map(_Read, _LISTS)
         yield from (_Read(method, "name") for method in _BY_NAME)
         for method, keys in (

@@ -119,6 +119,23 @@ def test_a_closed_loop_and_an_await_get_two_probes(run_phase, cluster, scheduler
     assert (waited["probes"]["created"], waited["records"], waited["placement"]) == (2, 1, {"worker-1": 1})
 
 
+def test_a_backlog_of_probes_is_polled_in_one_call(run_phase, cluster, monkeypatch):
+    asked = []
+
+    async def read(_method, request=None, timeout=10.0):
+        asked.append(request.service_id)
+        for service in () if request.service_id else cluster.services.values():
+            cluster.add_container(service, delay=0.5, state="pending")
+        return message("ListContainersResponse")(containers=cluster.containers.values())
+
+    monkeypatch.setattr(cluster, "read", read)
+    monkeypatch.setattr(probe_services, "PLACEMENT_TIMEOUT", 0.3)
+    monkeypatch.setattr(probe_services, "MOST_POLLED_SINGLY", 0)
+    probes = run_phase(latency, options()).measurements["probes"]
+    assert (probes["unplaced"], asked[-1], cluster.services) == (0, "", {})
+    assert probes["scheduling_latency"]["max"]["value"] == pytest.approx(0.5, abs=1e-4)
+
+
 def test_a_probe_that_is_never_placed_counts_with_the_time_waited(run_phase, cluster, scheduler):
     scheduler.stopped = True
     probes = run_phase(latency, options()).measurements["probes"]

@@ -140,3 +140,10 @@ def test_reads_that_were_left_out_are_reported():
     leader = Leader()
     leader.check(stopped="the deadline has passed")
     assert leader.problems == ["not all read RPCs were checked, because the deadline has passed"]
+
+
+def test_a_slow_manager_gets_each_read_only_once(monkeypatch):
+    answered = Leader().check()["answered"]
+    monkeypatch.setattr(read_checks, "REPEAT_WITHIN", 0.0)
+    leader = Leader()
+    assert (leader.check()["answered"], leader.problems) == (answered / read_checks.ROUNDS, [])
