@@ -34,6 +34,7 @@ STATES = (
 LEAST_SHARE = 0.15
 LEAST_CPU_SAMPLES = 30
 LEAST_GOROUTINES = 3  # the fewest matching goroutines, summed over all dumps, that count as evidence
+LEAST_FREE_DUMPS = 3
 LEAKED_GOROUTINES = 15
 MOST_SITES = 2  # the maximum number of functions to report from one CPU or heap profile
 MOST_RPCS = 6
@@ -167,8 +168,8 @@ def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: t
     def presence(key: tuple[str, str], among: Sequence[Counter[_Stack]]) -> float:
         return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
 
-    # Without an uncontended dump to compare with, a blocked lock holder looks like an idle goroutine, so skip both.
-    passive = (LOCK,) if free else (LOCK, IDLE)
+    # Without enough uncontended dumps to compare with, a blocked lock holder looks like an idle goroutine: skip both.
+    passive = (LOCK,) if len(free) >= LEAST_FREE_DUMPS else (LOCK, IDLE)
     candidates = Counter[_Stack]()
     for dump in locked:
         candidates.update({stack: count for stack, count in dump.items() if stack.own and stack.state not in passive})

@@ -184,3 +184,10 @@ def test_under_sudo_the_caller_can_read_the_profiles(tmp_path, monkeypatch):
 def test_a_scheduler_that_is_mostly_idle_does_not_hide_a_stall(asleep, state, share):
     (site,) = sites.of_dumps([dump(HOLDING)] * asleep + [dump(TICKING)] * (20 - asleep))
     assert (site["state"], site["share"]) == (state, share)
+
+
+@pytest.mark.parametrize(("free", "named"), [(2, False), (3, True)])
+def test_a_blocked_goroutine_is_the_holder_only_if_several_dumps_lack_it(free, named):
+    blocked = (PARKED, "runtime.selectgo", f"{PKG}manager.(*Manager).Apply")
+    site = next(sites.of_dumps([dump(LOCKED, LOCKED, LOCKED, blocked), *[dump(TICKING)] * free]))
+    assert ("holder" in site) == named
