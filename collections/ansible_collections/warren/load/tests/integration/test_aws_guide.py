@@ -68,13 +68,13 @@ class Guide:
     account: Aws
     instances: Instances
 
-    def run(self, command: list[str], **changes: Any) -> str:
+    def run(self, command: list[str], *, exit_code: int = 0, **changes: Any) -> str:
         paths = {"/builds/warren": WARREN, "pause.tar": self.cloud.folder / "pause.tar"}
         controller = self.instances.hosts.there().gateway
         ran = self.cloud.run(
             documented.adapted(command, paths), confirm="yes", warren_load_ssh_from=controller, **changes
         )
-        assert ran.returncode == 0
+        assert ran.returncode == exit_code
         assert "Traceback" not in ran.output
         return ran.output
 
@@ -147,7 +147,10 @@ def test_the_100_worker_recipe_reaches_its_verdicts(guide: Guide) -> None:
     assert "Verdict: ✓ PASS" in output
 
     search = {"warren_load_capacity_start": 10, "warren_load_capacity_max": 14}
-    assert "Verdict: ✓ PASS" in guide.run(commands["capacity"], **UNTIMED, **search)
+    # A search that stops at 14 services cannot tell whether the cluster carries the required 500.
+    output = guide.run(commands["capacity"], exit_code=2, **UNTIMED, **search)
+    assert "Verdict: ? INCONCLUSIVE" in output
+    assert "Services per cluster: ≥ 14 (limit >= 500)" in output
     capacity = guide.measurements()["capacity"]
     assert (capacity["holds"], capacity["fails_at"]) == (14, None)
 
