@@ -315,6 +315,8 @@ class Place:
         locks that nobody releases, or the main process's handler fails in it ("can only test a child process"). That is
         Ansible's own, so it is ended here; what is looked at is what we leave.
         """
+        # Ansible's async wrapper outlives its task by seconds, so a snapshot taken right after a play can include it.
+        expected = {pid: words for pid, words in expected.items() if "/async_wrapper.py " not in words}
         end = time.monotonic() + FORKS_END
         while (forks := self._forks()) and time.monotonic() < end:
             time.sleep(0.1)
