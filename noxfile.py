@@ -13,6 +13,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 import nox
+import nox.command
 
 nox.needs_version = ">=2026.10"  # runs sessions side by side
 PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
@@ -262,6 +263,12 @@ def kills(session: nox.Session) -> None:
 def benchmark(session: nox.Session) -> None:
     """Prints the figures of tests/benchmark, or with `-- NAME...` of some."""
     names = session.posargs or [file.stem for file in sorted((ROOT / TESTS / "benchmark").glob("bench_*.py"))]
+    failed = []
     for name in names:
         module = f"ansible_collections.warren.load.tests.benchmark.{name}"
-        session.run("python", "-m", module, env={"PYTHONPATH": os.path.abspath("collections")})
+        try:
+            session.run("python", "-m", module, env={"PYTHONPATH": os.path.abspath("collections")})
+        except nox.command.CommandFailed:
+            failed.append(name)
+    if failed:
+        session.error(f"These benchmarks failed or missed a goal: {', '.join(failed)}")
