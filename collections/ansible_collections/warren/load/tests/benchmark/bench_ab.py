@@ -5,7 +5,7 @@
 """How often ab.yml is right: 1000 random splits of recorded runs of one Warren into a base and a new side.
 
 Any slower or faster is a false alarm, and may occur in at most 5 % of the splits. With one measurement of the new side
-raised by 10 %, the comparison must not be green in at least 90 %.
+raised by 10 %, the comparison must fail on that measurement in at least 90 %.
 
 `nox -s benchmark -- bench_ab` uses the runs in aa-runs.csv. To use your own, run ab.yml with one program on both sides,
 and give its runs.csv in AA_RUNS. Exit code 1 if a figure is missed.
@@ -21,7 +21,7 @@ import sys
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FASTER, NO_CHANGE, SLOWER, changes
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude, fails
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 
 SPLITS, RISE = 1000, 1.1
@@ -62,10 +62,11 @@ def main():
     print(f"exit code 2: {sum(not green for _verdict, green, _text in verdicts) / SPLITS:.1%}")
     missed = alarms > 0.05
     for name in RAISED:
-        splits = (compared(runs, chance, name) for _split in range(SPLITS))
-        red = [verdict for verdict, green, _text in (conclude(split, THRESHOLD) for split in splits) if not green]
-        print(f"{name} +10 %: slower in {red.count(SLOWER) / SPLITS:.1%}, exit code 2 in {len(red) / SPLITS:.1%}")
-        missed |= len(red) < 0.9 * SPLITS
+        splits = [compared(runs, chance, name) for _split in range(SPLITS)]
+        found = sum(fails(one, THRESHOLD) for split in splits for one in split if one.measure.id == name) / SPLITS
+        red = sum(not conclude(split, THRESHOLD)[1] for split in splits) / SPLITS
+        print(f"{name} +10 %: slower in {found:.1%} (goal 90 %), exit code 2 in {red:.1%}")
+        missed |= found < 0.9
     return int(missed)
 
 

@@ -5,7 +5,7 @@
 """How often a history finds a step, how often it invents one, and how long history.yml takes for 1000 runs.
 
 A simulated history has 40 runs and 12 independent measurements. Without correlation,
-a step of 10 % in one of them is found in at least 80 % of the histories if it is in the middle half. At most 5 % of
+a step of 10 % in one of them is found in at least 90 % of the histories if it is in the middle half. At most 5 % of
 the flat histories have a change point in any measurement, whatever the noise,
 also if neighboring runs have a correlation of 0.3. The playbook takes at most 10 s.
 
@@ -121,7 +121,7 @@ def main() -> int:
         print(f"correlation {correlation}:")
         rate = found(pick, range(10, 31), trials, correlation)
         print(f"  step after 10 to 30 of 40 runs: found in {rate:.1f} %")
-        missed |= rate < 80 and not correlation
+        missed |= rate < 90 and not correlation
         for name, runs in (*((name, 40) for name in NOISES), ("normal, 5 %", 20), ("normal, 5 %", 200)):
             count = min(trials, math.ceil(trials * 40 / runs))
             rate, closed = flat(pick, NOISES[name], runs, count, correlation)
