@@ -70,6 +70,8 @@ releases:
         - Comparisons no longer correct changes by the send lag, and ``history.yml``
           allows for correlation between neighboring runs.
         - The cleanup and the wait for containers end early if they cannot succeed.
+        - '``cleanup.yml`` stops the profiler of a killed run without ``warren_load_binary``
+          too.'
       major_changes:
         - A run that misses an objective captures profiles and names Warren's function
           and line. Runs also measure the managers' disks and network.

@@ -18,6 +18,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiler
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.tests.support.pprof_answers import same
 from ansible_collections.warren.load.tests.support.recorded_profiles import RecordedProfiles
@@ -115,6 +116,20 @@ def test_profiles_around_a_load_and_at_any_time(sandbox: Sandbox, listed: tuple[
     assert run.rc == 2
     assert "No profile was taken: manager-1 has no profile: 127.0.0.1:" in run.stdout
     assert f"nothing listens there, though its process {os.getpid()} runs" in run.stdout
+
+
+@pytest.mark.long
+def test_cleanup_stops_the_profiler_of_a_killed_run_without_its_binary(sandbox: Sandbox) -> None:
+    """Without warren_load_binary the sandbox counts as simulated, but the killed run may have used a real Warren."""
+    folder = sandbox.state / "sandbox/runs/profiles"
+    for parent in (sandbox.state, folder.parents[1], folder.parent):
+        state_folder.make(str(parent))
+    pid, _replaced = profiler.start(str(folder), "20261123-120102-4f1a", [], cpu_seconds=0, interval=30, seconds=600)
+    assert pid in sandbox.processes()
+
+    assert sandbox.play("cleanup").rc == 0
+    assert sandbox.processes() == {}
+    assert not folder.exists()
 
 
 @pytest.mark.real
