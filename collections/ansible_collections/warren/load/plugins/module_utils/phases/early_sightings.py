@@ -30,21 +30,24 @@ if t.TYPE_CHECKING:
 
 EVENT = "polled"
 INTERVAL = 1.0  # minimum seconds between polls
-SHARE = 20  # the poll interval is at least this multiple of the time that a poll keeps the manager busy
-RECORD_COST = 50e-6  # estimated seconds of manager work per listed record, to judge the load of a poll
+SHARE = 20  # the poll interval is at least this many times the manager's estimated time to serve a poll
+RECORD_COST = 50e-6  # estimated seconds that the manager spends on each record in a list reply
 # Polling after the last create stops this many seconds before the phase's deadline.
 DEADLINE_MARGIN = 2.0
-SLICE = 200  # records to process before yielding to the timed calls
+SLICE = 200  # number of records to process before yielding to the event loop, so that timed calls are not delayed
 
 
 def poll_interval(took: float, records: int) -> float:
-    """Return the seconds between polls, given that the last poll ``took`` seconds and returned ``records`` records."""
+    """Return the poll interval in seconds, scaled to the last poll's duration and number of records."""
     return max(INTERVAL, SHARE * min(took, RECORD_COST * records))
 
 
 @dataclasses.dataclass
 class Seen:
-    """The Unix times at which polls saw each container first running and last not running, and of the last poll."""
+    """Poll results, as Unix times that bracket the start of each container.
+
+    A container started between ``not_running_at`` and ``running_at``. ``polled_at`` is the time of the last poll.
+    """
 
     running_at: dict[str, float] = dataclasses.field(default_factory=dict)
     not_running_at: dict[str, float] = dataclasses.field(default_factory=dict)
@@ -64,7 +67,10 @@ def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]
 
 
 class Poller:
-    """Polls containers inside ``async with``. The first poll is delayed, so a short create phase is undisturbed."""
+    """An async context manager that polls a run's containers in the background.
+
+    The first poll is delayed, so that it does not disturb a short create phase.
+    """
 
     def __init__(self, cluster: Cluster, run_id: str, reporter: Reporter) -> None:
         self._run_id = run_id
@@ -89,10 +95,10 @@ class Poller:
         return self._observer.looks
 
     async def linger(self, replicas: Mapping[str, int], seconds: float) -> None:
-        """Keep polling for up to ``seconds`` until all containers run. Return at once if none is running yet.
+        """Keep polling until all containers are running, for at most ``seconds``.
 
-        ``replicas`` has the replica count of each service, by name. Without these polls, the remaining containers would
-        start unobserved while Ansible launches the next module.
+        Return immediately if no container is running yet. ``replicas`` maps each service name to its replica count.
+        Without these polls, the remaining containers would start unobserved while Ansible launches the next module.
         """
         reporter, total = self._reporter, sum(replicas.values())
         end = time.monotonic() + min(seconds, reporter.time_left() - DEADLINE_MARGIN)
@@ -108,7 +114,7 @@ class Poller:
         while True:
             await asyncio.sleep(pause)
             began = time.monotonic()
-            with contextlib.suppress(WarrenError):  # a failed poll only makes the timing resolution coarser
+            with contextlib.suppress(WarrenError):  # a failed poll only makes the start times less precise
                 records = await self._poll()
             pause = poll_interval(self._observer.last_time, records) - (time.monotonic() - began)
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read from a run's journal when each service was acknowledged, changed and deleted, and with which fields.
+"""Reconstruct the expected state of a run's services from its journal.
 
 PRIVATE to the collection. Times are Unix times, and infinite for events that have not happened.
 """
@@ -20,24 +20,24 @@ from .workload import Kind, Workload, workload
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-OWN_TASKS = "tasks"  # the phase of a step that runs a user's tasks
+OWN_TASKS = "tasks"  # the phase name that the journal records for a step that runs the user's own Ansible tasks
 UPDATING_PHASES = ("scale", "rolling_update", OWN_TASKS)
 FAULT_PHASES = ("fault_target", "recovery")
-# These journal events list, by id, the services whose acknowledged create or delete had no effect.
+# The journal events for acknowledged creates and deletes that had no effect. Each lists the services by id.
 LOST, UNDELETED = "lost", "undeleted"
-# This journal event marks a period (``since`` to ``until``) in which container changes are not violations.
-# An excused period whose ``until`` is null lasts until the next such period ends, or else until the run ends.
+# The journal event that marks an excused period: a time range in which containers are allowed to change.
+# An excused period with no end time lasts until the next excused period ends, or else until the run ends.
 # If an "excused" event lists service ids in ``services``, only the containers of those services may change.
 EXCUSED = "excused"
 
 
 @dataclasses.dataclass
 class Service:
-    """A service whose create Warren acknowledged.
+    """A service whose creation Warren acknowledged.
 
-    ``fields`` holds the values that the service should have, as far as the journal tells. It omits the values of
-    environment variables, and ``command``, which Warren accepts but does not store. ``resent`` means that the create
-    was sent more than once, so a duplicate of this service may not be Warren's fault.
+    ``fields`` holds the service's expected field values according to the journal. Environment values are omitted,
+    and so is ``command``, which Warren accepts but does not store. ``resent`` is true if the create request was
+    sent more than once, in which case a duplicate service may not be a bug in Warren.
     """
 
     name: str
@@ -50,11 +50,11 @@ class Service:
 
 
 class Expected:
-    """The services that should exist according to the journal. ``services`` holds them by id.
+    """The services that should exist according to the journal, keyed by id in ``services``.
 
-    ``updates_began`` is the time at which the run began to change services, so later replies may show other field
-    values. ``faults`` is true if the run injects faults. A service whose create or delete was lost is left out, so that
-    the replies which reflect the loss do not count as wrong too.
+    ``updates_began`` is when the run began to update services; later replies may show different field values.
+    ``faults`` is true if the run injects faults. Services whose create or delete was lost are omitted, so that one
+    lost write is not also counted as a series of wrong replies.
     """
 
     def __init__(self, events: Iterable[Mapping[str, t.Any]]) -> None:
@@ -105,7 +105,7 @@ class Expected:
 
 
 def _workload(options: Mapping[str, t.Any]) -> tuple[range | None, Workload]:
-    """Return the service numbers that a phase creates (None for any), and their Workload."""
+    """Return (range of service numbers, Workload) for a phase's options. The range is None if it is unrestricted."""
     numbers = range(options["first"], options["first"] + options["services"]) if "first" in options else None
     kinds = options.get("kinds") or ""
     if isinstance(kinds, str):

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Choose a fault's target by role when the fault is due, and refuse a fault that the cluster would not survive."""
+"""Choose the nodes to inject a fault into, and refuse any fault that the cluster would not survive."""
 
 from __future__ import annotations
 
@@ -48,11 +48,12 @@ class Chosen(t.TypedDict):
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Choose ``count`` nodes with the given ``role``, such as leader, to receive a fault of this ``kind`` in turn.
+    """The options of the ``fault_target`` module.
 
-    ``hit`` lists the nodes that already received the fault. With ``anyway``, a reason to refuse the fault is only
-    reported. ``beside`` is the folder of a create phase's journal: if it is set, the choice is made ``after`` seconds
-    after the first create.
+    Choose ``count`` nodes with the given ``role``, such as leader, for a fault of type ``kind``. ``hit`` lists the
+    nodes that already received the fault. ``anyway`` turns refusals into warnings. ``beside`` is the journal folder
+    of a concurrent create phase. If it is set, the choice is delayed until ``after`` seconds after the first
+    create.
     """
 
     role: str
@@ -77,7 +78,7 @@ class Options:
 
 @dataclasses.dataclass(frozen=True)
 class Choice:
-    """The ``targets`` of a fault in injection order, with ``refusals`` and ``notes`` as sentences for the user."""
+    """The nodes chosen for a fault, in injection order, with any reasons to refuse it and notes for the user."""
 
     targets: list[str]
     refusals: list[str]
@@ -85,7 +86,7 @@ class Choice:
 
 
 def choose(found: ClusterView, options: Options) -> Choice:
-    """Choose the targets from the result of cluster_info.look(). Raise ValueError if too few nodes have the role."""
+    """Choose the fault's target nodes from the cluster state ``found``. Raise ValueError if too few have the role."""
     choice = _choose_workers(found, options) if options.role == "worker" else _choose_managers(found, options)
     if options.anyway:
         return Choice(choice.targets, [], [*choice.refusals, *choice.notes])
@@ -153,7 +154,7 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
 def _choose_workers(found: ClusterView, options: Options) -> Choice:
     ready = set(found["workers_ready"]) - set(options.gone)
     held = {row["name"]: row["held"] for row in found["node_list"] if row["name"] in ready}
-    # Prefer the worker with the most containers, where a fault shows best. Break ties by name, for repeatability.
+    # Prefer the worker with the most containers, to maximize the effect. Break ties by name, for repeatability.
     ranked = sorted(held.keys() - set(options.hit), key=lambda name: (-held[name], name))
     if len(ranked) < options.count:
         raise ValueError(
@@ -161,7 +162,7 @@ def _choose_workers(found: ClusterView, options: Options) -> Choice:
             f"{len(ranked)}{_besides(options)}: start more workers (-e workers=N), or lower warren_load_fault_count"
         )
     targets, refusals, notes = ranked[: options.count], [], []
-    # After an earlier fault, accept a worker without containers, because Warren may not have rescheduled them yet.
+    # Accept an empty worker after an earlier fault, because Warren may not have rescheduled the containers yet.
     if not held[targets[0]] and not options.hit:
         raise ValueError("no worker holds a container, so there is nothing to replace: put load on the cluster first")
     left = len(held) - len(targets)
@@ -178,7 +179,7 @@ def _choose_workers(found: ClusterView, options: Options) -> Choice:
 
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> Chosen:
-    """Return the ``fault_target`` module's result. Raise ValueError with the first refusal, if there is any."""
+    """Choose the fault's targets, and return the module's result. Raise ValueError if the fault is refused."""
     if options.beside:
         await _wait_until_due(Path(options.beside), options.after)
     async with await open_cluster() as cluster:

@@ -34,7 +34,10 @@ EDITED_AFTER = 100_000_000
 
 
 class FinalChecks:
-    """Call before_deletes() with the last poll of the load, and measurements() once the services are deleted."""
+    """Runs the correctness checks at the end of a run.
+
+    Call before_deletes() just before the services are deleted, and measurements() afterwards.
+    """
 
     def __init__(self, cluster: Cluster, reporter: Reporter) -> None:
         self._cluster = cluster
@@ -44,7 +47,7 @@ class FinalChecks:
         self.polled_at = 0.0
 
     async def before_deletes(self, services: Iterable[ServiceRecord], containers: Iterable[ContainerRecord]) -> None:
-        """Journal the state of the containers, find lost writes, and call each read RPC."""
+        """Record the containers' state in the journal, detect lost writes, and check each read RPC."""
         self.polled_at, services = time.time(), list(services)
         records = [one for one in containers if run_id_of(one.service_name)]
         Changes(self._reporter).take(records, self.polled_at)
@@ -69,13 +72,13 @@ class FinalChecks:
 
 
 def _is_edited(service: ServiceRecord) -> bool:
-    # Use the absolute difference, because a later leader with a slower clock may have stamped the update.
+    # Use the absolute difference: the update timestamp may come from a new leader whose clock is behind.
     updated = nanoseconds(service.updated_at)
     return bool(updated) and abs(updated - nanoseconds(service.created_at)) > EDITED_AFTER
 
 
 def _compare(containers: Iterable[ContainerRecord], services: Mapping[str, ServiceRecord]) -> None:
-    """Count a wrong reply if a container that should run has a different image or environment than its service."""
+    """Record a wrong reply if an active container's image or environment differs from that of its service."""
     for one in containers:
         service = services.get(one.service_id)
         for field in ("image", "env") if service and one.desired_state == "running" else ():

@@ -44,11 +44,12 @@ CREATE_DEADLINE = 30.0
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Hold the load for ``seconds``, polling at most every ``interval`` seconds.
+    """The options of the ``hold`` module: keep the load running for ``seconds``.
 
-    ``churn`` is the percentage of services to replace every ``churn_interval`` seconds. ``purge`` removes the records
-    that Warren leaves behind, so that the load stays constant. ``hollow_workers`` is the pid file of the hollow
-    workers, if any. New services use ``replicas`` and ``image``, or ``kinds`` (see workload.py).
+    ``interval`` is the minimum time between polls, in seconds. ``churn`` is the percentage of services to replace
+    every ``churn_interval`` seconds. ``purge`` removes the container records that Warren leaves behind, so that the
+    load stays constant. ``hollow_workers`` is the pid file of the hollow workers, if any. New services are defined
+    by ``replicas`` and ``image``, or by ``kinds`` (see workload.py).
     """
 
     run_id: str
@@ -83,7 +84,7 @@ class Options:
 
 @dataclasses.dataclass(frozen=True)
 class _Batch:
-    """The options that tell the cleanup code which services to delete in one cycle of service replacement."""
+    """Cleanup options that select the services to delete in one churn cycle."""
 
     names: frozenset[str]
     outstanding: int = 16
@@ -103,16 +104,16 @@ class _Hold:
         self._retries = Retries(reporter)
         self._changes = Changes(reporter)
         self._start = time.monotonic()
-        self._slice_index = 0  # the index of the time slice that the last row covers
+        self._slice_index = 0  # index of the time slice covered by the last row of the timeline
         self._next_number = 1
         self.live: dict[str, int] = {}  # replica count of each service that should exist, by name, oldest first
         self.young: dict[str, float] = {}  # creation time of each new service that is not yet fully running
         # A deleted service counts as missing until its replacement is created.
         self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
         self.gone: list[str] = []  # services that are confirmed deleted and not yet replaced
-        # Services to delete in the next replacement cycle: their create had an unknown outcome, or they left records.
+        # Services to clean up in the next churn cycle, because they left records or their create may have succeeded.
         self.rest: set[str] = set()
-        # If purging is off, this maps the id of each leftover record to the time at which its service was deleted.
+        # Maps each leftover container record's id to when its service was deleted. Used only if purging is off.
         self.orphans: dict[str, float] = {}
         self.removal = 0.0  # the longest time in seconds that Warren took to remove an orphaned record
         self.purge_time = 0.0  # duration of the last purge, in seconds
@@ -164,7 +165,7 @@ class _Hold:
 
     async def look(self) -> None:
         """Poll once, and record how much of the load is running."""
-        live = dict(self.live)  # a copy, because churn may change the services during the poll
+        live = dict(self.live)  # copy the dict, because churn may change it during the poll
         orphans = set(self.orphans)
         try:
             listed = {one.name for one in await self._observer.services()}
@@ -273,7 +274,7 @@ class _Hold:
         names = list(self.live)[:share]
         self._reporter.event("churn", services=names)
         purge = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
-        # Once Warren is known to leave records behind, purge at once instead of waiting to see if it removes them.
+        # Purge immediately if an earlier cycle has shown that Warren does not remove the records itself.
         purge.leftovers.waiting = not self.left
         await self._delete(purge, names)
         await self._create_replacements()
@@ -348,7 +349,7 @@ class _Hold:
         if not self._options.churn:
             return None
         # Warren may remove a deleted service's records late.
-        # A record therefore counts as left behind only after twice the longest removal time seen so far.
+        # A record counts as left behind once it has outlived its service by twice the longest removal time seen.
         left = self.left + sum(time.monotonic() - since >= 2 * self.removal for since in self.orphans.values())
         return {
             "percent": self._options.churn,
@@ -380,7 +381,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     started = time.time()
     await asyncio.gather(hold.watch(), hold.churn())
     duration = hold.elapsed
-    # Only the hold's duration decides whether the phase ended early, so discard any reason that a purge has set.
+    # Ignore any early end reported by a purge: the phase ended early only if the hold itself was cut short.
     reporter.ended_early = None
     if duration < options.seconds:
         reporter.end_early()

@@ -27,12 +27,12 @@ from .expected_services import EXCUSED, LOST, OWN_TASKS, UNDELETED
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-EDITED = "edited"  # the journal event with the ``ids`` of the services that were updated since their creation
+EDITED = "edited"  # the journal event that lists the services updated since their creation
 MOST_EXAMPLES = 3
 
 
 class Invariants(t.TypedDict):
-    """The violations of the invariants. The documentation of the `cleanup` module describes each field."""
+    """Counts and examples of invariant violations. The `cleanup` module's documentation describes each field."""
 
     services: int
     containers_changed: int | None
@@ -65,7 +65,7 @@ class _History:
         self._edited: set[str] = set()
         self._own_tasks_began = math.inf
         self.services: dict[str, _Service] = {}
-        self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # service names by id
+        self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # lost creates and deletes: id to name
         self._replicas: dict[str, int] = {}
         self._service_of: dict[str, _Service] = {}
         self._retired: set[str] = set()
@@ -130,15 +130,15 @@ class _History:
             self._retired.update(container for ids in event["of"].values() for container in ids)
 
     def ended(self, service_id: str) -> int:
-        """Return how many of the service's containers ended although the run did not cause that."""
+        """Return the number of this service's containers that ended unexpectedly."""
         times = self.services[service_id].ended
         return sum(not self.is_excused(service_id, times[one], stop=True) for one in times.keys() - self._retired)
 
     def is_excused(self, service_id: str, at: float, *, stop: bool = False) -> bool:
-        """Return whether the run itself may have changed the service's containers at Unix time ``at``.
+        """Return whether the run's own actions explain a change to the service's containers at Unix time ``at``.
 
-        Set ``stop`` if the change is that a container stopped. A resize or update excuses a stop only if it never
-        finished, because Warren may then go on stopping containers after the run's last poll.
+        Pass ``stop=True`` if the change is a stopped container. Only an unfinished resize or update explains a
+        stop, because Warren may then keep stopping containers after the run's last poll.
         """
         service = self.services[service_id]
         rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
@@ -161,9 +161,9 @@ class _History:
 
 
 def check(events: Iterable[Mapping[str, t.Any]], wanted: Mapping[str, int], at: float) -> Invariants:
-    """Count the violations in a run's journal.
+    """Count the invariant violations in a run's journal.
 
-    ``wanted`` is the number of containers that Warren meant to run for each service id, at Unix time ``at``.
+    ``wanted`` maps each service id to its number of containers with desired state "running" at Unix time ``at``.
     """
     history = _History(events)
     totals: Counter[str] = Counter()
@@ -203,7 +203,7 @@ def _describe(service: _Service, ended: int, extra: int) -> str:
 
 
 def _peak(changes: list[tuple[float, int]]) -> int:
-    """Return the peak of a count that starts at 0 and follows the (time, increment) pairs in ``changes``."""
+    """Return the maximum running total of the (time, increment) pairs in ``changes``, starting from 0."""
     peak = total = 0
     for _at, change in sorted(changes):
         total += change

@@ -56,9 +56,11 @@ if t.TYPE_CHECKING:
 
 @dataclasses.dataclass(frozen=True)
 class Options(CallOptions):
-    """Send ``calls`` calls at ``rate`` per second, or from ``concurrency`` callers in a closed loop.
+    """The options of the ``latency`` module.
 
-    If the rate rises over time, ``rate`` is its peak. ``probes`` is the number of probe services to create meanwhile.
+    ``calls`` is the total number of calls. They are sent at ``rate`` per second, or in a closed loop if
+    ``concurrency`` is set. For a rising load, ``rate`` is the peak. ``probes`` is the number of probe services to
+    create meanwhile.
     """
 
     calls: int = 1000
@@ -66,7 +68,7 @@ class Options(CallOptions):
     concurrency: int = 0
     probes: int = 0
     probe_image: str = ""
-    # The names of the generators that each send a share of the calls.
+    # The names of the load generator hosts that share the calls.
     generators: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
 
@@ -174,7 +176,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 
 class _TurnTaking:
-    """Sends the calls in turns with another run, if ``turns`` is given. Otherwise it changes nothing."""
+    """Interleaves this run's calls with those of a concurrent run. Does nothing if ``turns`` is None."""
 
     def __init__(self, turns: Turns | None, sender: Sender, reporter: Reporter) -> None:
         self._turns, self._sender, self._reporter = turns, sender, reporter
@@ -183,7 +185,7 @@ class _TurnTaking:
 
     @contextlib.asynccontextmanager
     async def during(self, offsets: list[float], rate: float) -> AsyncIterator[list[float]]:
-        """Yield the offsets at which the block must send its calls."""
+        """Yield the send times for the calls: this run's time slots if it takes turns, otherwise ``offsets``."""
         if self._turns is None:
             yield offsets
             return

@@ -22,17 +22,17 @@ if t.TYPE_CHECKING:
 
 # Seconds to wait for Warren to act on the first purged record; a real worker may keep resetting the record's state.
 CANARY_TIMEOUT = 60.0
-# A record that vanishes within this many seconds of its service's deletion counts as removed by Warren, not by us.
+# If a record disappears within this many seconds of its service's deletion, assume that Warren removed it.
 SOON = 10.0
 LONG_AGO = 45.0  # if Warren removes a deleted service's records at all, it does so within this many seconds
 
 
 class Leftovers:
-    """Tracks the records of deleted services, and decides when each may be purged.
+    """Tracks the container records of deleted services, and decides when each may be purged.
 
     At first only one record, the canary, is purged, to see what Warren's reconciler does with the others. Set
-    ``waiting`` to False to purge all records immediately, and ``discarding`` to purge none but the canary. ``deleted``
-    has the Unix time of each earlier delete, by service id.
+    ``waiting`` to False to purge all records immediately. Set ``discarding`` to True to purge only the canary.
+    ``deleted`` maps the id of each previously deleted service to the Unix time of its deletion.
     """
 
     def __init__(self, deleted: t.Mapping[str, float] | None = None) -> None:
@@ -41,7 +41,7 @@ class Leftovers:
         self._deleted_earlier = deleted or {}
         self._canary: str | None = None
         self._reconciler_ran = False  # whether an earlier poll showed that Warren's reconciler has run
-        self._warren_active = False  # whether the last poll showed more records stopped or removed by Warren
+        self._warren_active = False  # whether Warren stopped or removed any records between the last two polls
         self._deleted_at: float | None = None
         self._present: dict[str, ContainerRecord] = {}
         self._seen: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
@@ -58,7 +58,10 @@ class Leftovers:
         self._deleted_at = time.monotonic()
 
     def _leaves_records(self) -> bool:
-        """Return whether every service that was deleted long ago still has containers that are meant to run."""
+        """Return whether Warren leaves container records behind, judging by the services deleted long ago.
+
+        This is true if each of those services still has a record whose desired state is "running".
+        """
         old = {one for one, at in self._deleted_earlier.items() if time.time() - at >= LONG_AGO}
         return bool(old) and old <= {one.service_id for one in self._present.values() if _should_run(one)}
 
@@ -68,7 +71,7 @@ class Leftovers:
     def observe(self, records: dict[str, ContainerRecord], services: set[str]) -> None:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
         handled = len(self._handled)
-        self._vanished -= records.keys()  # a record that reappears had not vanished: a lagging follower omitted it
+        self._vanished -= records.keys()  # a lagging follower may omit a record that later reappears
         for one in records.values():
             before = self._seen.get(one.id)
             if one.service_id in services:
@@ -76,7 +79,7 @@ class Leftovers:
             elif before is None and self._deleted_at is None:
                 self._orphaned.add(one.id)
             elif before is None:
-                # This record is new, so Warren created it just before the delete. Assume that it was meant to run.
+                # A record first seen now was created just before the delete, so assume its desired state was "running".
                 before = True
             stopped = before and not _should_run(one) and one.actual_state != "failed"
             if stopped and one.id not in self._reported:
@@ -120,7 +123,7 @@ class Leftovers:
         """The ids of the records that no longer exist, and that Warren removed or stopped by itself."""
         handled = self._handled
         if self._canary and handled and self._seen.keys() - self._orphaned - self._in_use - handled == {self._canary}:
-            # One record was purged early as a test. Credit it to Warren too, since Warren handled all the others.
+            # If Warren removed all the other records, assume that it would also have removed the one purged as a test.
             handled.add(self._canary)
         return handled - self._present.keys()
 

@@ -30,12 +30,12 @@ TIMEOUT = 5.0  # seconds for each GetService
 
 
 def journaled(events: Iterable[Mapping[str, t.Any]]) -> dict[str, str]:
-    """Return the names, by id, of the services that the journal records as acknowledged by Warren but never stored."""
+    """Return ``{service id: name}`` for the lost creates in the journal: those acknowledged but never stored."""
     return {key: name for event in events if event.get("event") == LOST for key, name in event["services"].items()}
 
 
 async def look(cluster: Cluster, reporter: Reporter) -> None:
-    """List the leader's services, and journal acknowledged writes that had no effect. Do nothing if the list fails."""
+    """Fetch the leader's service list, and record any lost writes in the journal. Do nothing if the call fails."""
     asked = time.time()
     with contextlib.suppress(WarrenError):
         _name, leader = await cluster.leader(LEADER_TIMEOUT)
@@ -43,9 +43,10 @@ async def look(cluster: Cluster, reporter: Reporter) -> None:
 
 
 async def find(cluster: Cluster, reporter: Reporter, listed: Collection[str], listed_at: float) -> None:
-    """Journal the acknowledged creates and deletes that had no effect, judging by the service ids in ``listed``.
+    """Find acknowledged creates and deletes that had no effect, and record them in the journal.
 
-    ``listed_at`` is the Unix time at which the list was requested. Writes that were in flight since then are ignored.
+    ``listed`` holds the service ids from a list requested at Unix time ``listed_at``. Writes that had not completed
+    by then are ignored.
     """
     services = Expected(journal.read(reporter.journal.path)).services.values()
     absent = [one for one in services if one.id not in listed and one.acknowledged < listed_at]
@@ -61,7 +62,7 @@ async def find(cluster: Cluster, reporter: Reporter, listed: Collection[str], li
                     confirmed[kind][one.id] = one.name
                 if reporter.stopped():
                     break
-    except WarrenError as error:  # no further lost write can be confirmed, so only count the failed call
+    except WarrenError as error:  # stop checking for lost writes, and count the failed call
         reporter.retries[str(error)] += 1
     if confirmed[LOST]:
         # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.

@@ -65,10 +65,7 @@ def joined(mix: Iterable[str]) -> str:
 
 
 def interleaved(mix: Mix, calls: int, seed: int) -> list[str]:
-    """Return a method name for each of ``calls`` calls, shuffled with ``seed``.
-
-    The counts match the mix's weights as closely as whole numbers allow.
-    """
+    """Return a shuffled list of ``calls`` method names, in proportions as close as possible to the mix's weights."""
     total = sum(mix.values())
     ends = [calls * part // total for part in itertools.accumulate(mix.values())]
     starts = [0, *ends[:-1]]

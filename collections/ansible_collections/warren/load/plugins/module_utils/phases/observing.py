@@ -36,7 +36,7 @@ except ImportError:
 
 LEADER_PATIENCE = 1.0  # seconds to search for the leader before reading from another manager
 ELECTION = 10.0  # seconds to allow for a leader election
-LEAST = 1.0  # minimum read timeout in seconds, so that leftovers can be counted even after the deadline
+LEAST = 1.0  # minimum read timeout in seconds; lets cleanup count what remains even after the deadline
 SCHEDULABLE_ROLES = ("worker", "hybrid")
 
 
@@ -54,7 +54,7 @@ def check_positive(**numbers: float) -> None:
 
 
 def most_frequent(texts: Counter[str], most: int = 20) -> dict[str, int]:
-    """Return the counts of the ``most`` most frequent error messages, plus one combined count for the rest."""
+    """Return the counts of the most frequent error messages, with all the others combined into one entry."""
     common = texts.most_common()
     shown = dict(common[:most])
     if len(common) > most:
@@ -73,11 +73,11 @@ def is_running(container: ContainerRecord) -> bool:
 
 
 class Observer:
-    """Reads lists from the leader, or else from any manager that answers, since reads do not need a leader.
+    """Lists services, containers and nodes, from the leader if possible and otherwise from any manager.
 
-    A follower's data may be stale. With ``leader_only``, NoLeader is raised instead of asking a follower. ``time_left``
-    returns a further limit on each read's ``timeout``, in seconds. ``looks``, ``time`` and ``bytes`` are the count,
-    total seconds and total reply size of the successful reads.
+    A follower's data may be stale; with ``leader_only``, NoLeader is raised instead of asking one. Each read's
+    timeout is capped at ``time_left()`` seconds. Successful reads are tallied in ``looks`` (count), ``time``
+    (seconds) and ``bytes`` (reply size).
     """
 
     def __init__(
@@ -176,9 +176,10 @@ class Observer:
 
 
 def _lacks_a_container(*replies: bytes) -> bool:
-    """Return whether the second of three ListContainers replies omits a container that the other two say should run.
+    """Given three consecutive ListContainers replies, return whether the middle one wrongly omits a container.
 
-    Other records do not count, because a heartbeat can write one back just after the reconciler has deleted it.
+    Only containers with desired state "running" in both other replies count. Other records can legitimately
+    disappear and reappear, because a heartbeat can restore one that the reconciler has just deleted.
     """
     before, between, after = (decoded("ListContainers", reply).containers for reply in replies)
     first, last = ({one.id for one in records if one.desired_state == "running"} for records in (before, after))
@@ -203,5 +204,5 @@ def by_run(services: list[ServiceRecord], containers: list[ContainerRecord]) -> 
 
 
 def foreign(services: list[ServiceRecord]) -> list[str]:
-    """Return the names of the services that no load test run created."""
+    """Return the names of the services that do not belong to any load test run."""
     return sorted(service.name for service in services if owning_run(service.name) is None)

@@ -29,9 +29,10 @@ if t.TYPE_CHECKING:
 
 @dataclasses.dataclass(frozen=True)
 class Options(Wanted):
-    """The run's requirements, and ``leader_timeout``, the seconds to wait for a leader.
+    """The options of the ``preflight`` module: the run's requirements, and how to reserve the cluster.
 
-    If ``run_id`` is given, the cluster is reserved (claimed) for that run, so that other runs are refused.
+    ``leader_timeout`` is in seconds. If ``run_id`` is given, the cluster is reserved (claimed) for that run, so
+    that other runs are refused.
     """
 
     leader_timeout: float = 15.0
@@ -48,7 +49,7 @@ class Options(Wanted):
             check_run_id(self.run_id)
 
     def claimant(self) -> Claimant | None:
-        """Return the run that wants to claim the cluster, or None without a run id."""
+        """Return the Claimant that reserves the cluster for this run, or None if there is no run id."""
         return Claimant(self.run_id, self.owner, self.lasts, self.ended) if self.run_id is not None else None
 
 
@@ -74,7 +75,7 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
 async def _check_and_claim(
     cluster: Cluster, found: ClusterView, options: Options, retries: Retries
 ) -> dict[str, object]:
-    """Run all checks, claim the cluster if they pass, and return the result of run()."""
+    """Run all checks, reserve the cluster if they pass, and return the cluster's state with any warnings."""
     if found["unlisted_leader"]:
         raise UnlistedLeader(found["unlisted_leader"])
     if found["leader"] is None:
@@ -89,5 +90,5 @@ async def _check_and_claim(
         raise ValueError("\n".join(reasons))
     if claimant and not options.check_mode:
         await claimant.take(cluster, found["time"], retries)
-    del found["claims"]  # only runs that have ended can still hold a reservation here, so do not report any
+    del found["claims"]  # any remaining reservations belong to finished runs, so omit them from the result
     return {**found, "memory": memory_needed(found, options), "findings": findings(found, options, options.run_id)}

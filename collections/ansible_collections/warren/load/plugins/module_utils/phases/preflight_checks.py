@@ -26,17 +26,17 @@ if t.TYPE_CHECKING:
 
     from .cluster_view import ClusterView, ManagerRow
 
-NAMED = 5  # the most items that one message lists
+NAMED = 5  # maximum number of items to name in one message
 TARGET = 256  # a manager's memory target in Warren's load testing guide, in MB
 CLOCKS = 1.0  # a clock offset above this many seconds is reported
 DISK = 100  # MB for a manager's Raft log and snapshots, at any load
-DISK_EACH = 0.01  # extra MB per container, whose record is rewritten on every heartbeat
+DISK_EACH = 0.01  # extra disk space in MB per container, because every heartbeat rewrites its record
 LOG = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
 FILES = 64  # open files that a process needs besides its connections
 
 
 class MemoryNeed(t.TypedDict, total=False):
-    """The MB that the containers need on worker ``name``, and the MB available there. Empty if unknown."""
+    """The memory needed by the containers and the memory available on one worker, in MB. Empty if unknown."""
 
     name: str
     needed: int
@@ -47,10 +47,10 @@ class MemoryNeed(t.TypedDict, total=False):
 class Wanted:
     """The run's requirements for the cluster.
 
-    ``workers`` is the number of workers that should be ready, of which ``to_spare`` may be missing. ``worker_names``
-    are the workers in the inventory. Hollow workers are named ``hollow_prefix`` plus a number. ``listed`` is true if
-    the managers come from an inventory, not from an endpoint. ``container_memory`` is the MB per real container, or 0
-    if unknown. ``hold`` is the duration of the steady load in seconds.
+    ``workers`` is the expected number of ready workers, and ``to_spare`` is how many of them may be missing.
+    ``worker_names`` lists the workers in the inventory. Hollow workers are named ``hollow_prefix`` plus a number.
+    ``listed`` is true if the managers come from an inventory rather than an endpoint. ``container_memory`` is the
+    memory per real container in MB, or 0 if unknown. ``hold`` is the duration of the steady load in seconds.
     """
 
     workers: int = 1
@@ -68,9 +68,9 @@ class Wanted:
 
 
 def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
-    """Return the MB that a manager's data and log may need if the load is held for ``hold`` seconds.
+    """Estimate a manager's disk use in MB when the load is held for ``hold`` seconds.
 
-    Snapshots limit the Raft log to about 30 000 entries of 2 KB. The program's own log grows without limit.
+    Snapshots limit the Raft log to about 30 000 entries of 2 KB, but the manager's log file grows without limit.
     """
     return DISK + DISK_EACH * containers + LOG * (containers + workers) / HEARTBEAT * hold
 
@@ -87,7 +87,7 @@ def refusals(found: ClusterView, wanted: Wanted) -> list[str]:
 
 
 def findings(found: ClusterView, wanted: Wanted, run_id: str | None = None) -> list[str]:
-    """Return warnings for the report. The services of the run ``run_id`` do not count as leftovers."""
+    """Return warnings about the cluster and its hosts. Services of the current run are not reported as leftovers."""
     return [
         *_left_behind(found, run_id),
         *_managers_seen(found, wanted),
@@ -98,7 +98,7 @@ def findings(found: ClusterView, wanted: Wanted, run_id: str | None = None) -> l
 
 
 def memory_needed(found: ClusterView, wanted: Wanted) -> MemoryNeed:
-    """Return ``{name, needed, available}`` in MB for the real worker that gets the containers, or {} if unknown.
+    """Return the memory needed and available, in MB, on the real worker that will run the containers; {} if unknown.
 
     Placement is not known before the load, so this assumes the worst case: Warren v1.6.0 puts all containers on the
     ready node whose name sorts first.
@@ -113,7 +113,7 @@ def memory_needed(found: ClusterView, wanted: Wanted) -> MemoryNeed:
 
 
 def nobody(details: str, hosts: list[HostReport]) -> str:
-    """Explain in one sentence why no manager answers, and give the remedy."""
+    """Return an error message that explains why no manager can be reached and how to fix it."""
     said = f"no manager can be reached: {details}"
     away = [host["name"] for host in hosts if host.get("unreachable")]
     if away:
@@ -131,7 +131,7 @@ def nobody(details: str, hosts: list[HostReport]) -> str:
 
 
 def leaderless(found: ClusterView, waited: float) -> str:
-    """Return a clause that explains why there is no leader."""
+    """Return the error detail for a cluster without a leader: how long we waited, and which managers answered."""
     answer = [manager["name"] for manager in found["managers"] if manager["reachable"]]
     return (
         f"no manager reported a leader within {waited:g} s, and of the cluster's "
@@ -162,7 +162,11 @@ def _workers(found: ClusterView, wanted: Wanted) -> Iterator[str]:
 
 
 def _missing(ready: list[str], wanted: Wanted) -> str:
-    """Name the missing workers, unless the cluster's node names differ from those in the inventory."""
+    """Return a message suffix that names the missing workers.
+
+    Return "" if none is missing, or if all are, which suggests that the cluster's node names differ from the
+    inventory's.
+    """
     missing = [name for name in wanted.worker_names if name not in ready]
     if not missing or len(missing) == len(wanted.worker_names):
         return ""
@@ -170,7 +174,7 @@ def _missing(ready: list[str], wanted: Wanted) -> str:
 
 
 def _members(found: ClusterView, wanted: Wanted) -> Iterator[str]:
-    """Yield a refusal for each manager of the inventory that is not a member of the cluster."""
+    """Yield an error message for each manager in the inventory that is not a member of the cluster."""
     if not wanted.listed:
         return
     for manager in found["managers"]:
@@ -211,8 +215,8 @@ def _services(found: ClusterView, wanted: Wanted) -> Iterator[str]:
 
 
 def _hosts(found: ClusterView, wanted: Wanted) -> Iterator[str]:
-    """Yield a refusal for each host that has too little disk space or too few open files for the run."""
-    # Count one connection per real worker. Hollow workers share one per process, and concurrent calls share one.
+    """Yield an error message for each host whose free disk space or open-file limit is too low for the run."""
+    # Each real worker needs its own connection. Hollow workers in one process share one, as do concurrent calls.
     connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
     needed = round(disk_needed(wanted.containers, wanted.workers, wanted.hold))
     for answer in wanted.hosts:
@@ -261,7 +265,7 @@ def _memory(found: ClusterView, wanted: Wanted) -> Iterator[str]:
 
 
 def _if_spread(found: ClusterView, wanted: Wanted) -> str:
-    """Return advice for the case that Warren spreads containers evenly, if every worker then has enough memory."""
+    """Return a hint that the containers would fit in memory if spread evenly over the workers, or "" if not."""
     ready = set(found["workers_ready"])
     each = math.ceil(wanted.containers / len(ready))
     free = [
@@ -353,7 +357,7 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
 
 
 def _clocks(wanted: Wanted) -> Iterator[str]:
-    """Yield a warning for each host whose clock is certainly too far ahead of or behind the load generator's."""
+    """Yield a warning for each host whose clock offset from the load generator is too large, allowing for error."""
     hosts = [answer["host"] for answer in wanted.hosts if "host" in answer and "clock_offset" in answer["host"]]
     base = next((host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0})
     for host in hosts:

@@ -52,13 +52,17 @@ COARSEST = 10.0  # minimum polls per second, for a resolution of 100 ms or bette
 ATTEMPT_EVERY = 0.1  # seconds between connection attempts
 ATTEMPT_LIFE = 1.0  # timeout of a connection attempt, in seconds
 END = "probe-end"  # creating a file with this name in work_dir ends the phase
-MOST = 100  # maximum number of outages, leader terms and leader views in the results
+MOST = 100  # maximum length of each list in the results: outages, leader terms and reported leader changes
 COLUMNS = (*engine.COLUMNS, "manager", "method")
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Send ``rate`` polls per second per stream for ``seconds``. ``timeout`` and ``least_outage`` are in seconds."""
+    """The options of the ``probe`` module: poll each manager for ``seconds``.
+
+    Each kind of poll is sent ``rate`` times per second. ``timeout`` is the timeout of a poll and ``least_outage``
+    is the shortest gap that counts as an outage, both in seconds.
+    """
 
     run_id: str
     seconds: float

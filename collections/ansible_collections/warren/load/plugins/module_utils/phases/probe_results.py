@@ -28,22 +28,25 @@ from .observing import most_frequent
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-SPACING = 3.0  # default seconds between probe services, on Warren's clock
-MOST = 40  # default maximum number of probe services per window
-ENOUGH = 20  # with fewer probe services than this, none may experience the scheduler's longest wait
-EXTRA = 2  # maximum number of extra probes that are created to find the scheduler's longest wait
-CLOCK_SLACK = 5.0  # seconds by which a wait on the leader's clock may exceed the wait measured on this host
+SPACING = 3.0  # default seconds between probe services, before scaling by Warren's clock speed
+MOST = 40  # default maximum number of probe services per measurement window
+ENOUGH = 20  # minimum number of probe services that is likely to sample the longest scheduling delay
+EXTRA = 2  # maximum number of extra probe services created to sample the longest scheduling delay
+CLOCK_SLACK = 5.0  # tolerance in seconds when a wait timed by the leader is compared with this host's timing
 
 
 @dataclasses.dataclass
 class Probe:
-    """A probe service. ``created`` and ``placed`` are on the leader's clock; the other timestamps are monotonic."""
+    """The timings of one probe service.
+
+    ``created`` and ``placed`` are timestamps from the leader's clock. The other times are from time.monotonic().
+    """
 
     name: str
     sent: float
     done: float = 0.0
     slots: int = 1  # time slots used by this probe: its own, plus any skipped while its create was in flight
-    stalled: float = 0.0  # seconds that generator stalls may have added to the create
+    stalled: float = 0.0  # seconds of the create's latency that may be due to stalls of the load generator
     id: str = ""  # empty if the create failed
     error: str = ""
     created: float = 0.0
@@ -52,7 +55,7 @@ class Probe:
 
     @property
     def waited(self) -> float:
-        """The number of seconds for which the service is known to have had no container."""
+        """A lower bound on how long the service waited for its container to be scheduled, in seconds."""
         return 0.0 if self.polled is None else max(0.0, self.polled - self.done)
 
 
@@ -62,18 +65,18 @@ def default_count(seconds: float, clock_factor: float = 1.0) -> int:
 
 
 def probing_time(seconds: float, clock_factor: float = 1.0) -> float:
-    """Return for how long to create probe services, so that the last is usually placed within ``seconds``."""
+    """Return how many seconds to spend creating probes, leaving time for the last to be scheduled in the window."""
     return max(seconds - SCHEDULER_TICK / clock_factor, 0.9 * seconds)
 
 
 def probe_times(count: int, seconds: float, seed: int) -> list[float]:
-    """Return a random time in each of ``count`` equal slots, to cover the window without syncing with any timer."""
+    """Return one random time in each of ``count`` equal slots. Randomness avoids aliasing with Warren's timers."""
     source = random.Random(f"probes {seed}")
     return [(slot + source.random()) * seconds / count for slot in range(count)]
 
 
 def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
-    """Return the ``probes`` section of the measurements, as documented in the ``latency`` module."""
+    """Summarize the probes' create rate and scheduling latency. The ``latency`` module documents the fields."""
     created = [one for one in probes if one.id]
     waits, placements, unplaced = [], [], []
     for one in created:
@@ -111,9 +114,10 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
 
 
 def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Append the number of scheduler ticks to the text that says what the measurement covered, and return ``calls``.
+    """Add the number of scheduler ticks to the description of the measurement window.
 
-    ``calls`` holds the latency measurements. It is unchanged if the scheduler's period is unknown.
+    ``calls`` holds the latency measurements, and is modified in place and returned. It is unchanged if the
+    scheduler's period is unknown.
     """
     period = calls["probes"] and calls["probes"]["scheduler_period"]["value"]
     if period and (window := calls.get("window")):

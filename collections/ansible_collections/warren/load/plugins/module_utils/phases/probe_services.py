@@ -42,14 +42,14 @@ if t.TYPE_CHECKING:
 
 MOST = 1000  # maximum value of the ``probes`` option
 CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader
-PLACEMENT_TIMEOUT = 35.0  # seconds to wait for a probe's container; above the critical limit for scheduling latency
-POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, on Warren's clock
+PLACEMENT_TIMEOUT = 35.0  # seconds to wait for a probe to be scheduled; exceeds the critical latency limit
+POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, before scaling by Warren's clock speed
 # Seconds between polls once the timed calls are over.
 # The final poll interval does not affect the results, because placement times come from the leader's timestamps.
 FINAL_POLL_INTERVAL = 0.2
-POLL_PAUSE = 20  # pause for this multiple of the last polls' duration, so that polling adds little load
-LONGEST_POLL_PAUSE = 5.0  # maximum seconds of the pause that follows slow polls
-MOST_POLLED_SINGLY = 10  # after the timed calls, more pending probes than this are polled with one unfiltered list
+POLL_PAUSE = 20  # pause between polls for this many times the last poll's duration, to keep the polling load low
+LONGEST_POLL_PAUSE = 5.0  # upper limit on the pause after a slow poll, in seconds
+MOST_POLLED_SINGLY = 10  # if more probes are pending after the timed calls, poll them all with one list call
 MOST_REPEATED = 40  # maximum number of unmeasured probe services to create each time Warren is profiled
 # While Warren is profiled, keep this many probe services waiting for placement, so that the scheduler has work.
 # A larger backlog of probe services would delay the scenario's next step.
@@ -84,9 +84,10 @@ class ProbeOptions(t.Protocol):
 
 
 class ProbeServices:
-    """Creates ``options.probes`` probe services during a measurement window, except in check mode.
+    """Creates one-replica probe services during a measurement window, to sample the scheduling latency.
 
-    If there were too few to sample the scheduler's longest wait, finish() creates up to two more.
+    If there were too few to sample the longest scheduling delay, finish() creates up to two more. Nothing is
+    created in check mode.
     """
 
     def __init__(self, cluster: Cluster, options: ProbeOptions, reporter: Reporter) -> None:
@@ -148,18 +149,19 @@ class ProbeServices:
         return measurements(self._probes)
 
     async def repeat(self, end: float, slow_create: float | None) -> float:
-        """Create and delete unmeasured probe services while Warren is profiled, until the monotonic time ``end``.
+        """Keep creating and deleting probe services while Warren is profiled, until the monotonic time ``end``.
 
-        Call this after finish(). If ``slow_create`` is given, a create that takes that many seconds is followed by the
-        next without a pause. Otherwise probes are created only to keep the scheduler busy.
+        Call this after finish(). These probes are excluded from the measurements. By default, only enough are
+        created to keep the scheduler busy. If ``slow_create`` is given, probes are created continually, with no
+        pause after a create that took at least that many seconds.
 
-        Return the longest wait of these probes for the scheduler, in seconds. It is infinite if one was never placed.
+        Return the longest scheduling delay in seconds, or infinity if a probe was never scheduled.
         """
         self._closing.clear()
         self._pending.clear()
         first = len(self._probes)
         most = first + MOST_REPEATED
-        with call_times.recording():  # keep these calls out of the run's RPC figures
+        with call_times.recording():  # exclude these calls from the run's RPC statistics
             polling = asyncio.create_task(self._poll_during_window())
             try:
                 while (began := time.monotonic()) < end and len(self._probes) < most and not self._reporter.stopped():
@@ -247,10 +249,11 @@ class ProbeServices:
             probe.polled = None
 
     async def _poll(self) -> float:
-        """Poll each pending probe, and delete those that were placed. Return the seconds that the reads took.
+        """Poll the pending probes, and delete those that were scheduled. Return the seconds spent on reads.
 
-        While calls are timed, the server filters by service, so that decoding a reply does not delay them. Each such
-        read can take seconds on an overloaded manager, so afterwards a backlog of probes shares one read.
+        While calls are being timed, each probe is read separately, because decoding a full list would delay those
+        calls. Afterwards, a large backlog is read with a single list call, because each read can take seconds on an
+        overloaded manager.
         """
         took, self._managers_gone = 0.0, False
         closing, pending = self._closing.is_set(), list(self._pending)
@@ -269,7 +272,7 @@ class ProbeServices:
                 probe.polled = began
                 await self._delete_if_placed(probe, [one for one in reply.containers if one.service_id == probe.id])
             if self._closing.is_set() and not closing:
-                break  # the window has ended, and _wait() polls the rest
+                break  # the measurement window has ended; _wait() polls the remaining probes
         return took
 
     async def _delete_if_placed(self, probe: Probe, records: list[ContainerRecord]) -> None:

@@ -54,7 +54,7 @@ if t.TYPE_CHECKING:
 
 WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
 HURRY = 0.1  # seconds between polls while workers keep resetting records to "running"
-LOOK_SHARE = 10  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
+LOOK_SHARE = 10  # the poll interval is at least this many times a poll's duration, to keep the polling load low
 # Seconds between the signals that tell hollow workers to leave container states out of their heartbeats.
 # Hollow workers report container states again 60 s after the last signal, in case the cleanup has been killed.
 ASK_AGAIN = 20.0
@@ -62,15 +62,15 @@ ASK_AGAIN = 20.0
 # A purged record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
 REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
 DELETE_ATTEMPTS = 5  # give up on a service after this many deletes that were acknowledged or refused
-# Warren may create records forever, so ignore progress on any that appear this many seconds after the last delete.
+# Records that appear this many seconds after the last delete never extend the deadline, so that cleanup always ends.
 LATE_RECORDS = 30.0
 # Give up if the manager answers list calls, but deletes get no answer and have no effect for this many seconds.
 HUNG_TIMEOUT, HUNG_TIMEOUT_DISCARDING = 90.0, 25.0
-QUIET = 1.0  # seconds after the last delete before an empty list is trusted: a scheduler tick may still be writing
+QUIET = 1.0  # seconds to wait after the last delete before trusting an empty list; the scheduler may add records
 
 
 class Known(t.NamedTuple):
-    """The fields of a container record that cleanup needs. A protobuf record would keep its whole reply in memory."""
+    """The few fields of a container record that cleanup needs, copied so that the protobuf reply can be freed."""
 
     id: str
     service_id: str
@@ -78,7 +78,7 @@ class Known(t.NamedTuple):
 
 
 class Owner(t.Protocol):
-    """The options that a Cleanup needs."""
+    """The options interface of Cleanup: which services to delete, the concurrency and the poll interval."""
 
     @property
     def outstanding(self) -> int: ...
@@ -134,8 +134,8 @@ class Cleanup:
         self._never_listed = self._ids - self._deleted.keys()
         self._attempts: Counter[str] = Counter()  # the number of answered delete calls, by service id
         self._acknowledged: set[str] = set()
-        self.undeleted: set[str] = set()  # the services that the last poll listed after their delete was acknowledged
-        # The errors of the delete calls that got no answer, counted since the last time that a service disappeared.
+        self.undeleted: set[str] = set()  # services that are still listed although their delete was acknowledged
+        # Error counts of the unanswered delete calls. They are reset whenever a service disappears.
         self._unanswered: Counter[str] = Counter()
         self._unanswered_since = math.inf
         self._last_unanswered: dict[str, float] = {}  # when each service's last unanswered delete was sent, by id
@@ -146,12 +146,12 @@ class Cleanup:
         self._roll = Roll(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers(self._deleted)
-        self.services: dict[str, ServiceRecord] = {}  # every owned service seen so far, by id
-        self.containers: dict[str, Known] = {}  # every owned container record seen so far, by id
+        self.services: dict[str, ServiceRecord] = {}  # every service selected for cleanup so far, by id
+        self.containers: dict[str, Known] = {}  # every container record selected for cleanup so far, by id
         self.services_left: set[str] = set()
-        self.claims: set[str] = set()  # services that only mark the cluster as reserved by a run
+        self.claims: set[str] = set()  # ids of the placeholder services that reserve the cluster for a run
         self.containers_left: dict[str, ContainerRecord] = {}
-        self.claim_records = 0  # container records of the services that reserve the cluster, which should have none
+        self.claim_records = 0  # container records of the reservation placeholder services; should stay 0
         self.orphans = 0
         self.failed_once: set[str] = set()
         self.forced: set[str] = set()
@@ -177,7 +177,7 @@ class Cleanup:
             self._unanswered.clear()
         timeout = HUNG_TIMEOUT_DISCARDING if self.leftovers.discarding else HUNG_TIMEOUT
         hanging = time.monotonic() - self._unanswered_since if self._unanswered else -math.inf
-        if hanging >= timeout / 2:  # profile Warren at half the timeout, while deletes are still being sent
+        if hanging >= timeout / 2:  # start profiling Warren early, while the hanging deletes are still being sent
             self.deletes.report_hanging()
         if hanging >= timeout and not self.hung:
             self.hung = True
@@ -191,7 +191,7 @@ class Cleanup:
             await lost_writes.find(self._cluster, self._reporter, self.services_left, time.time())
 
     async def first_look(self) -> None:
-        """Poll like look(), but retry through an outage. Raise the last error if the retries give up."""
+        """Make the initial poll, retrying if the cluster is unavailable. Raise the last error if all retries fail."""
         await self.retries(self.look)
 
     def failed(self, error: WarrenError) -> None:
@@ -223,7 +223,7 @@ class Cleanup:
         records = [
             one for one in await observer.containers() if self._options.owns(one.service_name) or one.service_id in ours
         ]
-        # Skip the containers of the service that reserves the cluster: Warren replaces them while that service exists.
+        # Skip the containers of the reservation placeholder service, because Warren would only replace them.
         self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
         if not self.services_left:
@@ -242,7 +242,7 @@ class Cleanup:
         self._roll.take(self.containers_left.values())
 
     async def _find_unlisted(self, listed: set[str]) -> list[ServiceRecord]:
-        """Return the acknowledged services that no list has included, but that GetService finds by id."""
+        """Use GetService to find services whose create was acknowledged but that never appeared in a list reply."""
         self._never_listed -= listed
         found = []
         for service_id in sorted(self._never_listed):
@@ -277,7 +277,7 @@ class Cleanup:
 
     @property
     def undeletable(self) -> set[str]:
-        """The ids of the services that survived every allowed delete attempt, or all that remain if deletes hang."""
+        """The ids of the services that could not be deleted. If deletes hang, this is every remaining service."""
         return {one for one in self.services_left if self.hung or self._attempts[one] >= DELETE_ATTEMPTS}
 
     @property
@@ -301,9 +301,9 @@ class Cleanup:
             self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
     async def write(self, method: str, requests: Iterable[t.Any], due: Iterable[float] = ()) -> None:
-        """Send idempotent requests concurrently. Stop at the first failure; the next poll finds what to resend.
+        """Send idempotent requests concurrently, stopping at the first failure. The next poll shows what to resend.
 
-        ``due`` has the monotonic times at which to send the requests, if they must not be sent at once.
+        ``due`` optionally gives the monotonic time at which to send each request.
         """
         waiting, times = iter(list(requests)), iter(due)
         broken = False
@@ -351,7 +351,7 @@ class Cleanup:
 
     async def delete_services(self) -> None:
         request = message("DeleteServiceRequest")
-        # Send unanswered deletes last: Warren may still be working on them, or they may hang again.
+        # Retry unanswered deletes last: Warren may still be processing them, or they may hang again.
         service_ids = sorted(
             self.services_left - self.undeletable, key=lambda one: (self._last_unanswered.get(one, 0), one)
         )
@@ -363,7 +363,10 @@ class Cleanup:
         self.last_delete = time.monotonic()
 
     async def _take_turns(self, deletes: int) -> list[float]:
-        """Wait for the other run of a round, and return when the first attempts to delete are due. Else return []."""
+        """Coordinate the deletes with a concurrent run, and return the monotonic time at which to send each one.
+
+        Return [] if this run does not take turns with another, or if deletes have already been sent.
+        """
         turns = Turns.of(self._reporter)
         if not turns or not deletes or self.last_delete:
             return []

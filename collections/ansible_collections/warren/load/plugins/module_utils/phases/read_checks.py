@@ -38,7 +38,7 @@ if t.TYPE_CHECKING:
     Fields = dict[str, object]  # the fields of a record that are set, by name
 
 ROUNDS = 3
-REPEAT_WITHIN = 10.0  # seconds after which no further round starts, because the manager is slow
+REPEAT_WITHIN = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
 TIMEOUT = 5.0  # seconds for one call
 CONTROL_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
 ATTEMPTS = 2  # a read is not called again after this many timeouts or lost connections in a row
@@ -56,14 +56,17 @@ _LIST_OF = {
     "GetVolumeByName": "ListVolumes",
     "GetIngress": "ListIngresses",
 }
-# Maps a read RPC to the RPC (default: ListNodes) that tests whether the manager is alive if the read gets no answer.
+# Maps each read RPC to the RPC used as a liveness check if it gets no answer. The default is ListNodes.
 _CONTROL_OF = {**_LIST_OF, "ListNodes": "GetClusterInfo", "GetClusterInfo": "GetClusterInfo"}
 # These fields of a record can change and change back between two list calls.
 _VOLATILE = frozenset({"desired_state", "actual_state", "runtime_container_id", "error", "status", "last_heartbeat"})
 
 
 class _Read(t.NamedTuple):
-    """A read RPC to call. If ``listed`` holds a record from a list, the call looks it up by its field ``key``."""
+    """One read call to check.
+
+    ``listed`` is the record to look up, if any, and ``key`` is the field to look it up by.
+    """
 
     method: str
     key: str = ""
@@ -114,7 +117,7 @@ async def check(
 
 
 def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
-    """Yield the read calls to check. Each round looks up the first, middle or last record of each list in ``lists``."""
+    """Yield the read calls to check, which look up the first, middle and last record of each list in turn."""
     end = time.monotonic() + REPEAT_WITHIN
     for turn in range(ROUNDS):
         if turn and time.monotonic() >= end:
@@ -212,7 +215,10 @@ async def _defect(leader: Client, read: _Read, records: Sequence[object] | None)
 
 
 def _difference(got: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
-    """Describe the first field on which ``before`` and ``after`` agree but ``got`` differs, or return ""."""
+    """Describe the first field in which the record ``got`` differs from the listed record, or return "".
+
+    Fields that changed between the list replies ``before`` and ``after`` are skipped.
+    """
     for name in sorted({*got, *before} - ignored):
         value, expected = got.get(name), before.get(name)
         if value != expected == after.get(name):

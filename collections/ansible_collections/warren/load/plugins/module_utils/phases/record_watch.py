@@ -36,11 +36,11 @@ if t.TYPE_CHECKING:
 
 ENDED = ("complete", "failed")
 SHARE = 100  # polling uses at most 1/100 of the time
-SLICE = 50  # records to process before yielding to the timed calls
+SLICE = 50  # number of records to process before yielding to the event loop, so that timed calls are not delayed
 
 
 class Changes:
-    """Writes to a journal what changed in a run's container records from one poll to the next.
+    """Detects changes in a run's container records between polls, and writes them to a journal.
 
     ``into`` is the journal to write to. The default is the phase's own journal.
     """
@@ -55,18 +55,18 @@ class Changes:
         services = [row for row in rows if row["deleted"] is None]
         self._alive = {one for row in services for one in row["ids"]} - of_journal(events)["ended"].keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
-        self._ran: dict[str, float] = {}  # the containers that were running at the last poll, with that poll's time
+        self._ran: dict[str, float] = {}  # when each currently running container was last polled, by id
 
     def take(self, records: Iterable[ContainerRecord], at: float) -> None:
         """Journal the changes since the last poll. ``records`` are all of the run's records at Unix time ``at``."""
         records = list(records)
-        at = math.floor(at * 1e3) / 1e3  # round down, so the poll never appears later than the next event
+        at = math.floor(at * 1e3) / 1e3  # round down, so that the poll's timestamp never follows the next event's
         self.roll.take(records, at)
         alive = {one.id for one in records if one.actual_state not in ENDED}
         running = [one for one in records if is_running(one)]
         counts = Counter(one.service_id for one in running)
         changed = {one: counts[one] for one in counts | self._counts if counts[one] != self._counts[one]}
-        new = {one.id for one in records} - self._known  # these may have ended already
+        new = {one.id for one in records} - self._known  # new containers, including any that have already ended
         self._known |= new
         ended = sorted((self._alive | new) - alive)
         if ended or changed:
@@ -76,10 +76,10 @@ class Changes:
 
 
 def of_journal(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
-    """Return three maps of container id to Unix time, read from journal events.
+    """Read the containers' timestamps from journal events, and return three ``{container id: Unix time}`` dicts.
 
-    ``came`` is when a container was first seen, ``ended`` when it was first seen ended or gone, and ``ran`` when an
-    ended container was last seen running.
+    The key "came" holds when each container was first seen. The key "ended" holds when it was first seen to have
+    ended or disappeared. The key "ran" holds when an ended container was last seen running.
     """
     found: dict[str, dict[str, float]] = {"came": {}, "ended": {}, "ran": {}}
     for event in events:

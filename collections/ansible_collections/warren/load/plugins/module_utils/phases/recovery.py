@@ -51,11 +51,11 @@ LOOK_SHARE = 20  # polling uses at most 1/20 of the time
 # The seconds that Warren v1.6.0 needs after a fault to mark a silent worker down.
 # The cluster never counts as recovered until Warren has had time to notice a silent worker.
 KNOWN = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
-# Give up after this many seconds (on Warren's clock) without a ready worker.
+# Give up after this many seconds without a ready worker. The value is scaled by Warren's clock speed.
 NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK
-DETECTION_TIMEOUT = 240.0  # seconds to wait for a slower Warren to mark a silent worker down
+DETECTION_TIMEOUT = 240.0  # maximum seconds to wait for Warren to mark an unresponsive worker as down
 UNCHANGED = 60.0  # give up after this many seconds without any change
-MARKER_DELAY = 5.0  # seconds by which a ``hit-NAME`` file may be written after its fault
+MARKER_DELAY = 5.0  # maximum seconds between injecting a fault and writing its marker file
 MOST = 200  # maximum number of node status changes in the results
 
 
@@ -92,7 +92,11 @@ class Measurements(_Effects):
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``beside`` is the folder with the create phase's journal. ``interval`` is the minimum seconds between polls."""
+    """The options of the ``recovery`` module.
+
+    ``beside`` is the folder that holds the create phase's journal. ``interval`` is the minimum time between polls,
+    in seconds.
+    """
 
     run_id: str
     beside: str
@@ -106,7 +110,7 @@ class Options:
 
 @dataclasses.dataclass
 class Over:
-    """The progress of the load and of the fault, as signalled by the marker files next to the journal."""
+    """Whether the load and the fault have ended, according to the marker files in the journal's folder."""
 
     load: bool = False
     fault: bool = False
@@ -143,7 +147,7 @@ class Sightings:
         self.first_seen: dict[str, float] = {}
         self.absent_at: dict[str, float] = {}  # the time of the last poll before each record appeared
         self.running_at: dict[str, float] = {}  # when each container was first seen running on a ready node
-        self.stopped: set[str] = set()  # containers that were meant to run at one poll, but not at the next
+        self.stopped: set[str] = set()  # containers that were deleted or marked for shutdown between two polls
         self.status: dict[str, str] = {}
         self.changes: list[tuple[float, str, str]] = []  # (time, node, new status) for changes after the first poll
         self.ready: set[str] = set()
@@ -203,7 +207,7 @@ class Sightings:
         return {node for node in self.ready if node in self._heartbeats and self._heartbeats[node][1] < moment}
 
     def counted(self, lost: frozenset[str]) -> dict[str, list[float]]:
-        """Return, by service name, the sorted start times of the containers that run on nodes other than ``lost``."""
+        """Return the sorted start times of each service's running containers, excluding those on ``lost`` nodes."""
         found: dict[str, list[float]] = defaultdict(list)
         for name, since in self.running_at.items():
             if self.records[name].node_id not in lost:
@@ -211,7 +215,7 @@ class Sightings:
         return {service: sorted(times) for service, times in found.items()}
 
     def down(self, lost: frozenset[str]) -> dict[str, float]:
-        """Return the time at which each down or lost node came back, or infinity if it has not."""
+        """Return when each node that went down came back up, by node. The time is infinite if it has not returned."""
         until = dict.fromkeys(lost, math.inf)
         for when, node, status in self.changes:
             if status == "down" or node in until:
@@ -228,7 +232,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
             until = time.time() if found["settled"] else None
             affected, on_manager = _affected(sightings, over), over.hit.keys() - sightings.status.keys()
             # After a fault on a manager, a stopped container is reported as a problem but does not fail an objective.
-            # Even a healthy Warren may replace containers after an election: the new leader schedules on stale state.
+            # Even a healthy Warren may replace containers after an election, as the new leader's state may be stale.
             stopped = {one.service_id for one in sightings.ever.values() if one.id in sightings.stopped}
             if on_manager and (others := stopped - set(affected)):
                 reporter.problems.append(
@@ -306,7 +310,11 @@ async def _watch(
 
 
 def _detection_over(sightings: Sightings, over: Over, now: float, factor: float) -> bool:
-    """Return whether every worker is marked down or is sending heartbeats, or the detection timeout has passed."""
+    """Return whether Warren has had time to detect every failed worker.
+
+    This is true once each worker is either marked down or sending heartbeats, or once the detection timeout
+    expires.
+    """
     if not over.silent or now >= over.last_hit + DETECTION_TIMEOUT / factor:
         return True
     # Ignore heartbeats from just after the fault, which may already have been in flight.

@@ -63,7 +63,7 @@ class ReplySummary(t.TypedDict):
 
 
 def added(first: ReplySummary | None, second: ReplySummary) -> ReplySummary:
-    """Return the sum of two summaries."""
+    """Merge two reply summaries by adding up their counts. ``first`` may be None."""
     if first is None:
         return second
     checked = first["checked"] + second["checked"]
@@ -77,7 +77,7 @@ def added(first: ReplySummary | None, second: ReplySummary) -> ReplySummary:
 
 
 class Defect(t.NamedTuple):
-    """A defect in a reply. It counts only for calls that ran entirely between the times ``after`` and ``before``."""
+    """Something wrong in a reply. It applies only to calls within the time range from ``after`` to ``before``."""
 
     kind: str
     detail: str
@@ -184,9 +184,9 @@ class _CallTimes:
         return origin + recording.sent[row] - error, origin + recording.done[row] + error
 
     def span(self, reply: Reply) -> tuple[float, float]:
-        """Return when the first call with this reply finished and when the last was sent, as Unix times.
+        """Return (earliest finish time, latest send time) of the calls that received this reply, as Unix times.
 
-        The first time is moved slightly later and the second slightly earlier, to allow for clock error.
+        To allow for clock error, the finish time is moved slightly later and the send time slightly earlier.
         """
         recording, rows = self._recording, self.rows(reply)
         first, last = min(map(recording.done.__getitem__, rows)), max(map(recording.sent.__getitem__, rows))
@@ -198,7 +198,7 @@ def _defects(
 ) -> Iterator[tuple[Reply, list[Defect]]]:
     """Check the replies, and yield each with its list of defects."""
     lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
-    keys: dict[str, str] = {}  # stores each item key once, so that the replies' key sets share their strings
+    keys: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
     for reply in replies:
         try:
             content = decoded(reply.method, reply.data)

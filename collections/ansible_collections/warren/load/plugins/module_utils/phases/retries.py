@@ -48,7 +48,7 @@ class Query:
         self._end = time.monotonic() + seconds
 
     def stopped(self) -> str | None:
-        """Return a reason to stop if there is no time for another attempt, else None."""
+        """Return a message if the deadline leaves no time for another attempt, else None."""
         return "the deadline has passed" if time.monotonic() + PAUSE > self._end else None
 
     async def pause(self, seconds: float) -> None:
@@ -60,11 +60,11 @@ class Query:
 
 
 class Retries:
-    """Retries a read with ``await retries(read)``, and counts each failure in the phase's ``retries``.
+    """Retries a read when called as ``await retries(read)``, and counts each failure in ``phase.retries``.
 
-    A loop that polls anyway calls failed() and answered() instead, and stops when gone() returns a reason. With
-    ``patient=False``, a refused connection is final, and so is a long silence; use that if nothing restarts the
-    managers.
+    A polling loop can instead report each outcome with failed() or answered(), and stop when gone() returns a
+    reason. Pass ``patient=False`` if nothing will restart the managers: a refused connection or a long time without
+    any answer then ends the retries.
     """
 
     def __init__(self, phase: Phase, *, patient: bool = True) -> None:

@@ -54,7 +54,10 @@ class Rollout:
         self._refused: dict[str, WarrenError] = {}  # the error of each request that Warren refused, by service id
 
     async def services(self) -> list[ServiceRecord]:
-        """Wait until each of the run's services runs all its replicas, and return them. Raise ValueError on timeout."""
+        """Wait until the run's services have all replicas running, and return the services.
+
+        Raise ValueError on timeout.
+        """
         listed = await self._retries(self._observer.services)
         ours = [one for one in listed if run_id_of(one.name) == self._run_id and index_of(one.name)]
         if not ours:
@@ -186,7 +189,7 @@ class Rollout:
         return True
 
     async def _poll(self) -> None:
-        # Clear the states first, so that a failed poll restarts the timer that detects a standstill.
+        # Clear the states first, so that a failed poll resets the no-progress timer.
         previous, self._states = self._states, None
         records = [one for one in await self._observer.containers() if run_id_of(one.service_name) == self._run_id]
         self._polled = time.monotonic()
@@ -209,7 +212,7 @@ class Rollout:
 
 
 def _totals(targets: Sequence[Target]) -> tuple[int, int, int, int, int]:
-    """Return the total desired, running, updated and stopping replicas, and the fewest that any service runs."""
+    """Return the total (desired, running, updated, stopping) replicas, plus the lowest running count of any service."""
     available = [len(one.available) for one in targets]
     return (
         sum(one.replicas for one in targets),

@@ -99,7 +99,7 @@ CALLS: Arguments = {
 
 
 def sentence(error: Exception) -> str:
-    """Describe a failure in one sentence, with its remedy if one is known."""
+    """Format an exception as a one-sentence error message, with a suggested fix if one is known."""
     if isinstance(error, SecurityError):
         text = error.details
     elif isinstance(error, Unreachable) and not error.method:
@@ -136,7 +136,7 @@ def connect(params: dict[str, t.Any], may_pin: bool = False) -> Awaitable[Cluste
 
 
 async def connect_patiently(params: dict[str, t.Any], reporter: Reporter, patience: float) -> Cluster:
-    """Deprecated: connect(), retried for ``patience`` seconds while no manager can be reached. Use Retries."""
+    """Connect, retrying for ``patience`` seconds while no manager can be reached. Deprecated: use Retries."""
     end = time.monotonic() + patience
     while True:
         try:
@@ -229,7 +229,7 @@ def run_phase(
             reporter.limits = parse_limits(params["limits"] or {})
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
             reporter.event(journal.BEGINS, step=step, options=journaled)
-            # Nothing restarts the managers of a cluster that is about to be discarded, so do not wait for them.
+            # Do not wait for stopped managers if the cluster is about to be discarded, as nothing will restart them.
             retries = Retries(reporter, patient=not params.get("discard"))
             async with await retries(lambda: connect(params)) as cluster:
                 watching = params.get("watch_containers")
@@ -268,10 +268,10 @@ def run_phase(
 
 
 def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bool = False) -> None:
-    """Run a query as the main function of its module, and exit with the result of ``query(open_cluster, options)``.
+    """Run ``query`` as the main function of a read-only Ansible module, and exit the module with its result.
 
-    ``may_pin`` allows trusting (pinning) on first use the certificate of a leader that is not among the listed
-    managers. Set it for a query that runs before the load, so that the run's plan can show the pinned certificate.
+    ``may_pin`` enables trust on first use for the certificate of a leader that is not among the listed managers.
+    Set it for a query that runs before the load, so that the run's plan can show the pinned certificate.
     """
     module = _module({**CONNECTION, **arguments})
     params = {**module.params, "check_mode": module.check_mode}

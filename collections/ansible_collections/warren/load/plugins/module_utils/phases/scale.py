@@ -25,7 +25,7 @@ MOST = 100_000  # maximum replicas per service
 
 
 def resized(to: str, current: int, initial: int) -> int:
-    """Return the replica count that the ``to`` option asks for. Raise ValueError with the allowed values if invalid."""
+    """Return the new replica count for ``to``: a number, "double" or "initial". Raise ValueError for other values."""
     if to in (DOUBLE, INITIAL):
         return 2 * current if to == DOUBLE else initial
     if not (to.isascii() and to.isdigit() and len(to) < 10 and 1 <= int(to) <= MOST):

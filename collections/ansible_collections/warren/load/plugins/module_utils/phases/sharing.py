@@ -142,7 +142,10 @@ class Sender:
         return merged
 
     def conclude(self) -> None:
-        """After merge(), set the phase's audit to the merged audit, and fail the step if a generator was lost."""
+        """Store the merged audit in the reporter, and end the phase early if a generator was lost.
+
+        Call this after merge().
+        """
         if self._audit:
             self._reporter.audit["generator"] = self._audit
         if self._lost:
@@ -187,7 +190,11 @@ class Sender:
 
 @dataclasses.dataclass(frozen=True)
 class Options(CallOptions):
-    """All ``generators`` share ``calls`` calls at ``rate`` per second. ``place`` is this generator's index."""
+    """The options of an additional load generator.
+
+    ``calls`` and ``rate`` (per second) are totals over all generators. ``place`` is this one's index in
+    ``generators``.
+    """
 
     calls: int = 1
     rate: float = 1.0

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Have Warren profiled when calls miss their latency limits. PRIVATE to the collection.
+"""Trigger profiling of Warren when calls exceed their latency limits. PRIVATE to the collection.
 
 Profiling costs the server time, so the calls of a latency measurement are not profiled. Instead, those calls and the
 probe services are repeated afterwards, with profiling on. The load's creates and deletes cannot be repeated, so they
@@ -40,12 +40,12 @@ if t.TYPE_CHECKING:
     from .probe_services import ProbeServices
 
 MOST_ROUNDS = 3  # maximum profiling rounds; enough to catch a stall that recurs every 30 s
-LEAST_SLOW = 3  # Warren is not profiled for fewer slow calls than this
-DEVIATIONS = 3  # profile only if the slow calls exceed their allowed number by this many standard deviations
+LEAST_SLOW = 3  # minimum number of slow calls that triggers profiling
+DEVIATIONS = 3  # profile only if the number of slow calls is this many standard deviations above what the limit allows
 
 
 def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
-    """Return the module option ``limits`` as numbers. Raises ValueError."""
+    """Convert the values of the ``limits`` option to floats. Raise ValueError if one is not a number."""
     parsed = {}
     for name, limit in limits.items():
         try:
@@ -56,16 +56,17 @@ def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
 
 
 class SlowCalls:
-    """Has Warren profiled once, when the median or the p99 of the calls so far clearly exceeds its limit in ms.
+    """Triggers profiling of Warren, at most once, when the median or p99 latency clearly exceeds its limit in ms.
 
-    One stall is not enough, however many calls it delays: it is over before profiling can start.
+    A single stall never triggers profiling, however many calls it delays, because it would be over before profiling
+    starts.
     """
 
     def __init__(self, reporter: Reporter, family: str, p50: float | None, p99: float | None = None) -> None:
         self._reporter, self._family = reporter, family
         self._limits = {share: limit for share, limit in ((0.5, p50), (0.01, p99)) if limit is not None}
         self._slow = dict.fromkeys(self._limits, 0)
-        self._first_ended: dict[float, float] = {}  # for each latency limit, when the first call above it ended
+        self._first_ended: dict[float, float] = {}  # by latency limit: when the first call that exceeded it finished
         self._calls = 0
 
     def add(self, ms: float) -> None:
@@ -83,7 +84,7 @@ class SlowCalls:
                 return
 
     def request_capture(self) -> None:
-        """Ask for Warren to be profiled now, unless that was already requested or the calls have no latency limit."""
+        """Request a profile of Warren now. Do nothing if one was already requested or no latency limit is set."""
         if self._limits:
             self._limits = {}
             self._reporter.request_capture(self._family)
@@ -99,7 +100,10 @@ async def profile_if_slow(
     options: CallOptions,
     reporter: Reporter,
 ) -> None:
-    """If the ``timed`` calls or the probe services missed a limit, repeat and profile them until the miss recurs."""
+    """If the timed calls or the probe services violated a limit, repeat them while Warren is profiled.
+
+    Profiling is repeated for a few rounds at most, until the slowness is reproduced.
+    """
     if not reporter.limits or options.arrivals in RISING or not timed:
         return
     limit = _missed_limit(timed, calls, reporter.limits)
@@ -124,7 +128,7 @@ async def profile_if_slow(
 
 
 async def profile_probes_if_slow(probes: ProbeServices, probed: Mapping[str, t.Any] | None, reporter: Reporter) -> None:
-    """If probe services without timed calls missed a limit, repeat them while Warren is profiled."""
+    """If the probe services violated a limit, repeat them while Warren is profiled. For phases with no timed calls."""
     families, slow_create = _missed_by_probes(probed, reporter)
     if families and not reporter.stopped() and reporter.time_left() > 2 * (CAPTURE_LEAD + CAPTURE_SECONDS):
         reporter.request_capture(*families)
@@ -134,7 +138,10 @@ async def profile_probes_if_slow(probes: ProbeServices, probed: Mapping[str, t.A
 
 
 def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -> float | None:
-    """Return the highest limit in ms that the calls of any method missed. A call that failed quickly is not slow."""
+    """Return the highest latency limit, in ms, that any method exceeded, or None.
+
+    Calls that failed quickly do not count as slow.
+    """
     waits: dict[str, list[float]] = defaultdict(list)
     for index, due, done in zip(timed.index, timed.intended, timed.done, strict=True):
         waits[calls.plan[index]].append(1e3 * (done - due))
@@ -149,9 +156,10 @@ def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -
 
 
 def _missed_by_probes(probed: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
-    """Return which limits the probe services missed ("containers", "creates"), and the seconds of a slow create.
+    """Return (kinds of limit that the probe services violated, threshold for a slow create in seconds).
 
-    The seconds are None unless the creates missed a limit.
+    The kinds are "containers" for scheduling latency, and "creates" for the create rate or failed creates. The
+    threshold is None unless a create limit was violated.
     """
     if not probed:
         return [], None
@@ -170,7 +178,7 @@ def _missed_by_probes(probed: Mapping[str, t.Any] | None, reporter: Reporter) ->
 
 
 def _senders(reporter: Reporter) -> int:
-    """Return how many creates the load sent concurrently. The probe services' create rate is scaled by this number."""
+    """Return the concurrency of the run's create phase, which is used to scale the probe services' create rate."""
     begun = (one for one in journal.read(reporter.journal.path) if one.get("event") == journal.BEGINS)
     loads = (one.get("options") or {} for one in begun if one.get("phase") == "create")
     return max((min(load.get("concurrency", 1), load.get("services", 1)) for load in loads), default=1)

@@ -69,12 +69,12 @@ if t.TYPE_CHECKING:
 
 SHARE = 0.5  # the open loop runs at this fraction of the highest closed-loop rate
 MOST_PLANNED = 300_000  # maximum calls in an open loop, since each is kept in memory until the end
-WIDER = 4  # factor by which each further closed loop raises the concurrency
-STEPS = 2  # maximum number of further closed loops with higher concurrency
+WIDER = 4  # factor by which the concurrency grows from one closed loop to the next
+STEPS = 2  # maximum number of times that the concurrency is raised
 GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by this factor
-BUSY = 90.0  # the generator is saturated if it uses or waits for a CPU for this percentage of the time
-# If the generator waits for a CPU for this percentage of the time, its busy host is reported as the bottleneck.
-# If the server shares the generator's host, a generator that waits for a CPU suggests that the server waits too.
+BUSY = 90.0  # the generator is saturated if its CPU use plus CPU wait time reaches this percentage
+# The generator's host is reported as the bottleneck if the generator's CPU wait time reaches this percentage.
+# If the server runs on the generator's host, it is probably short of CPU whenever the generator is.
 WAITED = 20.0
 
 
@@ -95,7 +95,7 @@ class Options(CallOptions):
     planned_calls: int | None = None
     probes: int = 0
     probe_image: str = ""
-    # The names of the generators that each send a share of the calls.
+    # The names of the load generator hosts that share the calls.
     generators: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
 
@@ -190,7 +190,7 @@ class _Loop:
         return answered / recording.duration if recording.duration else 0.0
 
     def told(self) -> dict[str, t.Any]:
-        """Return this loop's measurements. A closed loop has no response time or send lag."""
+        """Return this closed loop's measurements, without the metrics that only apply to an open loop."""
         made = len(self.recording) if self.name == "wider" else len(self.calls.plan)
         found = totals(self.recording, made, timeout=0.0, planned=False)
         for name in ("rate_achieved", "response_time", "server_time", "send_lag", "withheld"):
@@ -200,10 +200,11 @@ class _Loop:
 
 
 def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict[str, str]:
-    """Identify the bottleneck of the highest rate, and return it with the evidence as ``{"of", "because"}``.
+    """Return what limited the throughput, as ``{"of": bottleneck, "because": evidence}``.
 
-    ``of`` is ``generator``, ``streams`` (the server's limit of concurrent calls per connection), ``callers`` (the rate
-    still ``grew`` at the highest concurrency tried), or ``server``.
+    The bottleneck is "generator", "server", "streams" (the server's limit on concurrent calls per connection) or
+    "callers" (the concurrency was too low). ``grew`` is true if the rate was still rising at the highest
+    concurrency.
     """
     used, waited = best.share.used, best.share.waited or 0.0
     widest = max(loops, key=lambda loop: loop.outstanding)
@@ -256,7 +257,7 @@ class _ThroughputTest:
     async def kept_outstanding(self, name: str, concurrency: int, seconds: float = math.inf) -> _Loop:
         """Run a closed loop with ``concurrency`` calls in flight on one connection.
 
-        Send ``options.calls`` calls, or repeat them for ``seconds`` if that is finite.
+        The loop runs for ``seconds`` if that is finite, and otherwise sends ``options.calls`` calls.
         """
         options, fixed_count = self._options, math.isinf(seconds)
         count = options.calls
@@ -440,7 +441,10 @@ class _ThroughputTest:
         )
 
     def _count_part(self, recording: Recording, *, whole: bool = True) -> None:
-        """Add a finished part of the test to the progress counts. If it was cut short, correct the total too."""
+        """Add a finished loop's calls to the progress count.
+
+        Pass ``whole=False`` if the loop was time-limited or cut short, to correct the expected total as well.
+        """
         self._done += len(recording)
         if whole:
             self.left_out += recording.left_out
@@ -448,7 +452,10 @@ class _ThroughputTest:
             self._total = self._done
 
     def _progress_callback(self, label: str, unit: str = "closed-loop calls") -> Callable[[int], None]:
-        """Return a progress callback for the next loop. The count never drops, even if callers report out of order."""
+        """Return a progress callback for the next loop. The count that it reports never decreases.
+
+        This holds even if concurrent callers report their progress out of order.
+        """
         self._figures = LiveFigures()
 
         def report(done: int) -> None:

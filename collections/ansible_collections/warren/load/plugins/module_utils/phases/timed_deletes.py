@@ -47,7 +47,10 @@ class TimedDeletes:
 
     @contextlib.asynccontextmanager
     async def measuring(self) -> AsyncIterator[None]:
-        """Enable timing for the block, which should contain all of the phase's deletes, then write the samples."""
+        """Time the deletes made inside the block, and write the samples on exit.
+
+        The block should contain all of the phase's deletes.
+        """
         async with TimedReads(self._cluster, self._reporter) as self._reads:
             yield
         if self._deletes:
@@ -72,15 +75,16 @@ class TimedDeletes:
                 self._slow.add(1e3 * (self._deletes[-1].done - sent))
 
     def report_hanging(self) -> None:
-        """Ask for Warren to be profiled, at most once, because DeleteService calls get no answer."""
+        """Request a profile of Warren because DeleteService calls are hanging. Do this at most once."""
         if not self._hanging:
             self._hanging = True
             self._reporter.request_capture("cleanup")
 
     def measurements(self) -> dict[str, t.Any]:
-        """Return ``reads``, and ``delete_time``: the ms from each service's first delete to the end of its last.
+        """Return the latency of the deletes in ms, and the measurements of the concurrent reads.
 
-        A service whose last delete also failed counts as missing.
+        A service's delete latency runs from the start of the first attempt to the end of the last. If the last
+        attempt failed, the service counts as a missing sample.
         """
         first = {one.service_id: one.sent for one in reversed(self._deletes)}
         last = {one.service_id: one for one in self._deletes}

@@ -39,17 +39,17 @@ if t.TYPE_CHECKING:
 
 METHOD = "ListServices"
 TIMEOUT = 10.0  # seconds for one read
-# The most service records per second that reads should make a manager decode (about 4 % of a core).
+# Upper limit on the service records per second that the reads make a manager decode (about 4 % of a core).
 RECORDS_PER_SECOND = 5000
 MIN_RATE, MAX_RATE = 2.0, 25.0  # reads per second
 # Limit the reads in flight: Warren keeps working on timed-out reads, which would overwhelm a slow manager.
 MOST_PENDING = 30
 CONNECT_ATTEMPTS = 3
-STOP_POLL = 0.1  # seconds between checks for a stop while waiting for the last reads
+STOP_POLL = 0.1  # seconds between checks for a stop request while waiting for the last reads
 # If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
 # After a slow read, reading continues for at least MIN_SECONDS and MIN_READS, so that one stall cannot dominate.
-# Extra reads after a slow one cannot hide a server that is always slow, because they are slow too.
-SLOW = 0.05  # a read is slow above this many seconds, the median latency target in Warren's load testing guide
+# Taking extra reads cannot mask a consistently slow server, because the extra reads would be slow too.
+SLOW = 0.05  # threshold for a slow read, in seconds: the median latency target in Warren's load testing guide
 MIN_SECONDS, MIN_READS = 1.0, 10
 
 
@@ -59,7 +59,10 @@ def read_rate(services: int) -> float:
 
 
 def read_offsets(rate: float, source: random.Random) -> Iterator[float]:
-    """Yield read times in seconds: 0, then a random time in each 1/rate slot, to avoid long gaps and periodicity."""
+    """Yield the send times of the reads, in seconds: first 0, then one random time in each interval of 1/rate.
+
+    This avoids both long gaps and a fixed period.
+    """
     yield 0.0
     for slot in itertools.count():
         yield (slot + source.random()) / rate
@@ -71,7 +74,7 @@ def needs_more(longest: float, seconds: float, reads: int) -> bool:
 
 
 def summarize(recording: Recording, stalls: Stalls, rate: float, skipped: int = 0) -> dict[str, t.Any]:
-    """Return the measurements of the reads. The times are those of the answered reads; the others are missing."""
+    """Return the counts and latencies of the reads. Failed and skipped reads count as missing latency samples."""
     answered = recording.answered()
     failed = len(recording) - len(answered)
     return {
@@ -131,7 +134,10 @@ class TimedReads:
                 calls_into(table, lambda _index: METHOD)(self._recording)
 
     def measurements(self) -> dict[str, t.Any] | None:
-        """Return the reads' measurements, or None without reads. Replies are checked when the outer block ends."""
+        """Return the reads' measurements, or None if none were sent.
+
+        Replies are checked only when the ``async with TimedReads(…)`` block exits.
+        """
         if self._checks is None or not self._recording:
             return None
         found = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
@@ -170,7 +176,10 @@ class TimedReads:
         return needs_more(longest, now - self._recording.began, self._planned)
 
     async def _connect(self) -> Callable[[bytes], Awaitable[bytes]] | None:
-        """Open and warm up a connection, choose the read rate, and return the call, or None if there is no leader."""
+        """Connect to the leader, warm up, and choose the read rate. Return a function that sends a read.
+
+        Return None if no leader can be reached.
+        """
         for _attempt in range(CONNECT_ATTEMPTS):
             if self._reporter.stopped():
                 return None

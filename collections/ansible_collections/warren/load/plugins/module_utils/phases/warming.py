@@ -35,11 +35,11 @@ if t.TYPE_CHECKING:
 
     Call = Callable[[int], Awaitable[object]]
 
-MOST_CALLS = 10_000_000  # effectively unlimited: more calls than a time-limited closed loop can make
+MOST_CALLS = 10_000_000  # effectively unlimited, because the closed loop's time limit always ends it first
 
 
 class WarmUp:
-    """Sends warm-up calls for ``options.warm_up`` seconds, cycling through the ``calls`` prepared requests."""
+    """Sends warm-up calls for ``options.warm_up`` seconds, cycling through the requests of the real measurement."""
 
     def __init__(self, call: Call, calls: int, options: CallOptions, reporter: Reporter) -> None:
         self._call: Call = lambda index: call(index % calls)
@@ -92,7 +92,7 @@ class WarmUp:
         return await self._sending if self._sending else Recording()
 
     async def told(self) -> dict[str, t.Any] | None:
-        """Return the ``warm_up`` section of the measurements, or None if there was no warm-up."""
+        """Return the warm-up's duration, call count, error count and service time, or None if there was no warm-up."""
         if self._sending is None:
             return None
         recording = await self._sending

@@ -63,7 +63,7 @@ class Workload:
         return hashlib.sha256(json.dumps([kind.journaled() for kind in self.kinds]).encode()).hexdigest()[:8]
 
     def shares(self, services: int) -> list[int]:
-        """Return how many of the first ``services`` services are of each kind."""
+        """Return the number of services of each kind, given the total number of ``services``."""
         rounds, rest = divmod(services, len(self._turns))
         partial_round = Counter(self._turns[:rest])
         return [rounds * kind.weight + partial_round[place] for place, kind in enumerate(self.kinds)]

@@ -24,11 +24,11 @@ if t.TYPE_CHECKING:
 
     # A Test is a predicate on the two characters around a position. Beyond the ends of the text, the character is "".
     Test = Callable[[str, str], object]
-    # A Part adds the NFA steps of one subexpression. It takes the index of the next step and returns that of its first.
+    # A Part compiles one subexpression: given the index of the following NFA step, it returns that of its first step.
     Part = Callable[["_Search", int], int]
 
 LARGEST = 10_000  # maximum NFA steps in a compiled expression
-MOST_LOOKS = 1_000_000  # maximum NFA step visits over all texts searched: about one second
+MOST_LOOKS = 1_000_000  # maximum number of NFA steps executed across all searched texts (about one second)
 MOST_TIMES = 1000  # maximum repeat count in {n,m}, as in Go
 
 _CLASS = (

@@ -37,9 +37,10 @@ UNREADABLE = 0.015  # frames narrower than this fraction of the total width get 
 
 
 class Node:
-    """A function in the call tree. ``width`` sets its drawn size; a diff compares ``value`` with ``before``.
+    """A function in the flame graph's call tree.
 
-    ``variance`` is the sampling variance of that difference.
+    ``width`` sets the size of its frame. In a differential graph, ``before`` is the baseline for ``value``, and
+    ``variance`` is the sampling variance of their difference.
     """
 
     __slots__ = ("before", "called", "name", "value", "variance", "width")
@@ -74,11 +75,11 @@ class Node:
 
 
 def flame_graph(profile: Profile, sample_type: str = "", title: str = "", ours: str = "") -> str:
-    """Return an HTML flame graph of one profile, with colours for modules, the standard library and the runtime.
+    """Return an HTML flame graph of one profile.
 
-    Functions whose name starts with ``ours`` get a fourth colour, labelled with the last path element of ``ours``.
-    Raises ProfileError if the profile lacks ``sample_type``. For an empty profile, the page says that it has no
-    samples.
+    Go modules, the standard library and the runtime each have a colour. Functions with the import path prefix
+    ``ours`` get a fourth colour, labelled with the last element of that path. An empty profile gives a page that
+    says so. Raises ProfileError if the profile lacks ``sample_type``.
     """
     column = profile.column(sample_type)
     root = Node("all")
@@ -118,8 +119,8 @@ def diff_flame_graph(before: Profile, after: Profile, sample_type: str = "", tit
 def runs_flame_graph(before: Sequence[Run], after: Sequence[Run], kind: ValueType, period: float, title: str) -> str:
     """Return an HTML flame graph of the change between the means of two sets of runs.
 
-    Each sample represents ``period``. A change is grey if it is within the run-to-run variation, or within the sampling
-    error if that is larger.
+    ``period`` is the profiler's sampling period. A frame is grey if its change is within the run-to-run variation
+    or the sampling error, whichever is larger.
     """
     runs = [*before, *after]
     root = Node("all")

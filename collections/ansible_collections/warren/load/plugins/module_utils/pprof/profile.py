@@ -59,10 +59,10 @@ class Frame(t.NamedTuple):
 
 
 class Location(t.NamedTuple):
-    """A code address. ``frames`` is innermost first, and each frame was inlined into the next.
+    """A code address and its stack frames, innermost first. There are several frames if functions were inlined.
 
-    ``address`` is relative to the start of the ``mapping`` (size, offset, build id or file), so it is the same in every
-    process that runs the program. ``file`` is the path of the program or library.
+    ``mapping`` identifies the binary as (size, offset, build id or file name), and ``file`` is its path.
+    ``address`` is relative to the start of the mapping, so it is the same in every process that runs the program.
     """
 
     address: int
@@ -119,7 +119,7 @@ class Profile(t.NamedTuple):
 
 
 def totals(samples: Iterable[Sample], types: int) -> tuple[int, ...]:
-    """Return the sum of absolute sample values for each type. If samples are marked as diff base, sum only those."""
+    """Sum the absolute sample values of each sample type. In a `-diff_base` profile, sum only the base's samples."""
     sums, base = [0] * types, [0] * types
     for sample in samples:
         marked = DIFF_BASE in sample.labels
@@ -136,10 +136,10 @@ def nameless(file: str) -> str:
 
 
 def pruned(profile: Profile) -> Profile:
-    """Return the profile without the frames that its own ``drop`` expression matches, and without their callees.
+    """Remove the frames that match the profile's ``drop`` regular expression, along with their callees.
 
-    A frame stays if ``keep`` also matches it, or if it has no caller that stays. As in pprof, nothing is pruned if
-    either expression is invalid, and a base profile must be subtracted before pruning.
+    A frame is kept if it also matches the ``keep`` expression, or if none of its callers is kept. As in pprof,
+    nothing is pruned if either expression is invalid. Subtract any base profile before pruning.
     """
     if not profile.drop:
         return profile
@@ -238,7 +238,7 @@ def _kinds(profile: Profile) -> str:
 
 
 def matching(text: str, names: Iterable[str]) -> set[str]:
-    """Return the names that match the Go regular expression ``text``. Raises ProfileError if it is unusable."""
+    """Return the names that match the Go regular expression ``text``. Raises ProfileError if invalid or too slow."""
     try:
         return expressions.matching(text, names)
     except re.error as error:
@@ -259,7 +259,7 @@ def _without_arguments(function: str) -> str:
 
 
 def expression(text: str) -> re.Pattern[str]:
-    """Deprecated, use expressions.matching(): compile a user's regular expression. Raises ProfileError."""
+    """Compile a user's regular expression, or raise ProfileError. Deprecated: use expressions.matching()."""
     try:
         return re.compile(text)
     except re.error as error:

@@ -322,7 +322,10 @@ def _strip_brackets(name: str, opening: str, closing: str) -> str:
 
 
 def _mapping(raw: dict[int, int], texts: list[str]) -> tuple[int, tuple[int, int, str], str]:
-    """Return a mapping's start address, its process-independent key (merge.go's mappingKey), and its file."""
+    """Decode a Mapping message into (start address, key, file name).
+
+    The key is the same in every process that runs the binary, like mappingKey in pprof's merge.go.
+    """
     begin, file, build = raw.get(2, 0), texts[raw.get(5, 0)], texts[raw.get(6, 0)]
     size = -(-(raw.get(3, 0) - begin) // 0x1000) * 0x1000
     return begin, (size, raw.get(4, 0), build or file), file
@@ -353,7 +356,7 @@ def _samples(
 
 
 def _repeated(raw: bytes, wanted: int) -> list[int]:
-    """Return the values of the repeated integer field number ``wanted``, whether packed or not."""
+    """Decode a repeated integer field of a protobuf message, packed or not. ``wanted`` is the field number."""
     found: list[int] = []
     for number, kind, value in _fields(raw):
         if number == wanted:

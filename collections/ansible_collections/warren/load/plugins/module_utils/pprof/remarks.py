@@ -35,16 +35,16 @@ LEAST = 0.05  # minimum share of the total for a function to be reported
 HELD = 4 << 20  # minimum heap bytes for a function to be reported
 BUSY = 0.02  # minimum CPU use, as a fraction of a core, for a process to be reported
 FINE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
-MAINLY = 0.6  # a callee is named if it accounts for this fraction of its caller's CPU samples
-MOST = 5  # maximum sentences of each kind
-# If another function's memory shrank by this fraction of a function's growth, warn that the memory may have moved.
+MAINLY = 0.6  # mention a callee if it accounts for at least this fraction of its caller's CPU samples
+MOST = 5  # maximum number of remarks of each kind
+# Warn that memory may only have moved if one function's decrease is at least this fraction of another's growth.
 MOVED = 0.5
 NAMED = 3  # maximum processes to list by name; more are only counted
 Known = t.Sequence[tuple[str, str]]
 
 
 class Remark(t.NamedTuple):
-    """An observation about a profile. ``sentence`` says what was seen, and ``because`` the known cause, if any."""
+    """An observation about a profile. ``sentence`` is its text, and ``because`` is the known cause, if any."""
 
     id: str
     sentence: str
@@ -52,9 +52,10 @@ class Remark(t.NamedTuple):
 
 
 def place(stack: Sequence[Frame], ours: str = "") -> str:
-    """Return the function to attribute a stack to: the innermost one that matches ``ours``.
+    """Return the function to attribute a stack to: the innermost one that matches the regular expression ``ours``.
 
-    Fall back to the innermost function of any module, then to the outermost frame, such as Go's garbage collector.
+    If none matches, use the innermost function outside Go's standard library and runtime. Failing that, use the
+    outermost frame, such as Go's garbage collector.
     """
     for wanted in (ours, ""):
         for frame in stack:
@@ -114,7 +115,10 @@ def _busy(profile: Profile) -> bool:
 
 
 def _by_place(profile: Profile, ours: str, helpers: dict[str, dict[str, int]]) -> dict[str, int]:
-    """Return the sample count attributed to each function, and add the counts of its direct callees to ``helpers``."""
+    """Return the number of samples attributed to each function.
+
+    Also update ``helpers``, which maps each function to the sample counts of its direct callees.
+    """
     column = profile.column("samples")
     counts: dict[str, int] = {}
     for sample in profile.samples:
@@ -208,7 +212,10 @@ def of_growth(
 
 
 def _moved_caveat(captures: Sequence[Profile], grown: Growth, ours: str, kind: ValueType) -> str:
-    """Return a caveat if another function shrank enough that the grown memory may only have moved; else ""."""
+    """Return a warning that the growth may only be memory that moved from another function.
+
+    Return "" unless another function's memory shrank enough to explain it.
+    """
     least = min(growth(captures[0], captures[-1], places=places(ours), alarm=0), key=lambda each: each.value)
     if least.high >= 0 or -least.value < MOVED * grown.value:
         return ""
@@ -219,9 +226,9 @@ def _moved_caveat(captures: Sequence[Profile], grown: Growth, ours: str, kind: V
 
 
 def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", finer: str = "") -> Remark:
-    """Return the remark for processes whose heaps did not grow, with the smallest leak that was detectable.
+    """Return a remark that no heap grew, stating the smallest leak that could have been detected.
 
-    ``finer`` names the setting that would make smaller leaks detectable.
+    ``finer`` is the setting to suggest for detecting smaller leaks.
     """
     least, period = 0.0, 0
     for captures in processes.values():
@@ -243,7 +250,10 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
 
 
 class Stack(t.NamedTuple):
-    """Goroutines waiting in the function ``place``, with their entry function and their count at each capture."""
+    """A group of goroutines with the same current function (``place``) and entry function (``begun``).
+
+    ``counts`` holds the size of the group in each profile.
+    """
 
     place: str
     begun: str
@@ -263,10 +273,10 @@ class Stack(t.NamedTuple):
         return slope(places, self.counts)
 
     def leaks(self, services: int) -> bool:
-        """Return whether the goroutine count indicates a leak, after ``services`` services were created and deleted.
+        """Return whether this goroutine count indicates a leak, given the number of services created and deleted.
 
-        It does if it grew by at least one per service, or grew from each capture to the next over four or more
-        captures.
+        A leak is either a growth of at least one goroutine per service, or a steady rise across four or more
+        profiles.
         """
         steady = all(old < new for old, new in zip(self.counts, self.counts[1:]))
         return services > 0 and (self.more >= services or (steady and len(self.counts) > 3))
@@ -293,7 +303,10 @@ def of_goroutines(
     ours: str = "",
     known: Known = (),
 ) -> Iterator[Remark]:
-    """Yield remarks on stacks that gained at least ``least`` goroutines, or that leak as ``services`` are churned."""
+    """Yield a remark for each stack whose goroutine count grew by at least ``least`` or indicates a leak.
+
+    ``services`` is the number of services created and deleted between the first profile and the last.
+    """
     whose = f" of {process}" if process else ""
     reported = (each for each in stacks(captures, ours) if each.more >= least or each.leaks(services))
     for each in itertools.islice(reported, MOST):

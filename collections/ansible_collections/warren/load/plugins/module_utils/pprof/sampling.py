@@ -53,7 +53,7 @@ if t.TYPE_CHECKING:
     Places = Callable[[Sample], Iterable[t.Any]]  # maps a sample to the keys it counts towards: functions, lines, ...
 
 ALARM = 0.01  # false alarm rate: the probability of reporting growth anywhere in a heap of constant size
-STILL = 0.05  # significance level for the test that memory still grows in the second half of the heap profiles
+STILL = 0.05  # significance level for testing that memory kept growing in the second half of the period
 LARGE = 0.75  # objects count as large if their probability of being sampled exceeds this
 RARE = 1e-6
 SMALLEST_OBJECT = 8  # the smallest size class of Go's allocator, in bytes
@@ -61,7 +61,7 @@ HEAP = ("alloc_objects", "alloc_space", "inuse_objects", "inuse_space")
 
 
 class Estimate(t.NamedTuple):
-    """A heap profile figure with its confidence interval. ``noted`` is the number of sampled objects behind it."""
+    """An estimate from a heap profile, with its confidence interval. ``noted`` is the number of sampled objects."""
 
     value: float
     low: float
@@ -70,7 +70,7 @@ class Estimate(t.NamedTuple):
 
 
 class Growth(t.NamedTuple):
-    """The growth of live memory in one place, in bytes (or in objects, depending on the sample type).
+    """The growth of live memory at one code location, in bytes or objects depending on the sample type.
 
     ``born`` and ``died`` count the sampled objects allocated and freed. ``chance`` is an upper bound on the probability
     that a constant heap shows this much growth here. ``significant`` includes the correction for multiple testing.
@@ -86,30 +86,31 @@ class Growth(t.NamedTuple):
     significant: bool
 
     def per(self, units: float) -> Growth:
-        """Return the growth divided by ``units``, such as churned services. Raises ZeroDivisionError for 0."""
+        """Return the growth per unit, for example per replaced service. Raises ZeroDivisionError if ``units`` is 0."""
         return self._replace(value=self.value / units, low=self.low / units, high=self.high / units)
 
 
 class _SizeClass(t.NamedTuple):
-    """Objects of one size allocated by one stack.
+    """The objects of one size that were allocated by one call stack.
 
-    ``born`` and ``died`` count the sampled objects allocated and freed. Each sampled object represents ``weight``.
+    ``born`` and ``died`` count the sampled objects allocated and freed. ``weight`` is the number of bytes (or
+    objects) that each sampled object stands for.
     """
 
     weight: float
     probability: float
     born: float
     died: float
-    seen: float  # one sampled object's own bytes (or 1, for object counts), without extrapolation
+    seen: float  # the unscaled value of one sampled object: its size in bytes, or 1 when counting objects
 
 
 def flat(sample: Sample) -> Iterable[str]:
-    """Attribute a sample to the function that allocated. This is the default ``places`` callback."""
+    """Return the function that made the sample's allocation. This is the default way to group samples."""
     return (next((frame.function for location in sample.stack for frame in location.frames), "<unknown>"),)
 
 
 class Change(t.NamedTuple):
-    """The values before and after for objects of one size from one stack, and the variance of their difference."""
+    """The change between two heap profiles for one call stack and object size, with its sampling variance."""
 
     sample: Sample
     before: int
@@ -152,10 +153,11 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
 
 
 def estimate(value: float, count: float, confidence: float = 0.95, step: float = 0.0, seen: float = 0.0) -> Estimate:
-    """Return the confidence interval of a figure that is based on ``count`` sampled objects.
+    """Return ``value`` with its confidence interval, given that it is extrapolated from ``count`` sampled objects.
 
-    ``count`` may be an effective sample size, and so need not be whole. ``step`` is the amount that one more sampled
-    object would add, by default value / count. ``seen`` is the amount known to exist; the lower bound is at least that.
+    ``count`` may be an effective sample size, so it need not be an integer. ``step`` is the amount that one more
+    sampled object would add (default: value / count). ``seen`` is the amount observed directly, which limits the
+    lower bound.
     """
     tail = (1 - confidence) / 2
     step = step or (value / count if count else 0.0)
@@ -170,7 +172,10 @@ def estimate(value: float, count: float, confidence: float = 0.95, step: float =
 
 
 def live(profile: Profile, sample_type: str = "inuse_space", places: Places = flat) -> dict[t.Any, Estimate]:
-    """Return a heap profile's figures by place, with 95 % intervals. Raises ProfileError for other profile kinds."""
+    """Estimate the heap use of each code location, with 95 % confidence intervals.
+
+    Raises ProfileError if the profile is not a heap profile.
+    """
     period, column = _period(profile), profile.column(sample_type)
     classes: dict[t.Any, list[_SizeClass]] = {}
     values: dict[t.Any, int] = {}
@@ -194,10 +199,11 @@ def growth(
     places: Places = flat,
     alarm: float = ALARM,
 ) -> list[Growth]:
-    """Return the growth of live memory in each place, largest first. Raises ProfileError unless both are heaps.
+    """Return the growth of live memory at each code location, largest first.
 
-    ``value`` matches `go tool pprof -base`. Both profiles must come from the same process, without a restart. An
-    ``alarm`` of 0 skips the significance tests, which take most of the time, and marks nothing as significant.
+    The values match `go tool pprof -base`. Both profiles must come from the same process, without a restart.
+    ``alarm`` is the false alarm rate. Pass 0 to skip the significance tests, which take most of the time; nothing
+    is then marked as significant. Raises ProfileError unless both are heap profiles.
     """
     period = _period(before)
     classes: dict[t.Any, list[_SizeClass]] = {}
@@ -226,7 +232,7 @@ def leaks(
     places: Places = flat,
     alarm: float = ALARM,
 ) -> list[Growth]:
-    """Return the places that grew significantly overall, and also grew in the second half of the captures.
+    """Return the code locations whose memory grew significantly, and kept growing in the second half of the period.
 
     The second condition distinguishes a leak from a cache that fills once, and needs three evenly spaced captures.
     Values cover the whole period. Raises ProfileError for fewer than two captures.
@@ -244,9 +250,9 @@ def leaks(
 def smallest(period: float, places: int = 20, alarm: float = ALARM, power: float = 0.95) -> float:
     """Return the smallest leak of small objects, in bytes, that leaks() detects with probability ``power``.
 
-    ``places`` is the number of places (usually functions) where enough objects change to be tested: about 20 in a busy
-    manager. The result assumes that the leaking place allocates and frees nothing else. If it also allocates and frees
-    4 MB, the leak is detected at most a third of the time.
+    ``places`` is the number of code locations being tested: about 20 in a busy manager. The result assumes that the
+    leaking code allocates and frees nothing else. If it also allocates and frees 4 MB, the leak is detected at most
+    a third of the time.
     """
     return period * _samples_needed(places, alarm, power)
 
@@ -288,7 +294,7 @@ def _size_class(sample: Sample, period: int, sample_type: str) -> _SizeClass:
 
 
 def _sampled_count(value: int, one: _SizeClass) -> float:
-    """Return the number of sampled objects behind a value, rounded to nearest because Go truncates the values."""
+    """Convert a scaled profile value back to a count of sampled objects. Rounding undoes Go's truncation."""
     return float(round(value / one.weight))
 
 
@@ -307,7 +313,7 @@ def _growth(place: t.Any, value: int, classes: list[_SizeClass], period: int, sa
 
 
 def _estimate_sum(value: float, classes: list[_SizeClass], period: int, sample_type: str) -> Estimate:
-    """Return the Estimate for ``value``, which is a sum over the sampled allocations (``born``) in ``classes``."""
+    """Return ``value``, a total over the allocations in several size classes, with its confidence interval."""
     counts = sum(one.born for one in classes)
     variance = sum(one.weight**2 * one.born * (1 - one.probability) for one in classes)
     seen = min(value, sum(one.seen * one.born for one in classes))
@@ -378,9 +384,9 @@ def _most_pairs(one: _SizeClass) -> float:
 
 
 def _tarone_level(best: list[float], alarm: float) -> float:
-    """Return the per-place significance level after Tarone's (1990) correction for multiple testing.
+    """Return the significance level for each test, after Tarone's (1990) correction for multiple testing.
 
-    ``best`` holds the smallest p-value that each place could reach.
+    ``best`` holds the smallest p-value that each test could reach.
     """
     for count in range(1, len(best) + 1):
         if sum(each <= alarm / count for each in best) <= count:
