@@ -97,7 +97,7 @@ def singular(things: str) -> str:
 
 
 def some(names: Sequence[str], most: int = 5, separator: str = ", ") -> str:
-    """Join the first ``most`` names and count the rest: ``a, b and 3 more``."""
+    """Join names into a list that is cut off after ``most`` names, such as ``a, b and 3 more``."""
     return separator.join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
 
 
@@ -132,7 +132,7 @@ _CLOCK = re.compile(r"(?:(\d+):)?(\d+):([0-5]\d)")  # 1:30 is 90 seconds, which 
 def duration_seconds(text: str, bare: float = 1) -> float:
     """Parse a duration such as 90, 15m, 1h30m, 1.5h, 500ms or 1:30 into seconds. Return NaN if it is invalid.
 
-    A number without a unit is multiplied by ``bare`` seconds.
+    ``bare`` is the unit, in seconds, to assume for a number that has none.
     """
     text = text.strip().lower()
     unsigned = text[1:] if text[:1] in ("+", "-") else text

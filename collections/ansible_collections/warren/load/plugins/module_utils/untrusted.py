@@ -53,7 +53,7 @@ def lines(text: str) -> str:
 
 
 def clean(value: Any, text: Any = line, depth: int = DEPTH) -> Any:
-    """Return a copy of JSON-like data with the sanitiser ``text`` (line or lines) applied to every string and key."""
+    """Return a copy of JSON-like data in which every string and key has been sanitised by the function ``text``."""
     if isinstance(value, str):
         return text(value)
     if not isinstance(value, (dict, list, tuple)):
@@ -71,7 +71,10 @@ def megabytes(size: int) -> str:
 
 
 def read(stream: IO[bytes], what: str, limit: int = DOCUMENT, remedy: str = "check its content") -> bytes:
-    """Read a stream to its end. Raises OSError, or TooLarge (naming ``what`` and ``remedy``) beyond ``limit`` bytes."""
+    """Read a stream to its end. Raises OSError, or TooLarge if the stream has more than ``limit`` bytes.
+
+    The TooLarge message names the input as ``what`` and ends with the advice in ``remedy``.
+    """
     parts = []
     left = limit + 1
     while left and (part := stream.read(min(left, MEGABYTE))):
@@ -97,7 +100,7 @@ def load_json(content: bytes | str, what: str = "the document") -> Any:
 
 
 def unpack(content: bytes, what: str, limit: int, remedy: str = "check where it came from") -> bytes:
-    """Decompress all members of gzip data. Raises TooLarge beyond ``limit``, and zlib.error or EOFError if corrupt."""
+    """Decompress gzip data. Raises TooLarge if it expands past ``limit`` bytes, zlib.error or EOFError if corrupt."""
     with gzip.GzipFile(fileobj=io.BytesIO(content)) as stream:
         try:
             unpacked = stream.read(limit + 1)

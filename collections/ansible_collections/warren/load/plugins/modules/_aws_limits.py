@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the limits of an AWS account. amazon.aws has no module for quotas or for the zones that offer a type."""
+"""Read an AWS account's limits. amazon.aws has no module for quotas, or for the zones that offer an instance type."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def describe(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **o
 
 
 def read_quota(region: str, spot: bool) -> _Quota:
-    """Return the vCPU quota, or the reason why it cannot be read. Users need not have permission to read it."""
+    """Return the vCPU quota, or the error that prevented reading it. Permission to read the quota is optional."""
     code = SPOT_QUOTA if spot else ON_DEMAND_QUOTA
     client = boto3.client("service-quotas", region, config=Config(connect_timeout=10, retries={"mode": "standard"}))
     try:

@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Kill the processes of a user's task that timed out."""
+"""Kill the processes that a user-defined task left running when it timed out."""
 
 from __future__ import annotations
 

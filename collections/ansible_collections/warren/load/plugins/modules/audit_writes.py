@@ -3,7 +3,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check that a cluster lost no acknowledged write in a fault."""
+"""Check that a cluster lost no acknowledged writes during a fault."""
 
 from __future__ import annotations
 

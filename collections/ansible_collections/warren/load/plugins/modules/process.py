@@ -314,7 +314,7 @@ class _Params(t.TypedDict):
     ready_pattern: str | None
     ready_ports: list[str]
     ready_timeout: float
-    signal: str  # None unless the state is signalled
+    signal: str  # the signal to send; None unless the option state is "signalled"
     stop_timeout: float
 
 
@@ -415,9 +415,9 @@ def stop(params: _Params, check_mode: bool) -> _Result:
 
 
 def _temporary_paths(params: _Params) -> list[str]:
-    """Return the directories in the option ``unused`` if the program is temporary, so that they can be removed.
+    """Return the directories to remove along with a temporary program, or [] if the program is not temporary.
 
-    A program is temporary if its pid file has all the labels in the option ``wipe_labels``.
+    The module option ``unused`` lists them. A program is temporary if its pid file has all the ``wipe_labels``.
     """
     return params["unused"] if params["wipe_labels"] and _has_labels(params["pid_file"], params["wipe_labels"]) else []
 

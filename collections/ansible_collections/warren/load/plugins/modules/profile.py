@@ -154,7 +154,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 
 def act(params: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Capture profiles, or start, notify or stop the profiler, as ``state`` requests. Return the module's result."""
+    """Run the profiler action that the option ``state`` selects, and return the module's result."""
     targets = [sampling.Target(**raw) for raw in params["processes"]]
     folder, state = params["dir"], params["state"]
     for option in ("cpu_seconds", "interval", "seconds"):

@@ -162,7 +162,10 @@ def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
 
 
 def prepare(folder: str, check_mode: bool) -> bool:
-    """Create the folder, except in check mode, and return whether it was missing. Raises StateFolderError, OSError."""
+    """Create the folder (except in check mode), and return True if it did not exist before.
+
+    Raises StateFolderError or OSError.
+    """
     existed = state_folder.check(folder)
     foreign = state_folder.foreign(folder)
     if foreign:

@@ -113,9 +113,9 @@ class _Result(t.TypedDict, total=False):
 
 
 def settle(params: dict[str, t.Any], check_mode: bool) -> _Result:
-    """Install the uploaded libraries unless the host has them.
+    """Install the uploaded libraries, unless the host already has them.
 
-    If the libraries are missing and were not uploaded, return the host's platform, for which they must be downloaded.
+    If they are missing and have not been uploaded yet, report the host's platform so that the caller can download them.
     """
     python = pythons.find(params["python"] or "")
     folder = pythons.place(params["dest"], params["asked"], python)

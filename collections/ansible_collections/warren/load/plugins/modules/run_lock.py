@@ -159,7 +159,10 @@ def take(params: dict[str, t.Any], check_mode: bool) -> _Result:
 
 
 def give_up(params: dict[str, t.Any], check_mode: bool) -> _Result:
-    """Release the run's lock or, without a run id, any stale lock. Raises Locked if the lock is in use."""
+    """Release the given run's lock. If no run id is given, release the lock only if it is stale.
+
+    Raises Locked if no run id is given and the lock is still in use.
+    """
     now, run_id = locks.uptime(), params["run_id"]
     if check_mode:
         held = locks.read(params["path"])

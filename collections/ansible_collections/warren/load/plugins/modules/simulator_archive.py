@@ -92,7 +92,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 
 def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
-    """Write the files that are missing or differ, except in check mode, and return whether there were any.
+    """Write the files that are missing or outdated (except in check mode). Return True if any needed writing.
 
     Raises StateFolderError or OSError.
     """
@@ -108,7 +108,7 @@ def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
 
 
 def _put_in_user_folder(dest: str, content: bytes, check_mode: bool) -> bool:
-    """Write a file into an existing folder of the user's, and return whether the file changed. Raises OSError.
+    """Write a file into an existing user-owned folder, and return whether the file changed. Raises OSError.
 
     Unlike put(), this does not mark the folder as belonging to the collection.
     """

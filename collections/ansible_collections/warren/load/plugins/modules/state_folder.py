@@ -65,7 +65,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 
 
 def act(path: str, present: bool, check_mode: bool) -> bool:
-    """Create or remove the folder, and return whether that is a change. Raises StateFolderError or OSError."""
+    """Create or remove the folder, and return whether anything changed. Raises StateFolderError or OSError."""
     existed = state_folder.check(path)
     if present:
         foreign = state_folder.foreign(path)

@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
 
     from .profile import Frame, Label, Location, Profile, Sample
 
-# Extracts a function's package. Unlike pprof's pattern, it accepts paths with "-" or "%", such as a/go-metrics.
+# Matches the package in a function name. Unlike pprof's pattern, it allows "-" and "%", as in a/go-metrics.
 PACKAGE = re.compile(r"((?:.*/)?[^/.:]+)(?:\.|::)[^/]*")
 
 HOST_AND_PATH = re.compile(r"^(?:[\w.-]+/)+(?=[^./]+\.)")  # the import path prefix that pprof omits in its graphs
@@ -33,7 +33,10 @@ Key = t.TypeVar("Key", bound="Hashable")
 
 
 class Row(t.NamedTuple):
-    """The cost of a function or package. ``inlined`` is "", "inline", or "partial-inline" if only some calls were."""
+    """The cost of a function or package.
+
+    ``inlined`` is "inline" if all calls were inlined, "partial-inline" if only some were, and "" if none were.
+    """
 
     name: str
     flat: int
@@ -50,7 +53,7 @@ class Line(t.NamedTuple):
 
 
 class Routine(t.NamedTuple):
-    """The per-line costs of one function in one file. ``cum`` is their sum, so recursive calls count repeatedly."""
+    """The cost of each source line of one function. ``cum`` sums the lines, so it counts recursive calls repeatedly."""
 
     name: str
     file: str
@@ -90,7 +93,7 @@ class _Graph(t.Generic[Key]):
         self.flat: dict[Key, int] = {}
         self.cum: dict[Key, int] = {}
         self.calls: dict[tuple[Key, Key], int] = {}
-        self.called_as: dict[tuple[Key, Key], bool] = {}  # True if the call was inlined in every sample
+        self.called_as: dict[tuple[Key, Key], bool] = {}  # by (caller, callee); True if the call was always inlined
         # Cache of each location's (key, inlined) pairs, outermost first.
         known: dict[int, list[tuple[Key, bool]]] = {}
         for sample in profile.samples:
@@ -121,7 +124,7 @@ class _Graph(t.Generic[Key]):
                 self.flat[parent] = self.flat.get(parent, 0) + value
 
     def present(self) -> list[Key]:
-        """Return the keys with a non-zero flat or cumulative cost."""
+        """Return the graph's nodes that have a non-zero flat or cumulative cost."""
         return [key for key, cum in self.cum.items() if cum or self.flat.get(key)]
 
 
@@ -192,7 +195,7 @@ def package(function: str) -> str:
 
 
 def origin(function: str) -> str:
-    """Classify a function as ``own`` (the program's modules), ``library`` (the standard library) or ``runtime``."""
+    """Return where a Go function is from: "own" (the program's modules), "library" (the standard one) or "runtime"."""
     home = package(function)
     if "." not in function or home == "runtime" or home.startswith(("runtime/", "internal/")):
         return "runtime"

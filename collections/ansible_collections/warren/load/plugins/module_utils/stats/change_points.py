@@ -21,19 +21,22 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
-FEWEST = 10  # minimum number of values in a segment or window to search
+FEWEST = 10  # the minimum number of values needed to search a segment for a change
 SHORTEST = 3  # minimum number of values on each side of a change
 SMALLEST = 0.02  # relative changes smaller than this are not reported
 CLIP = 2.5  # clip a value at this many standard deviations from the median of its neighbours
 WHOLE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
 _MAX_EXACT_STEPS = 20_000  # maximum steps for an exact rank test; beyond that, the normal approximation is used
 _BIAS_PER_CHANGE = 5  # how much each fitted change point biases the autocorrelation estimate; found by simulation
-# A position is plausible for a change (95 % confidence) if twice its log likelihood ratio to the best is below this.
+# Threshold on twice the log-likelihood ratio that defines the 95 % confidence interval of a change's position.
 _PLAUSIBLE = 7.35
 
 
 class Change(t.NamedTuple):
-    """A level shift at index ``at``, plausibly anywhere from ``earliest`` to ``latest``. The levels are medians."""
+    """A level shift at index ``at``. ``earliest`` and ``latest`` bound the 95 % confidence interval of that index.
+
+    ``before`` and ``after`` are the medians of the values on each side.
+    """
 
     at: int
     earliest: int
@@ -74,7 +77,10 @@ def change_points(
 
 
 def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> float | None:
-    """Estimate the lag-1 autocorrelation of positive ``values`` around their levels. None if they have no noise."""
+    """Estimate the lag-1 autocorrelation of positive ``values``, after removing the level shifts in ``changes``.
+
+    Return None if there are too few values, or if they have no noise.
+    """
     if len(values) < FEWEST:
         return None
     logs, rests = [math.log(value) for value in values], []
@@ -83,7 +89,7 @@ def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> fl
         rests += [value - level for value in logs[start:end]]
     if max(rests) - min(rests) < 1e-9:
         return None
-    ordered = sorted(rests)  # ranks keep outliers from diluting the correlation
+    ordered = sorted(rests)  # correlate ranks instead of values, so that outliers do not weaken the estimate
     ranks = [bisect.bisect_left(ordered, rest) + bisect.bisect_right(ordered, rest) - len(rests) for rest in rests]
     found = sum(a * b for a, b in itertools.pairwise(ranks)) / sum(rank * rank for rank in ranks)
     # Correct the autocorrelation r for its downward bias: (1 + 4r) / n from fitting a mean, and more per change point.
@@ -134,10 +140,10 @@ def explained(values: Sequence[float]) -> dict[int, float]:
 
 
 def chance(share: float, n: int) -> float:
-    """Return an upper bound on the probability that some split of n normal values explains ``share`` of the variance.
+    """Return an upper bound on the p-value of the best split of ``n`` normally distributed values.
 
-    This is the Hunter-Worsley bound. It adds up, over all splits, the probability that a split reaches ``share`` while
-    the previous split does not.
+    ``share`` is the fraction of the variance that the split explains. The Hunter-Worsley bound adds up, over all
+    splits, the probability that a split reaches ``share`` while the previous split does not.
     """
 
     def integral(angle: float, steps: int) -> float:
@@ -155,7 +161,10 @@ def _noise(values: Sequence[float]) -> float:
 
 
 def _clipped(values: Sequence[float]) -> list[float]:
-    """Clip outliers to a band around the rolling median of five values. A shift of three or more values survives."""
+    """Clip outliers to a band around the rolling median of five values.
+
+    A level shift that lasts for three or more values is preserved.
+    """
     size = 2 * SHORTEST - 1
     medians = [sorted(values[start : start + size])[size // 2] for start in range(len(values) - size + 1)]
     medians = [medians[0]] * (size // 2) + medians + [medians[-1]] * (size // 2)
@@ -230,7 +239,7 @@ def _test_best_split(values: Sequence[float], noise: float) -> tuple[float, int]
 
 
 def _confirmed_edges(values: Sequence[float], edges: list[int], alpha: float) -> list[int]:
-    """Retest each change point between its neighbours: drop it if insignificant, or move it to the best split."""
+    """Retest each change point on its two adjacent segments. Drop it if insignificant, or else refine its position."""
     edges, index = list(edges), 1
     while index < len(edges) - 1:
         part = values[edges[index - 1] : edges[index + 1]]

@@ -17,9 +17,10 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
-FEWEST_CORRELATED = 20  # below this effective size, the estimate for a correlated series is itself unreliable
-MOST = 5000  # longer series are averaged in blocks before computing autocorrelations
-# An autocorrelation time T that is estimated from n samples is too low, by a fraction of about UNSEEN * T / n.
+# A correlated series needs at least this effective sample size for the estimate of that size to be reliable.
+FEWEST_CORRELATED = 20
+MOST = 5000  # a series with more values than this is averaged in blocks before computing autocorrelations
+# Bias correction: an autocorrelation time T estimated from n samples is low by a fraction of about UNSEEN * T / n.
 UNSEEN = 8.0
 
 

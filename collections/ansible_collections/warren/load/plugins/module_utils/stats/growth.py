@@ -31,7 +31,7 @@ LEAST_RISE = 1.5  # factor by which a measurement must have grown to be called s
 
 @dataclasses.dataclass(frozen=True)
 class _Curve:
-    """A weighted least-squares fit that is linear in ``size ** exponent + quadratic * size ** 2``."""
+    """A curve ``a + b * (size ** exponent + quadratic * size ** 2)``, with a and b fitted by weighted least squares."""
 
     exponent: float
     quadratic: float

@@ -18,7 +18,10 @@ _HALF = 1 << (_BITS - 1)
 
 
 def bucket(value: int) -> int:
-    """Return the bucket index of a value >= 0. Below 2048 each value has a bucket; above, each doubling has 1024."""
+    """Return the bucket index of a non-negative value.
+
+    Each value below 2048 has its own bucket. Above that, there are 1024 buckets per power of two.
+    """
     shift = max(0, value.bit_length() - _BITS)
     return shift * _HALF + (value >> shift)
 
@@ -37,7 +40,7 @@ class Histogram:
         self.counts: dict[int, int] = dict(counts or {})
 
     def add(self, value: int, times: int = 1) -> None:
-        """Count ``value`` ``times`` times. Raises ValueError if the value is negative."""
+        """Record ``times`` occurrences of ``value``. Raises ValueError if the value is negative."""
         if value < 0:
             raise ValueError(f"{value} is negative")
         index = bucket(value)

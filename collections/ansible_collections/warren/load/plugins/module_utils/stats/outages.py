@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Finds outages from polls: calls that are sent at regular intervals whether or not they are answered.
+"""Detects outages from the replies to polls, which are sent at regular intervals whether or not they are answered.
 
-An outage is a gap between two replies that is longer than ``least``. Its precision is limited by the poll interval:
+An outage is a gap between two replies that exceeds a given threshold. Its precision is limited by the poll interval:
 the true length is between the observed length minus two intervals and the observed length.
 """
 
@@ -29,7 +29,7 @@ class Outage(t.NamedTuple):
 
 
 class Term(t.NamedTuple):
-    """A period in which only the manager ``who`` answered, from its first reply to its last."""
+    """A period in which a single manager (``who``) answered all polls. It spans that manager's first to last reply."""
 
     who: str
     start: float
@@ -46,7 +46,7 @@ def outages(answers: Iterable[float], begin: float, until: float, least: float) 
 
 
 def blindness(sent: Sequence[float], outage: Outage, until: float) -> float:
-    """Return the longest gap between polls during and around an outage, in seconds: the outage's time resolution."""
+    """Return the uncertainty of an outage's timing, in seconds: the longest gap between polls that overlaps it."""
     end = until if outage.end is None else outage.end
     pairs = [(before, after) for before, after in pairwise(sorted(sent)) if after >= outage.start and before <= end]
     return max((after - before for before, after in pairs), default=end - outage.start)
@@ -70,10 +70,10 @@ def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
 
 
 def elected(views: Iterable[tuple[float, str, str]], was: str, since: float) -> tuple[float, str] | None:
-    """Return ``(time, leader)`` of the first report of a new leader at or after the time ``since``, or None.
+    """Return ``(time, new leader)`` for the first report of a new leader at or after ``since``, or None.
 
-    ``views`` holds the reports as ``(time, reporting manager, leader)``. ``was`` is the old leader, whose own reports
-    are ignored.
+    Each item of ``views`` is one report: ``(time, reporting manager, leader)``.
+    ``was`` names the old leader. Its own reports are ignored.
     """
     later = (
         (moment, leader)

@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
 FEWEST_EVENTS = 8
 FEWEST_TICKS = 3
 MOST_TICKS = 2000  # maximum timer ticks in the time span of the events, which bounds the search
-# How closely the events must line up with a period: 1 is exactly, and 0.75 allows a spread over 40 % of the period.
+# The minimum phase coherence for a period. 1 is perfect alignment; 0.75 lets events spread over 40 % of the period.
 COHERENCE = 0.75
 SURPRISE = 4.0  # limits false detections: random events fit some period with probability at most about exp(-SURPRISE)
 # Candidate frequencies are 1 / (STEPS * span) apart, where span is the time from the first event to the last.

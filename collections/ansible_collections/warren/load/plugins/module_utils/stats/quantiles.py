@@ -23,14 +23,14 @@ if t.TYPE_CHECKING:
 
 CONFIDENCE = 0.95
 # Values in the tail of a distribution appear less correlated in time than those near the median.
-# The effective sample size for a tail quantile is capped at this multiple of the one for the median.
+# A tail quantile's effective sample size is capped at this multiple of the median's effective sample size.
 TAIL = 2.0
-# If correlated samples give no 95 % upper bound, the largest sample is used, provided that it has this confidence.
+# The minimum confidence at which the largest sample may stand in for a missing 95 % upper bound.
 LEAST_CONFIDENCE = 0.90
 
 
 class Ranks(t.NamedTuple):
-    """The 1-based ranks of the samples that bound a quantile. A side is None if there are too few samples for it."""
+    """The 1-based ranks of the samples that bound a quantile. A rank is None if there are too few samples."""
 
     low: int | None
     high: int | None

@@ -38,7 +38,7 @@ class Shift(t.NamedTuple):
 
 
 def welch(base: Sequence[float], new: Sequence[float], least_spread: float = 0.0) -> Shift:
-    """Estimate the mean of ``new`` minus the mean of ``base`` (Welch's t-test). Each needs at least two values.
+    """Estimate the mean of ``new`` minus the mean of ``base`` (Welch's t-test). Both need at least two values.
 
     ``least_spread`` is a floor for the standard deviations, because rounded values may be equal by chance.
     """
@@ -56,7 +56,7 @@ def mean(values: Sequence[float], least_spread: float = 0.0) -> Shift:
 
 
 def fisher(base_hits: int, base: int, new_hits: int, new: int) -> float:
-    """Return the one-sided p-value of Fisher's exact test for a higher hit rate in ``new`` than in ``base`` trials."""
+    """Test whether the new sample has a higher hit rate than the base (Fisher's exact test). Return the p-value."""
     hits = base_hits + new_hits
     ways = sum(math.comb(new, count) * math.comb(base, hits - count) for count in range(new_hits, min(hits, new) + 1))
     return ways / math.comb(base + new, hits)

@@ -21,17 +21,18 @@ if t.TYPE_CHECKING:
 
 LEAST = 0.02  # a call is part of a stall only if it takes longer than this many seconds
 TIMES_MEDIAN = 10.0  # a stalled call must also take longer than this multiple of the median latency
-APART = 0.25  # maximum seconds between slow calls in one stall; they need not overlap, and fast calls may intervene
+APART = 0.25  # slow calls at most this many seconds apart belong to the same stall, even with fast calls in between
 LEAST_PERIOD = 1.0  # shortest period to search for, in seconds
 CYCLES = 4  # minimum number of cycles that the window must cover to detect an unknown period
 # A periodic stall may be off schedule by WIDTH[0] seconds or WIDTH[1] times the period, whichever is larger.
 WIDTH = (0.1, 0.03)
-WIDTHS = (0.1, 0.3)  # tolerances in seconds for matching stalls to a known period; the wider is for gradual slowdowns
+# The tolerances in seconds for matching stalls to a known period. The wider one catches gradual slowdowns.
+WIDTHS = (0.1, 0.3)
 CHANCE = 5e-3  # significance level: the probability that random stalls would look this periodic
 KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
 EVERY = 0.75  # fraction of cycles that must contain a stall for the stall to count as steady
 MOST = 0.8  # prefer a multiple of the detected period if the multiple still fits this fraction of the stalls
-# Short random stalls can hide a period, so the search is repeated on only the 2, 4, 5, ... longest stalls.
+# Short random stalls can hide a period, so the search is repeated on the N longest stalls, for each N listed here.
 LONGEST = (2, 4, 5, 10, 20, 40)
 
 
@@ -44,9 +45,10 @@ class Stall(t.NamedTuple):
 
 
 class Cycle(t.NamedTuple):
-    """Stalls that recur every ``period`` seconds, with median ``length``, seen in ``seen`` of ``cycles`` cycles.
+    """A pattern of stalls that recur every ``period`` seconds.
 
-    ``first`` is the estimated start of the first of these stalls, in seconds.
+    ``length`` is the median duration of the stalls, and ``first`` is the estimated start of the first one, in seconds.
+    ``cycles`` is the number of periods observed, and ``seen`` is how many of them had a stall.
     """
 
     period: float
@@ -58,9 +60,9 @@ class Cycle(t.NamedTuple):
 
     @property
     def steady(self) -> bool:
-        """Whether nearly every cycle has a stall, however few cycles there are.
+        """Whether a stall occurred in nearly every cycle.
 
-        A minimum number of stalls is not needed, because cycle() has already ruled out coincidence.
+        No minimum number of stalls is required here, because cycle() has already ruled out coincidence.
         """
         return self.seen >= EVERY * self.cycles
 
@@ -103,7 +105,7 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
     return Cycle(
         period=period,
         length=statistics.median(stall.end - stall.start for stall in members),
-        # A stall is seen only once it delays a call, so take the earliest start seen in any cycle.
+        # A stall is detected only when it delays a call, so use the earliest start offset of any cycle.
         first=first + min((stall.start - first + period / 2) % period - period / 2 for stall in members),
         seen=len(members),
         cycles=max(len(members), round(seconds / period)),
@@ -159,7 +161,10 @@ def _fit_unknown_period(ordered: Sequence[Stall], seconds: float) -> _Fit:
 
 
 def _fundamental(period: float, members: list[Stall]) -> tuple[float, list[Stall]]:
-    """Return the longest multiple of ``period`` that fits nearly all stalls. (Stalls every 20 s also fit 10 s.)"""
+    """Return the longest multiple of ``period`` that still fits nearly all stalls, and the stalls that fit it.
+
+    This is needed because stalls that recur every 20 s also fit a period of 10 s.
+    """
     numbers = [round((stall.end - members[0].end) / period) for stall in members]
     for multiple in range(numbers[-1] // 2, 1, -1):
         phase = statistics.mode(number % multiple for number in numbers)
@@ -170,7 +175,7 @@ def _fundamental(period: float, members: list[Stall]) -> tuple[float, list[Stall
 
 
 def _in_phase(ordered: Sequence[Stall], period: float, width: float) -> list[Stall]:
-    """Return the largest set of stalls, one per cycle, that end within ``width`` seconds of the same phase."""
+    """Return the largest set of stalls that end at the same point in their cycles, within a ``width``-second window."""
     best: list[Stall] = []
     for first in ordered:
         members: dict[int, Stall] = {}

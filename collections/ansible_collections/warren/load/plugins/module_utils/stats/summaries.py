@@ -85,7 +85,7 @@ def quantile_number(
 
 
 def supports(samples: int, q: float) -> bool:
-    """Return whether there are enough samples to report quantile ``q``: 72 for p95, 368 for p99, any for a median."""
+    """Return whether there are enough samples to report quantile ``q``. For example, p95 needs 72 and p99 needs 368."""
     return q <= PERCENTILES["p50"] or samples >= samples_to_bound(q)
 
 
@@ -137,7 +137,10 @@ def summary(
 
 
 def latencies(times: Sequence[float], missing: int, regular: Collection[int] = ()) -> dict[str, Number]:
-    """Return the summary() of the answered calls' ``times`` in ms, noting what the ``missing`` calls could change."""
+    """Return the summary() of the latencies, in ms, of the calls that were answered.
+
+    If ``missing`` calls got no reply, each statistic also gets its worst-case value, with those calls as the slowest.
+    """
     spread = summary(times, "ms", regular=regular)
     if missing:
         ordered = sorted(times)
@@ -149,9 +152,9 @@ def latencies(times: Sequence[float], missing: int, regular: Collection[int] = (
 
 
 def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:
-    """Mark a summary() of times as right-censored: times of ``least`` or more are only lower bounds.
+    """Mark the statistics in a summary() that are only lower bounds, because some timings were cut short.
 
-    If ``least`` is None, the summary is returned unchanged.
+    Any time of ``least`` or more may have been cut short (right-censored). If ``least`` is None, nothing is marked.
     """
     least = _rounded(least)  # the summary's values are rounded, so round the threshold in the same way
     if least is None:

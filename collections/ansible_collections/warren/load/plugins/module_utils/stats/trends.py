@@ -77,11 +77,11 @@ def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0
 
 
 def sustained(times: Sequence[float], values: Sequence[float], confidence: float = 0.95) -> Trend:
-    """Return the trend of the half of the series that rises more slowly. Unbounded growth shows in both halves.
+    """Return the trend of whichever half of the series rises more slowly, to detect only sustained growth.
 
-    A cache that fills up, or a heap that grows to its GC target, rises in only one half. If a half has too few
-    effective samples for an interval, steps() supplies the bounds. ``low`` and ``high`` are None if that also fails,
-    because the series is too short or has a gap. Raises ValueError for fewer than two points.
+    A leak shows in both halves, whereas a cache that fills up or a heap that grows to its GC target shows in only one.
+    If a half has too few effective samples for a confidence interval, steps() supplies the bounds. The bounds are None
+    if that also fails, because the series is too short or has a gap. Raises ValueError for fewer than two points.
     """
     middle = (times[0] + times[-1]) / 2 if len(times) else 0.0
     split = sum(time < middle for time in times)

@@ -37,7 +37,7 @@ from .variables import Variables
 if t.TYPE_CHECKING:
     from ansible._internal._datatag._tags import Origin
 
-# Re-exported: classes for type annotations, the type of a !vault value, and the functions that read and split -e.
+# Names re-exported from Ansible: classes for type annotations, the type of !vault values, and the parsers of -e.
 __all__ = [
     "CallbackTaskResult",
     "DataLoader",

@@ -25,7 +25,7 @@ class Fact:
 
 @dataclasses.dataclass(frozen=True)
 class Note:
-    """A styled text: a line, a list item or a table cell."""
+    """A piece of styled text: a line, a list item or a table cell."""
 
     text: str
     style: str = ""
@@ -67,7 +67,7 @@ class Chart:
 
 @dataclasses.dataclass(frozen=True)
 class Section:
-    """A titled part of a report. Renderers show the paragraphs first, then the other fields in this order."""
+    """A titled part of a report. Its paragraphs are rendered first, then its other fields in declaration order."""
 
     id: str
     title: str

@@ -48,7 +48,10 @@ def pad(text: str, columns: int, *, right: bool = False) -> str:
 
 
 def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> list[str]:
-    """Wrap text to ``columns``. The first line starts with ``lead``, and the others with ``below`` or spaces."""
+    """Wrap text to a width of ``columns``.
+
+    ``lead`` is the prefix of the first line. ``below`` is the prefix of the other lines, and defaults to spaces.
+    """
     below = " " * width(lead) if below is None else below
     lines: list[str] = []
     line, used = lead, width(lead)
@@ -76,7 +79,7 @@ def wrap_step(text: str, columns: int, lead: str) -> list[str]:
 
 
 def wrapped(text: object, lead: str, below: str | None = None, style: str = "") -> list[Line]:
-    """Wrap text to WIDTH, and return it as lines of one style."""
+    """Wrap text to WIDTH columns, and return the lines with ``style`` applied to each."""
     return [[(part, style)] for part in wrap(str(text), WIDTH, lead, below)]
 
 

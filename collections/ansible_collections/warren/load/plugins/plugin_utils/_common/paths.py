@@ -16,7 +16,10 @@ COLLECTION = str(Path(os.path.abspath(__file__)).parents[3])
 
 
 def caller_folder() -> str:
-    """Return the folder in which the user started the playbook. Local modules run in the playbook's folder instead."""
+    """Return the directory from which the user ran ansible-playbook.
+
+    Local modules cannot find this out themselves, because Ansible runs them in the playbook's directory.
+    """
     try:
         return os.getcwd()
     except OSError:  # the folder has been deleted
@@ -46,7 +49,7 @@ def collection_version() -> str:
 
 
 def make_private(file: Path) -> None:
-    """Let only the user read a file. Under sudo, give it and its folder to the user who called sudo."""
+    """Make a file private to its owner. Under sudo, also chown the file and its folder to the invoking user."""
     file.chmod(0o600)
     caller = os.environ.get("SUDO_UID", "")
     if caller.isdigit() and os.geteuid() == 0:

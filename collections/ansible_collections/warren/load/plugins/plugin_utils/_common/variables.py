@@ -23,7 +23,7 @@ class MagicVariables(t.TypedDict, total=False):
 
 
 def magic(variables: Variables | None) -> MagicVariables:
-    """Return ``variables``, typed for reading Ansible's magic variables."""
+    """Cast ``variables`` to the type that declares Ansible's magic variables."""
     return t.cast("MagicVariables", variables or {})
 
 

@@ -40,7 +40,7 @@ _LIMITS = {
 
 
 def highest_rate_text(throughput: t.Mapping[str, t.Any]) -> str:
-    """Describe the highest rate and its cause, such as ``4312 calls/s (4100 to 4500), the limit of the server: …``."""
+    """Describe the highest call rate and what limited it: ``4312 calls/s (4100 to 4500), the limit of the server…``."""
     rate, limit = throughput["highest_rate"], throughput["limit"]
     ends = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
     return f"{rate['value']:.0f} calls/s{ends}, {_LIMITS[limit['of']]}: {limit['because']}"

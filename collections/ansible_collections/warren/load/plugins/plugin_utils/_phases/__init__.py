@@ -60,6 +60,6 @@ def phase_of(step: StepOutline) -> Phase:
 
 
 def standalone_phase(document: Mapping[str, object]) -> Phase | None:
-    """Return the phase in the results that manages its own services, such as `capacity`, or None if there is none."""
+    """Return the run's standalone phase (one that creates its own load, such as `capacity`), or None if it had none."""
     measured = tree_at(document, "measurements")
     return next((phase for name, phase in PHASES.items() if phase.standalone and measured.get(name)), None)

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `await`: wait until all containers run."""
+"""Phase `await`: wait until all containers are running."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ MOST_TICKS = 20  # the maximum number of scheduler ticks in the report's table
 
 
 def _scheduler_section(document: Results) -> Iterator[Entry]:
-    """Yield the section on how each scheduler tick handled the burst of creates.
+    """Yield the report section that shows how each scheduler tick handled a burst of newly created services.
 
     It corresponds to "Test Scheduler Performance" in Warren's load testing guide.
     """

@@ -36,7 +36,10 @@ class Remark(str):
 
 
 class Phase:
-    """A kind of step. A subclass needs a name, a title and a module, and overrides what differs from these defaults."""
+    """The base class of all phases. A phase is a type of step that a scenario can use, such as `create` or `hold`.
+
+    A subclass must set ``name``, ``title`` and ``module``, and may override any of the other defaults.
+    """
 
     name: str
     """The phase's name. It is the default id of a step, which names the step's JUnit case and its measurements."""
@@ -61,11 +64,11 @@ class Phase:
         return {}
 
     def deadline(self, options: Options) -> float:
-        """Return the seconds after which the module stops."""
+        """Return the time limit for the step's module, in seconds."""
         return 120.0
 
     def is_shared(self, options: Options) -> bool:
-        """Return whether several generators can share the step's schedule of calls."""
+        """Return whether the step's API calls can be split among several load generators."""
         return False
 
     # Place in a scenario
@@ -114,7 +117,7 @@ class Phase:
         """Update ``load`` and ``step`` as the scenario is expanded. Raises StepError if the step cannot run here."""
 
     def interference(self, measured: Phase, settings: Settings) -> str:
-        """Return why this step would disturb the phase ``measured`` if both ran at the same time, or ""."""
+        """Return why this step cannot run in parallel with the phase ``measured``, or "" if it can."""
         return ""
 
     def add_demand(self, demand: Demand, options: Options) -> None:
@@ -128,7 +131,7 @@ class Phase:
         return None
 
     def reason_to_give_up(self, measurements: Measurements) -> str:
-        """Return why the verdict is certain after this step, so that the later steps can be skipped, or ""."""
+        """Return a reason to skip the remaining steps if this step has already decided the verdict, or "" otherwise."""
         return ""
 
     # Plan
@@ -138,7 +141,7 @@ class Phase:
         return None
 
     def describe(self, options: Options) -> Lines:
-        """Yield the step's lines in the plan."""
+        """Yield the lines that describe this step in the run's plan."""
         yield from ()
 
     def samples(self, options: Options) -> int:
@@ -166,9 +169,9 @@ class Phase:
     """The measurement keys of the phase's start and end times, if the phase appears on a fault's timeline."""
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
-        """Yield (start time, name) for each part of the phase that has its own start time, such as each resize.
+        """Yield (start time, name) for each sub-phase, such as each resize, so that resource peaks can be attributed.
 
-        A resource peak is attributed to the latest start before it. A simpler phase sets ``begins`` instead.
+        A peak is attributed to the last sub-phase that started before it. A phase with one start time sets ``begins``.
         """
         yield from ()
 
@@ -184,15 +187,15 @@ class Phase:
         return 0
 
     def profile_arguments(self, measurements: Measurements) -> Arguments:
-        """Return the arguments of module profile_report that come from the phase's measurements."""
+        """Return the arguments for the `profile_report` module that are derived from this phase's measurements."""
         return {}
 
     def timed_calls(self, measurements: Measurements) -> Measurements | None:
-        """Return the part of a step's measurements that describes calls sent on a schedule."""
+        """Return the measurements of the step's scheduled API calls, or None if it sends no such calls."""
         return None
 
     def fold(self, run: Folding) -> Measurements:
-        """Return the measurements that this phase adds to the run's results, or replaces in them, after the last step.
+        """Return the measurements that this phase adds to or replaces in the run's results, once all steps have run.
 
         This is called for every phase, even one that the run did not use.
         """

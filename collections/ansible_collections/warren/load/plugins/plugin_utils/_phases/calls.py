@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The base class of the phases that time calls sent on a schedule."""
+"""The base class of the phases that send API calls on a schedule and measure their latency."""
 
 from __future__ import annotations
 
@@ -29,7 +29,7 @@ from .base import NOTE, Arguments, Lines, Options, Phase
 from .folding import Interrupted
 from .hold import STEADY, Hold, no_trend
 
-# A step counts as long enough at this fraction of the required duration, because call rates are rounded.
+# The fraction of the required duration that a step must reach. It is below 1 because call rates are rounded.
 TOLERANCE = 0.98
 SLOWEST = 10  # how many of the slowest calls the results list
 
@@ -63,7 +63,7 @@ class Calls(Phase):
         return ""
 
     def describe_calls(self, options: Options, what: str) -> Lines:
-        """Yield the plan's lines about the step's API calls. ``what`` is a phrase that describes those calls."""
+        """Yield the lines that describe the step's API calls in the run's plan. ``what`` names the calls."""
         generators, scheduled = options["generators"], self.is_shared(options)
         senders = options["generator"]
         if len(generators) > 1 and options["shared"]:

@@ -50,7 +50,7 @@ from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .folding import Folding
 from .load import Demand, Load, SettingsError
 
-OVERRUN = 180.0  # seconds allowed beyond the budget, to finish calls in flight and stop the added nodes
+OVERRUN = 180.0  # seconds allowed beyond the search's time budget, to finish pending calls and stop added nodes
 MEMORY_SHARE = 0.8  # the fraction of a real worker's free memory that containers may use
 MEGABYTE = 1 << 20
 PEAKS = ("manager_rss_max", "worker_rss_max")
@@ -201,7 +201,7 @@ class Capacity(Phase):
 def with_samples(
     measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
-    """Add the samplers' readings from other hosts to each load size of a capacity search.
+    """Add the memory and CPU readings from other hosts to the results for each load size of a capacity search.
 
     Return only the measurements that changed.
     """
@@ -240,7 +240,7 @@ def with_samples(
 
 
 def _excused(failure: Failure, starved: float) -> Failure:
-    """Blame a worker failure on the hollow workers instead of Warren, if they were short of CPU.
+    """Attribute a worker failure to the hollow (simulated) workers instead of Warren, if they were starved of CPU.
 
     ``starved`` is the fraction of the time that the hollow workers waited for a CPU.
     """
@@ -266,7 +266,7 @@ def _within(
 
 
 def outcome(row: Measurements) -> str:
-    """Summarise the outcome at one load size for the table, such as ``holds`` or ``fails: memory``."""
+    """Return the table cell that says whether the cluster sustained a load size: ``holds``, ``fails: memory``, etc."""
     if not row["failures"]:
         return "recovered" if row["recovery"] else "holds"
     root = ranked(row)[0]

@@ -25,10 +25,10 @@ from .folding import Folding, Interrupted
 from .load import Demand, Load
 
 # If an await step comes next, the create step keeps polling the containers for up to this many seconds.
-# Most containers start within that time after the last create.
+# Most containers start within that many seconds after the last service is created.
 LINGER = 20.0
 RATE_CAP = "cap on creates per second"
-MOST_KINDS = 5  # the maximum number of kinds of services that a plan lists
+MOST_KINDS = 5  # the maximum number of service kinds that the run's plan lists
 
 
 class Create(Phase):
@@ -56,7 +56,7 @@ class Create(Phase):
         return options["create_deadline"]
 
     def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        # Creates are slowed down so that they overlap a fault. Turn that off for all create steps but the first.
+        # In a run with a fault, service creation is slowed down to overlap the fault. Only the first step needs that.
         return {"fault_target": ""} if settings["fault"] and load.next_number > 1 else {}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

@@ -32,7 +32,7 @@ _SETTINGS = ("after", "seconds", "count", "loss", "offset", "memory", "disk_rate
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """Yield the injected faults and the cluster's reaction."""
+    """Yield the report section on the injected faults and how the cluster reacted to them."""
     measured = document["measurements"]
     faults = rows_at(measured, "faults.faults")
     if not faults:
@@ -59,7 +59,7 @@ def _section(document: Results) -> Iterator[Entry]:
 
 
 def _failover(measured: Measurements) -> Iterator[Entry]:
-    """Yield the election time and the outages of writes and reads."""
+    """Yield the report's lines on a failover: how long the election took, and how long writes and reads were down."""
     found = tree_at(measured, "failover")
     if not found:
         return

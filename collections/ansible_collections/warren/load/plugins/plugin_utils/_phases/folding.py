@@ -22,10 +22,10 @@ from .step import StepOutline
 class Observations:
     """The data that was collected outside the steps, such as samples and profiles. A killed run has none of it."""
 
-    resources: Measurements = dataclasses.field(default_factory=dict)  # the samplers' results, combined
+    resources: Measurements = dataclasses.field(default_factory=dict)  # the combined results of the resource samplers
     hollow: Measurements = dataclasses.field(default_factory=dict)  # the statistics of the hollow workers
-    profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of module profile_report
-    samplers: Sequence[Measurements] = ()  # the results of module sampler
+    profiles: Measurements = dataclasses.field(default_factory=dict)  # the result of the profile_report module
+    samplers: Sequence[Measurements] = ()  # the results of the sampler module
     removed: Sequence[Measurements] = ()  # the results of removing leftover containers from the hosts
     # The run's containers as Warren's API reported them.
     containers: Measurements = dataclasses.field(default_factory=dict)
@@ -34,19 +34,19 @@ class Observations:
     workers: Sequence[str] = ()  # the hosts that run containers
     has_hollow_workers: bool = False
     fault_target: str = ""
-    foreign: bool = False  # whether somebody else started the cluster
+    foreign: bool = False  # True if the cluster was not started by these playbooks
     managers: int = 0  # the number of managers in the inventory or the sandbox
-    capture_errors: Sequence[str] = ()  # why requests for profiles did not reach the samplers
+    capture_errors: Sequence[str] = ()  # errors from sending profiling requests to the samplers
 
     @property
     def clocks(self) -> dict[str, tuple[float, float]]:
-        """The seconds by which each host's clock is ahead of the generator's, and the uncertainty of that offset."""
+        """Each host's (clock offset, uncertainty) in seconds. A positive offset is ahead of the generator's clock."""
         return fault_figures.offsets(self.hosts, self.generator)
 
 
 @dataclasses.dataclass(frozen=True)
 class Folding:
-    """A finished run, as Phase.fold() receives it. ``measurements`` includes what earlier phases have added."""
+    """The input of Phase.fold(): a finished run's steps and records, and the measurements combined so far."""
 
     steps: Sequence[StepOutline]
     records: Mapping[str, Record]

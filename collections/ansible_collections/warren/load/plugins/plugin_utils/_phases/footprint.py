@@ -72,7 +72,7 @@ def _section(document: Results) -> Iterator[Entry]:
 
 
 def _interval(row: Measurements) -> str:
-    """Format the interval of a row's leak per service, unless it is unknown or a single point."""
+    """Format the confidence interval of the amount leaked per service. Return "" if it is unknown or has zero width."""
     low, high = read(row, "per_service.low"), read(row, "per_service.high")
     return f" ({low} to {high})" if low and low != high else ""
 

@@ -27,20 +27,20 @@ from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Remark, Span, Step
 from .load import Demand, Load, StepError
 
-STEADY = 300.0  # the minimum seconds of steady load for judging memory growth
+STEADY = 300.0  # the load must be steady for at least this many seconds for memory growth to be judged
 
 
 def no_trend(remedy: str, *, expected: bool = False) -> tuple[str, str]:
-    """Return the plan's note that the run is too short to judge memory growth.
+    """Return a note for the plan, saying that the run is too short to judge memory growth.
 
-    The note is a warning if the run is ``expected`` to judge memory growth, and otherwise only a remark.
+    The note is a warning if ``expected`` is true, meaning that the run is supposed to judge memory growth.
     """
     text = f"Memory growth is not judged: it needs {STEADY:.0f} s of steady load. {remedy}"
     return NOTE, text if expected else Remark(text)
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    """Yield how long the load was held, how many services were replaced, and how the processes grew."""
+    """Yield the report's Soak section: how long the load was held, the services replaced, and resource growth."""
     held = tree_at(document["measurements"], "hold")
     if not held:
         return
@@ -88,7 +88,7 @@ class Hold(Phase):
         }
 
     def deadline(self, options: Options) -> float:
-        # Allow 180 s after the hold for the last replaced services to be deleted and for three reconciler ticks.
+        # Add 180 s, which covers deleting the last replaced services and three ticks of Warren's reconciler.
         return options["hold"] + 180
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

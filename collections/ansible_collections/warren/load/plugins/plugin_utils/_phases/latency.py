@@ -31,7 +31,7 @@ from .load import Demand
 
 
 def _rates_section(document: Results) -> Iterator[Entry]:
-    """Yield the latency at each rate, if the rate of calls rose."""
+    """Yield the report section that shows the latency at each call rate, if the rate increased during the step."""
     rows = rows_at(document["measurements"], "latency.rates")
     if not rows:
         return
@@ -52,12 +52,12 @@ def _rates_section(document: Results) -> Iterator[Entry]:
 
 
 def _tail(rows: list[Measurements]) -> str:
-    """Return the tail statistic for a table: p99, or the maximum if a row has too few calls for that."""
+    """Return which tail latency statistic a table shows: "p99", or "max" if any row has too few calls for a p99."""
     return "max" if any(tail_of(row.get("response_time")) == "max" for row in rows) else "p99"
 
 
 def _generators_section(document: Results) -> Iterator[Entry]:
-    """Yield a table of what each generator sent, if several shared the schedule of calls."""
+    """Yield the report's table of the calls that each load generator sent, if there were several generators."""
     rows = rows_at(document["measurements"], "latency.generators")
     if not rows:
         return
@@ -84,7 +84,7 @@ def _paths(statistic: str) -> tuple[str, ...]:
     return f"latency.response_time.{statistic}", f"latency.service_time.{statistic}"
 
 
-# Only calls that are sent in turns with another run show their cost apart from the manager's background work.
+# Prefer the CPU cost measured while two runs took turns sending calls: it excludes the manager's background work.
 _CPU_PER_CALL = ("latency.turns.cpu_per_call", "cost.cpu_per_call")
 
 

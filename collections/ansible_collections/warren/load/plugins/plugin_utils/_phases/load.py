@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 
 class StepError(Exception):
-    """A step that cannot run. The message has the remedy, and ``setting`` names the setting at fault, if any."""
+    """Raised if a step cannot run. The message says how to fix it, and ``setting`` names the faulty setting, if any."""
 
     def __init__(self, message: str, setting: str = "") -> None:
         super().__init__(message)
@@ -20,7 +20,7 @@ class StepError(Exception):
 
 
 class SettingsError(Exception):
-    """Raised if the run's settings contradict each other. Unlike StepError, it blames no line of the scenario."""
+    """Raised if the run's settings contradict each other. Unlike StepError, it does not point to a scenario line."""
 
 
 class Batch(t.NamedTuple):
@@ -68,13 +68,13 @@ class Load:
 
 @dataclasses.dataclass
 class Demand:
-    """What the steps of a run ask of the cluster and the disk."""
+    """The total load that a run's steps put on the cluster and the disk, such as services, containers and samples."""
 
     services: int = 0
     containers: int = 0
     # The number of containers ever created. Warren keeps their records even after their service is deleted.
     created: int = 0
-    added_by_resizing: int = 0  # the most containers that resizing adds
+    added_by_resizing: int = 0  # the maximum number of containers that resizing adds
     calls: int = 0  # the number of calls that are stored as samples
     hold: float = 0.0  # the total seconds for which the load is held
     concurrent_creates: int = 1

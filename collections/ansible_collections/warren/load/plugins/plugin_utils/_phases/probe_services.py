@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How many probe services a step creates, and what the plan says about them.
+"""Count the probe services that a step creates, and describe them in the run's plan.
 
 A probe service is an extra service with one replica, created only to time the create call and the scheduler.
 """

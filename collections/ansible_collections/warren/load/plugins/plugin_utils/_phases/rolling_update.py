@@ -44,7 +44,7 @@ class RollingUpdate(Rollout):
         if settings.get("dialect") == Dialect.TASKS:
             raise StepError(unsupported(UPDATE))
         image = settings.get("update_image") or ""
-        # Hollow workers pull no images, so any image name works if all workers are hollow, as only a sandbox ensures.
+        # Hollow (simulated) workers pull no images, so any image name works in a sandbox that has no real workers.
         hollow = bool(settings.get("sandbox")) and not settings.get("container_hosts")
         if image and not hollow and (wrong := unfit(image, "update_image")):
             raise StepError(wrong, "update_image")

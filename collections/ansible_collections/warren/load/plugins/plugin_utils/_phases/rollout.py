@@ -25,7 +25,7 @@ from . import timing
 from .base import Arguments, Options, Phase, Step
 from .load import Load, StepError
 
-# The seconds allowed for a container to stop: a worker's poll, 10 s until SIGKILL, a heartbeat, and a margin.
+# Seconds allowed for a container to stop. This covers one worker poll, 10 s until SIGKILL, a heartbeat and a margin.
 STOP_TIMEOUT = 30.0
 POLL = 0.1  # seconds between polls
 # The minimum stop timeout and poll interval in seconds, which apply when the simulator's clock is sped up.
@@ -38,7 +38,7 @@ class RolloutOptions(Options):  # pylint: disable=duplicate-bases
     containers_before: int
     containers_created: int
     most_replicas: int
-    retag: bool  # whether an update gives the image a made-up tag
+    retag: bool  # whether the rolling update uses the current image with a made-up tag
 
 
 def rollout_options(options: Options) -> RolloutOptions:
@@ -95,7 +95,7 @@ class Rollout(Phase):
 
 
 def stopping(options: Options) -> float:
-    """Return the longest time that old containers take to stop."""
+    """Return the maximum number of seconds that the old containers take to stop."""
     return _stop_timeout(options) if options["real_workers"] else 0.0
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A step of a scenario, and the options that its phase gets."""
+"""Types for a scenario step and for the options that are passed to its phase."""
 
 from __future__ import annotations
 
@@ -11,23 +11,23 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 
 class StepOutline(t.TypedDict):
-    """The fields of a step that are needed to turn its record into results. They are stored in begun.json."""
+    """The fields of a step that are needed to build the run's results. They are saved in the file begun.json."""
 
     key: str  # the step's id, with the suffix -2, -3, ... from the second round on
     id: str
     phase: str
-    beside: str  # the key of the main step, if this step runs in parallel with one
-    merged: bool  # whether the step's measurements are merged with those of its phase's other steps
+    beside: str  # the key of the step that this one runs in parallel with, if any
+    merged: bool  # whether the step's measurements are merged with those of other steps of the same phase
     separate: bool  # whether the step has its own entry in measurements.steps
 
 
 class Step(StepOutline):
-    """One execution of a step. Users' task files see it as load_step."""
+    """One execution of a scenario step. A user's task file can read it as the variable load_step."""
 
     title: str
     round: int
     rounds: int
-    tasks: str  # the task file, if no module is called
+    tasks: str  # the task file to run, for a step that does not call a module
     vars: dict[str, object]  # the step's `with` values, if it runs the user's task file
     timeout: float
     settings: dict[str, object]  # the options that differ from the run's settings
@@ -40,7 +40,7 @@ class Step(StepOutline):
 
 
 class WorkerMemory(t.TypedDict, total=False):
-    """The memory of the first real worker in MB, as preflight found it."""
+    """The memory needed and available on the first real worker, in MB, according to the preflight check."""
 
     name: str
     needed: float
@@ -63,11 +63,11 @@ class ObjectiveRow(t.TypedDict, total=False):
 
 
 class RunOptions(Settings):  # pylint: disable=duplicate-bases
-    """The settings of a run, and what else its phases need to know about it."""
+    """A run's settings, plus the other facts about the run that its phases need."""
 
     run_dir: str
     marks: list[str]
-    ask_after: float  # if no container runs after this many seconds, containerd is inspected on the workers' hosts
+    ask_after: float  # seconds to wait for a first running container before inspecting containerd on the workers
     real_workers: bool
     discards_cluster: t.NotRequired[bool]
     hollow_pid_file: str | None
@@ -85,4 +85,4 @@ class Options(RunOptions):  # pylint: disable=duplicate-bases
     phases: list[str]  # all phases of the scenario, in order
     # The next step's phase. It is "" if either this step or the next one runs in parallel with another step.
     followed_by: str
-    shared: bool  # whether the step's calls are shared if there are several generators
+    shared: bool  # whether the step's calls are split among the load generators, if there are several

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `throughput`: find the highest rate of calls, then time calls at half of it."""
+"""Phase `throughput`: find the highest call rate, then measure latency at half that rate."""
 
 from __future__ import annotations
 
@@ -38,7 +38,7 @@ MOST_SAMPLES = 300_000  # the maximum number of call samples that the module kee
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's API Throughput section: the highest call rates reached, then the latency at half the rate."""
     measured = tree_at(document["measurements"], "throughput")
-    # A step that was killed has no throughput results ("ab"), so there is no section to show.
+    # The key "ab" is missing if the step was killed before it had results. There is then no section to show.
     if "ab" not in measured:
         return
     yield "API Throughput"
@@ -57,7 +57,7 @@ def _section(document: Results) -> Iterator[Entry]:
 
 
 def _reached(loop: Measurements, path: str) -> str:
-    """Format the rate that a loop of calls reached, and its errors."""
+    """Format the call rate and the error count of one throughput measurement."""
     rate = read(loop, path)
     return (f"{rate:.0f} calls/s" if rate else "no answer") + f", {loop['error_count']} errors"
 
@@ -95,7 +95,7 @@ class Throughput(calls.Calls):
 
     def estimate(self, options: Options) -> Span:
         low, high = timing.calls_in_turn(AB_CALLS + CLIENTS * CALLS_EACH)
-        # The step tries more clients once or twice, each time for the duration of one scheduler tick.
+        # The step repeats the test with more clients once or twice, and each repeat lasts one scheduler tick.
         tick = SCHEDULER_TICK / timing.speed_up(options)
         # The step warms up twice, so latency_warm_up is added a second time.
         planned = calls.sending(options) + calls.warm_up(options) + options["latency_warm_up"]
@@ -117,9 +117,9 @@ class Throughput(calls.Calls):
         return tree_at(measurements, "planned") or None
 
     def fold(self, run: Folding) -> Measurements:
-        """Return the timings of this phase's scheduled calls under the key ``latency``, if no latency step provides it.
+        """Return this phase's latency measurements under the key ``latency``, unless the run has a latency step.
 
-        The latency objectives can then be judged in a throughput run too.
+        This lets the latency objectives be judged in a throughput run too.
         """
         planned = self.timed_calls(tree_at(run.measurements, self.name))
         return {key: planned for key in self.yields if planned and key not in run.measurements}

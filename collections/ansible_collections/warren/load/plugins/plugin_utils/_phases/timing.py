@@ -22,22 +22,23 @@ from ansible_collections.warren.load.plugins.module_utils.units import number
 from .base import Span
 from .step import RunOptions
 
-CREATE = (0.0015, 0.02)  # the low and high estimate of the seconds per create
+CREATE = (0.0015, 0.02)  # the low and high estimates of the seconds needed to create one service
 CALL = (0.0003, 0.01)  # seconds per call, on an idle and on a busy manager
-SCHEDULE = 0.01  # the most seconds to schedule one container, which takes one Raft commit
+SCHEDULE = 0.01  # the maximum seconds needed to schedule one container, which takes one Raft commit
 SCAN = 7e-6  # seconds that each scheduler tick takes per service and container
-PURGE = (0.003, 0.015)  # the low and high estimate of the seconds to purge one container record
+PURGE = (0.003, 0.015)  # the low and high estimates of the seconds needed to purge one container record
 # The seconds that a real worker takes per container, if the image is already pulled (WARM) and if it is not (COLD).
 # Even a pulled image takes time, because Warren pulls and unpacks the image again for each container.
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
 LIKE = 1.5  # the factor by which a run may be faster or slower than earlier runs
 FINISH = 30.0  # seconds allowed for a hold or settle step to finish replacing or deleting services
-OVERLOAD = 172.0  # seconds that an overloaded manager adds: 70 for probe services, 42 for profiles and 60 for deletes
-START = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT  # seconds until a new replica is reported running, at most
+# The extra seconds to allow if a manager is overloaded: 70 for probe services, 42 for profiles and 60 for deletes.
+OVERLOAD = 172.0
+START = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT  # the maximum seconds until a new replica is reported running
 
 
 def speed_up(options: RunOptions) -> float:
-    """Return the factor by which Warren's timers run faster."""
+    """Return the factor by which Warren's timers are sped up. The factor is always positive."""
     return max(options["clock_factor"], 0.001)
 
 
@@ -55,7 +56,10 @@ def creating(options: RunOptions) -> Span:
 
 
 def starting(options: RunOptions, containers: int, earlier: Span | None = None) -> Span:
-    """Estimate the time until the containers run. With real workers, prefer the estimate from ``earlier`` runs."""
+    """Estimate the time until all containers are running.
+
+    With real workers, ``earlier`` is used instead if it is given. It is an estimate based on earlier runs.
+    """
     low, high = 0.0, START / speed_up(options) + _scheduling(options, containers)
     if options["real_workers"]:
         fast, slow = per_container(options)

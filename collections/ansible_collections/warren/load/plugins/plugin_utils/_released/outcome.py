@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Filter `outcome`: combine module results, given by phase, in the same way as those of a built-in scenario."""
+"""The `outcome` filter, which combines the module results of a run's phases as a built-in scenario does."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ def outcome(
     resources: Told | None = None,
     hollow: Told | None = None,
 ) -> Outcome:
-    """Return ``{measurements, audit, phases, problems}`` for the modules' results, given by phase. See outcome.yml."""
+    """Combine the module results, keyed by phase, into ``{measurements, audit, phases, problems}``. See outcome.yml."""
     steps = built_in_steps(scenario)
     records = t.cast(dict[str, Record], {name: dict(result) for name, result in results.items()})
     found = fold(

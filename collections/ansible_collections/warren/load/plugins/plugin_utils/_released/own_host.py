@@ -20,12 +20,12 @@ PROFILE = "legacy"
 
 class OwnHostAction(ActionBase):
     def runs_here(self, task_vars: dict[str, t.Any]) -> bool:
-        """Return False. This once told whether the module could run in a fork of the task's process."""
+        """Always return False. In earlier releases, True meant that the module could run in a forked process."""
         return False
 
 
 def run_forked(name: str, arguments: dict[str, t.Any], environment: dict[str, str]) -> dict[str, t.Any]:
-    """Run the Ansible module with the Python name ``name``, and return its exit code and output."""
+    """Run an Ansible module in a subprocess, and return its exit code and output. ``name`` is its import path."""
     root = str(importlib.import_module(name).__file__).rpartition(name.replace(".", os.sep))[0]
     done = subprocess.run(
         [sys.executable, "-m", name],

@@ -74,7 +74,7 @@ def _planned(run: Run) -> Result:
 
 
 DERIVED: dict[str, Callable[[Run], object]] = {
-    # A new run gets a new id even if a play has set one. An id given with -e stays, because -e outranks set_fact.
+    # A new run gets a new id even if a play has set one. An id given with -e is kept, because -e overrides set_fact.
     "run_id": lambda run: run.state.id if run.variables.get("load_begins") else run.id,
     "scenario_read": lambda run: run.scenario | {"steps": run.with_values(run.scenario["steps"])},
     "begun": lambda run: run.state.started,
@@ -115,13 +115,13 @@ DERIVED: dict[str, Callable[[Run], object]] = {
 
 
 def adopt(run: Run) -> None:
-    """Copy load_preflight, load_cleanup, load_planned and load_records into the run's state, where it lacks them.
+    """Fill gaps in the run's state from the variables load_preflight, load_cleanup, load_planned and load_records.
 
     A playbook registers these variables if it calls the modules itself instead of using the `load` role.
     """
     state, run_id = run.state, run.variables.get("load_run_id")
     if run_id in state.all_ids and run_id != state.id:
-        return  # the variables are left from an earlier run
+        return  # these variables are left over from an earlier run
     for name in ("preflight", "cleanup"):
         if not getattr(state, name) and (given := run.variables.get(f"load_{name}")):
             setattr(state, name, given)

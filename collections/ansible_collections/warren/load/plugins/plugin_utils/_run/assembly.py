@@ -34,13 +34,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 from .timeline import timeline
 
-# The version of the measuring method, which is 1 for results that do not record it.
+# The version of the measurement method. Results that record no version are treated as version 1.
 # Raise the version whenever a value in the results changes its meaning.
 METHOD = 3
 
 
 class JudgeResult(t.TypedDict, total=False):
-    """The result of the judge. It has only ``msg`` if the judge failed, and is empty if it did not run."""
+    """The result of the `judge` module. It has only ``msg`` if the module failed, and is empty if it did not run."""
 
     judgements: list[Judgement]
     msg: str
@@ -145,7 +145,7 @@ def _secrets_in(secrets: Secrets, value: object) -> Secrets:
 
 
 def _timeline(measurements: Measurements, started: datetime.datetime | None) -> dict[str, Timeline]:
-    """Return the ``timeline`` key of the results, or nothing if the run had neither faults nor outage polls."""
+    """Return ``{"timeline": ...}`` for the results, or {} if the run neither injected faults nor polled for outages."""
     faults, polls = rows_at(measurements, "faults.faults"), tree_at(measurements, "probe")
     if not (faults or polls):
         return {}

@@ -25,9 +25,9 @@ from .run import Run, merged
 from .state import Job, Result
 
 MOST_WORKERS = 3  # the maximum number of worker hosts to inspect or profile when containers are late
-# The seconds after which a profiling request is dropped, because the profile would show the next step instead.
+# A profiling request older than this many seconds is dropped, because its profile would show the next step.
 OLDEST = CAPTURE_LEAD + 2.0
-# Missing one of these objectives triggers profiling. Each id maps to the unit that its limit must have.
+# Maps the id of each objective that triggers profiling when it fails to the unit that its limit must have.
 UNITS = {
     **{f"{name}-{statistic}": "ms" for name in ("api-latency", "write-latency") for statistic in ("p50", "p99")},
     **{f"reads-during-{write}-{statistic}": "ms" for write in ("create", "delete") for statistic in ("p50", "p99")},
@@ -43,20 +43,23 @@ UNITS = {
 
 
 class Request(t.TypedDict):
-    """Instructions for the task file run/ask_hosts.yml: run ``stage`` on each of ``hosts``, then include ``then``."""
+    """A request to run a stage on other hosts, which the task file run/ask_hosts.yml carries out.
+
+    ``stage`` is run on each of ``hosts``. ``then`` names the task file to include afterwards.
+    """
 
     next: str
     stage: str
     hosts: list[str]
     then: str
     line: t.NotRequired[str]
-    since: t.NotRequired[float]  # when the module's request was seen, by the controller's monotonic clock
+    since: t.NotRequired[float]  # when the controller saw the profiling request (monotonic clock)
 
 
 def limits(run: Run) -> dict[str, float]:
-    """Return the limits, by objective id, beyond which a module asks for the cluster to be profiled.
+    """Return the thresholds that trigger profiling of the cluster when they are exceeded, by objective id.
 
-    Return {} if the run overloads or breaks the cluster on purpose, or tests the simulator.
+    Return {} if the run overloads or breaks the cluster on purpose, or runs against the simulator.
     """
     settings = run.settings
     if settings["simulated"] or run.fault or any(phase_of(step).standalone for step in run.scenario["steps"]):
@@ -86,14 +89,14 @@ def job_of(result: Result, before: Job | None) -> Job:
 
 
 def first_workers(run: Run) -> list[str]:
-    """Return the first few real workers' hosts in name order, because Warren places containers on those first."""
+    """Return the first few hosts with real workers, sorted by name. Warren places containers on these hosts first."""
     return sorted(run.settings["container_hosts"])[:MOST_WORKERS]
 
 
 def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result:
     """Return a task result that makes the playbook forward a module's profiling request to the cluster's hosts."""
     line = f"{capture.get('reason')} {capture.get('seconds')}\n"
-    # Ask the leader first, so that a silent host cannot delay the most useful profile.
+    # Send the request to the leader first, so that an unresponsive host cannot delay the most useful profile.
     leader = run.state.preflight.get("leader")
     leading = {one["host"] for one in run.settings["profilers"] for row in one["processes"] if row["name"] == leader}
     hosts = sorted(_manager_hosts(run), key=lambda name: name not in leading)
@@ -121,9 +124,9 @@ def _deliver(host: Host, path: str, line: str, since: float) -> str:
 
 
 def before_steady_load(run: Run, step: Step) -> Result | None:
-    """Return a request to tell the profilers that the load is now steady, or None if no request is due.
+    """Return a request that notifies the profilers that the load is now steady, or None if it is not time for that.
 
-    It is due in a profiled run, at the first step after the last step that changes the load.
+    In a profiled run, the request is made once, right after the last step that changes the load.
     """
     if not run.settings["profile"] or run.errors or run.state.steady:
         return None

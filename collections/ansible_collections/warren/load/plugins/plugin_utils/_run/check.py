@@ -71,7 +71,7 @@ def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> 
 
 
 def _unused(run: Run, scenario: Scenario) -> list[str]:
-    """Return a warning for each setting given with -e, and each part of the user's files, that has no effect."""
+    """Return warnings about the -e settings and the entries in the user's files that have no effect on this run."""
     typed = cluster_lookup.typed(*run.variables.context)
     warnings = list(selection.unused(scenario, typed, from_file=not run.variables.get("load_scenario")))
     with contextlib.suppress(ObjectiveError):  # an invalid objectives file is reported later, with other problems
@@ -105,7 +105,7 @@ def _disk_arguments(run: Run) -> dict[str, object]:
 
 
 def begin(run: Run, host: Host) -> None:
-    """Give the run its id, and run the checks that need the generator. The cluster is locked after this stage."""
+    """Assign the run's id, and run the checks that need the load generator. The cluster is not locked yet."""
     state, settings = run.state, run.settings
     state.reset(Lifetime.RUN, Lifetime.LOAD)
     state.id = settings["resume"] or f"{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
@@ -140,8 +140,8 @@ def _resume_arguments(run: Run) -> dict[str, object]:
 def _check_claims(run: Run, host: Host) -> None:
     """Raise StageError if another run has claimed the cluster. If the cluster does not answer, the check passes.
 
-    A claim is a record in the cluster that says which run uses it. It is the only sign of a run from another
-    controller.
+    A claim is a record in the cluster that names the run that is using it. It is the only way to detect a run that was
+    started from another Ansible controller.
     """
     connection = run.settings["connection"]
     # Use no CA file for a cluster that these playbooks started, because the file may not have been fetched yet.

@@ -10,8 +10,8 @@ from .host import Host, required
 from .run import Run
 from .state import Result
 
-JOB = "the cleanup"  # the cleanup's key in state.jobs; the space keeps it distinct from every step's key
-RELEASE_DEADLINE = 30.0  # seconds
+JOB = "the cleanup"  # the cleanup's key in state.jobs; it contains a space, so it cannot clash with a step's key
+RELEASE_DEADLINE = 30.0  # the time limit in seconds for releasing the run's claim on the cluster
 
 
 def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
@@ -46,7 +46,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         # Unlock the cluster (release the run's claim) if the cluster stays up and the cleanup has not unlocked it.
         stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
         if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
-            # If the run keeps its services, unlocking also makes the final checks that the run needs in order to pass.
+            # If the run keeps its services, there is no cleanup, so the run's final checks are made while unlocking.
             checking = state.plan and settings["keep"]
             deadline = run.cleanup_deadline if checking else RELEASE_DEADLINE
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lookup `cluster`: gathers what cluster_facts.derive needs from Ansible. PRIVATE to the collection."""
+"""Gather the Ansible data that cluster_facts.derive() needs for the `cluster` lookup. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -42,7 +42,7 @@ SETTLED = (
     "warren_load_raft_address",
     "warren_load_worker_kind",
 )
-# Variables that one task registers and that never change afterwards.
+# Variables that are registered once by a task and never change afterwards.
 FOUND_ONCE = ("cluster_login",)
 _settled_cache: dict[str, dict[str, object]] = {}
 _found_once_cache: dict[tuple[str, str], object] = {}
@@ -133,7 +133,7 @@ def requirements() -> list[str]:
 def derive(
     variables: Variables, templar: Templar, loader: DataLoader, changes: Mapping[str, object] | None = None
 ) -> Settings:
-    """Return the result of lookup `cluster`. ``changes`` are unprefixed settings that override all variables."""
+    """Return the result of the `cluster` lookup. ``changes`` overrides settings, named without their prefix."""
     host = magic(variables).get("inventory_hostname", "localhost")  # undefined while a play's `hosts` is templated
     host_vars = magic(variables).get("hostvars") or {}  # undefined during a syntax check
     around = Surroundings(
@@ -172,7 +172,10 @@ def typed(variables: Variables, templar: Templar, loader: DataLoader) -> set[str
 
 
 def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> files.Scenario:
-    """Return the built-in scenario that load_scenario names, or the user's if that is empty. Raises ScenarioError."""
+    """Return the built-in scenario that the variable load_scenario names. Raises ScenarioError.
+
+    If that variable is empty, return the scenario that the user's setting scenario_file names.
+    """
     if name := templar.template(variables.get("load_scenario", files.DEFAULT)):
         return files.built_in(str(name))
     given = public_variables(templar, loader, variables).get("scenario_file")

@@ -26,7 +26,7 @@ class Verdict(t.TypedDict):
 
 
 def conclude(run: Run, host: Host) -> None:
-    """Judge the run and write its results. A run that preflight refused has no results but junit.xml."""
+    """Judge the run and write its results. If the run failed preflight, only junit.xml is written."""
     state = run.state
     if run.check_mode or not (state.plan or (run.errors and "preflight" not in run.broken)):
         return
@@ -51,7 +51,7 @@ def conclude(run: Run, host: Host) -> None:
 def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = Outcome(run), run.state
     measured = [(phase, outcome.of_phase(name)) for name, phase in PHASES.items()]
-    # Report 0 if the run keeps its services, so that the first and last profiles are not compared to find leaks.
+    # If the run keeps its services, count none as removed. That turns off the leak check on the profiles.
     removed = 0 if run.settings["keep"] else sum(phase.services_created(own) for phase, own in measured)
     unstarted = [result for one in state.watched.values() for result in one["profilers"] if "pid" not in result]
     return {

@@ -26,7 +26,8 @@ if t.TYPE_CHECKING:
     from .host import Arguments, Host
     from .state import Result
 
-_DIRECT = ("cleanup", "host_info", "judge", "preflight")  # besides the phases; other modules need their action plugin
+# The modules that can be run directly, in addition to the phases' modules. All others need their action plugin.
+_DIRECT = ("cleanup", "host_info", "judge", "preflight")
 _FOR_ANSIBLE = ("exception", "invocation", "warnings", "deprecations")
 _START = (
     "import runpy, sys; sys.path[:] = [*filter(None, sys.path), *sys.argv[2:]]; name = sys.argv[1]; del sys.argv[1:]; "
@@ -35,7 +36,7 @@ _START = (
 
 
 class DirectHost:
-    """Implements Host with the generator's ``python``, and leaves everything but modules to Ansible's ``host``."""
+    """A Host that runs modules directly with the interpreter ``python``, and delegates everything else to ``host``."""
 
     def __init__(self, host: Host, python: str) -> None:
         self._host, self._python = host, python
@@ -46,7 +47,7 @@ class DirectHost:
         return self._host.call(module, arguments, check_mode=check_mode)
 
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
-        """Run a phase without live progress. It gets no limits, so it never repeats slow calls to profile them."""
+        """Run a phase's module without showing live progress, and without repeating slow calls to profile them."""
         self.say(f"{label:<10} running")
         return self._run(module, {**arguments, "limits": None})
 

@@ -20,14 +20,14 @@ from .host import Host, required
 from .run import Run
 from .state import Fault, Result
 
-SETUP = 1.0  # seconds that choosing a target and injecting a fault take, at least
+SETUP = 1.0  # the minimum seconds needed to choose a target and inject a fault
 SILENT = ("kill", "pause", "cut")  # the kinds of fault during which the target sends nothing
 
 
 def ask(run: Run, host: Host) -> None:
-    """Query module `fault` for each possible target on this host, and store the answers.
+    """Check each of this host's possible fault targets with the `fault` module, and store the results.
 
-    An answer says whether the fault can be injected there, and whether another fault is active.
+    Each result says whether the fault can be injected into the target, and whether another fault is active.
     """
     targets = [one for one in run.fault["candidates"] if one["host"] == run.host] if run.fault else []
     if targets and not run.check_mode:
@@ -43,7 +43,7 @@ def refusals(run: Run) -> list[str]:
 
 
 def refusal(run: Run) -> str:
-    """Return why the fault cannot be injected, or ""."""
+    """Return why the fault cannot be injected, or "" if it can."""
     return next(iter(refusals(run)), "")
 
 
@@ -106,9 +106,9 @@ def inject(run: Run, host: Host) -> None:
 
 
 def announce(run: Run, host: Host) -> None:
-    """Tell the user and phase `recovery` which node the fault hit.
+    """Notify the user and the `recovery` phase of the node that the fault was injected into.
 
-    The phase is told through a marker file, whose timestamp it uses as the time of the fault.
+    The phase is notified through a marker file, and uses the file's timestamp as the time of the fault.
     """
     key, fault = _current(run)
     host.files().write(f"{run.work_dir}/hit-{fault['target']}", "")
@@ -130,7 +130,10 @@ def keep(run: Run, host: Host) -> None:
 
 
 def _undo(run: Run, host: Host) -> Result:
-    """Undo the current fault, and record how it ended. Return the first result that failed, or else the last."""
+    """Undo the current fault, and record how it ended.
+
+    Return the result of the undo call if that failed. Otherwise return the result of the follow-up status query.
+    """
     target = current_target(run)
     which = _which(run, target)
     undone = host.call("fault", {"state": "undone", **which})

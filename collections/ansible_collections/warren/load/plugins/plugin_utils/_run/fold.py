@@ -45,10 +45,10 @@ def fold(
     broken: Mapping[str, str],
     seen: Observations | None = None,
 ) -> Outcome:
-    """Combine the steps' records and the observations into the input for the judge and the report.
+    """Combine the results of the steps and the data collected outside them into the input for the judge and report.
 
-    ``records`` has the result of each step by its key, and those of preflight and cleanup. A step that was not reached
-    has no record. ``broken`` has error messages by step id, or by the name of a failed stage such as bring-up.
+    ``records`` maps step keys, "preflight" and "cleanup" to module results. It omits steps that were not reached.
+    ``broken`` maps the id of each failed step, or the name of a failed stage such as bring-up, to its error message.
     """
     seen = seen or Observations()
     results = by_phase(steps, records)
@@ -63,7 +63,7 @@ def fold(
         measurements |= phase.fold(folding)
     if seen.resources:
         measurements["resources"] = peaks.located(tree_at(measurements, "resources"), measurements)
-    # Do not blame Warren for unexpected RPC errors if the cluster was disturbed, or may be behind a user's proxy.
+    # Do not blame Warren for unexpected RPC errors if the cluster was disrupted or may be behind the user's proxy.
     disturbed = seen.foreign or seen.fault_target or "capacity" in results or value_at(seen.resources, "ended")
     found = {
         "cost": _cost(folding),

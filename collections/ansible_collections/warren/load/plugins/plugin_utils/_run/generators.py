@@ -31,7 +31,7 @@ def share(run: Run, host: Host) -> None:
 
 
 def refusal(run: Run) -> str:
-    """Return why the generators cannot share the calls, or ""."""
+    """Return why the calls cannot be split among the load generators, or "" if they can."""
     for name in run.generators[1:]:
         if error := run.state.generators[name]:
             why = error.removeprefix(f"{name}: ").partition(". Run cleanup.yml")[0].rstrip(".")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""How a stage of a run reaches the host of its task. Action `_run` implements this with Ansible."""
+"""The interface through which a run's stages access the task's host. The `_run` action plugin implements it."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ class StageError(Exception):
 
 class Host(t.Protocol):
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
-        """Run one of the collection's modules. A failure or an unreachable host gives a result with "failed"."""
+        """Run one of the collection's modules. The result has "failed" set if it fails or the host is unreachable."""
 
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
-        """Run the module of a phase with live progress, and pass its status to ``polled`` after each poll."""
+        """Run a phase's module and show live progress. Call ``polled`` with the module's status after each poll."""
 
     def append(self, path: str, text: str) -> bool:
         """Append to a file, and return whether that succeeded."""
@@ -45,11 +45,11 @@ class Host(t.Protocol):
     def warn(self, text: str) -> None: ...
 
     def sleep(self, seconds: float) -> None:
-        """Wait. Does not return if ansible-playbook has been killed."""
+        """Sleep for ``seconds``. Never returns if the ansible-playbook process has been killed."""
 
 
 def required(result: Result, phase: str = "") -> Result:
-    """Return a module's result. Raises StageError if the module failed."""
+    """Return a module's result unchanged if the module succeeded. Otherwise raise StageError."""
     if result.get("failed"):
         raise StageError(str(result.get("msg") or "unknown"), result, phase)
     return result

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings about what happened to the run itself."""
+"""Notes for the report about events during the run, such as being resumed or losing processes to a fault."""
 
 from __future__ import annotations
 
@@ -9,7 +9,7 @@ from .run import Run
 
 
 def resumed(run: Run) -> list[str]:
-    """Return a note that names the last step that a resumed run finished before it was killed."""
+    """Return a note saying that the run was killed and resumed, and after which step. Return [] if it was not."""
     finished = [step["key"] for step in run.scenario["steps"] if step["key"] in run.state.resumed]
     if not finished:
         return []
@@ -20,7 +20,7 @@ def resumed(run: Run) -> list[str]:
 
 
 def after_fault(killed: list[str], role: str, restored: bool, error: str, ours: bool) -> list[str]:
-    """Return a note on what became of the processes that a fault killed. ``error`` says why restoring them failed."""
+    """Return a note on whether the processes that a fault killed were restored. ``error`` is why that failed, if so."""
     names, one = " and ".join(killed), len(killed) == 1
     if not killed:
         restarted = restored and role != "worker" and not error

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run has measured, put together from its state."""
+"""Collect a run's measurements from its state."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ from .run import Run
 from .state import Result
 from .variables import overridable
 
-# The key of the record of unlocking the cluster. It contains a space, so it cannot clash with a step's key.
+# The key under which the result of unlocking the cluster is stored. The space prevents a clash with a step's key.
 RELEASE = "claim release"
 cached = functools.cached_property
 
@@ -57,7 +57,7 @@ class Outcome:
 
     @cached
     def hollow_stats(self) -> Result:
-        """The hollow workers' statistics, as the samplers collected them or else from the file on the generator.
+        """The statistics of the hollow (simulated) workers, from the samplers or else from a file on the generator.
 
         The file is ignored until the samplers have started, because until then it belongs to an earlier run.
         """
@@ -77,7 +77,7 @@ class Outcome:
 
     @cached
     def records(self) -> dict[str, Record]:
-        # A run that keeps its services has no cleanup, so a failed final check is in the result of unlocking instead.
+        # A run that keeps its services has no cleanup, so its final checks are reported by the unlock call instead.
         release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
         records = {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
@@ -93,7 +93,7 @@ class Outcome:
 
     @cached
     def span(self) -> list[float | None]:
-        """The Unix times of the first create and the first delete, where they are known."""
+        """The Unix times at which the run first created and first deleted a service. An unknown time is None."""
         creating = (self.of_phase(name) for name, phase in PHASES.items() if phase.creates_services)
         sent = min((one["first_sent"] for one in creating if one.get("first_sent") is not None), default=None)
         return [sent, self.of_phase("cleanup").get("first_delete")]

@@ -15,11 +15,11 @@ BEGINS = {name: phase.begins for name, phase in PHASES.items() if phase.begins} 
 }
 """For each phase, the measurement and the key that hold its start time."""
 
-PEAKS = ("rss", "cpu_share", "goroutines")  # the resources for which a process's row has a <name>_peak_at time
+PEAKS = ("rss", "cpu_share", "goroutines")  # the metrics whose peak time is recorded, as <metric>_peak_at
 
 
 def located(resources: Measurements, measurements: Measurements) -> Measurements:
-    """Return a copy of ``resources`` with the phase in which each peak occurred, overall and for each process."""
+    """Return a copy of ``resources`` in which each peak is annotated with the phase during which it occurred."""
     peaks: Measurements = {}
     found: Measurements = {**resources, "peaks": peaks}
     for kind in ("manager", "worker"):

@@ -38,7 +38,7 @@ def with_earlier_runs(plan: Plan) -> Plan:
 
 
 def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode: bool) -> tuple[PlanData, list[Line]]:
-    """Print the plan, and return its data and all its lines.
+    """Print the plan, and return (the plan's data, the lines of the full plan).
 
     Raises StageError if the hosts would expire before the run ends.
     """
@@ -56,9 +56,9 @@ def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode
 
 
 def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str, object], variables: Variables) -> None:
-    """Write begun.json, from which a report can be made if the run is killed. Raises ResultsError.
+    """Save the plan in begun.json, so that a report can still be made if the run is killed. Raises ResultsError.
 
-    ``recorded`` has the run's ``settings`` and ``digests``.
+    ``recorded`` holds the run's settings and file checksums, under the keys ``settings`` and ``digests``.
     """
     options = plan.schedule.run
     run = {

@@ -37,7 +37,7 @@ def prepare(run: Run, host: Host) -> None:
         # Check mode starts no cluster, so it can check only a cluster that these playbooks do not manage.
         if not run.check_mode or (run.has_libraries and not run.settings["ours"]):
             state.preflight = host.call("preflight", _preflight_arguments(run))
-        if not run.check_mode:  # in check mode, the plan shows the refusal instead
+        if not run.check_mode:  # in check mode, a failed preflight is shown in the plan instead of raised
             required(state.preflight)
         _check_resumed_services(run)
     with run.phase("plan"):

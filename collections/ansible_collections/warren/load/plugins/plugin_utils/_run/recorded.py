@@ -89,7 +89,10 @@ def changed(public: Public, vaulted: Collection[str] = (), paths: Mapping[str, s
 
 
 def of_node(host: str, own: Variables, common: Variables) -> dict[str, object]:
-    """Return ``{name@host: value}`` for each per-node setting whose value differs from the generator's (``common``)."""
+    """Return the per-node settings in which ``host`` differs from the load generator, as ``{"name@host": value}``.
+
+    ``own`` holds the host's settings, and ``common`` holds the generator's.
+    """
     return {
         f"{name}@{host}": value
         for name, value in own.items()
@@ -100,11 +103,11 @@ def of_node(host: str, own: Variables, common: Variables) -> dict[str, object]:
 def digests_of(paths: Mapping[str, str]) -> dict[str, str]:
     """Return the SHA-256 of each readable file.
 
-    A vault is not decrypted, because a digest of its plain text would help to guess the secrets.
+    Ansible Vault files are hashed in encrypted form, because a hash of the plain text would help to guess the secrets.
     """
     found = {}
     for name, path in paths.items():
-        with contextlib.suppress(OSError):  # the code that uses the file reports the error
+        with contextlib.suppress(OSError):  # skip an unreadable file; the code that uses it reports the error
             if Path(path).is_file():
                 with Path(path).open("rb") as stream:
                     found[name] = hashlib.file_digest(stream, "sha256").hexdigest()

@@ -33,7 +33,7 @@ ROUND_TRIPS = 3  # delay the generators' common start by this many round trips t
 PATIENCE = 120.0  # seconds that the first generator waits for the others, before the calls and again after them
 # The CA and the pinned certificate are public, so they are copied from the first generator. Client keys are not.
 TRUST = ("ca_file", "pin_file")
-# The module arguments that the other generators take over from the first one.
+# The module arguments that the other generators copy from the first generator.
 # Arguments for calibrating and for watching containers are left out, because only the first generator does both.
 COMMON = (
     *("managers", "dialect", "tls", "tls_name", "follow_unlisted", "run_id", "step", "deadline", "generators"),
@@ -77,7 +77,7 @@ class Clock(t.NamedTuple):
 
 
 def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = time.time) -> Clock:
-    """Return bounds on a host's clock offset, given that the host reads its clock between request and reply."""
+    """Measure a host's clock offset. Each remote reading is bounded by the local times just before and after it."""
     found: Clock | None = None
     for _reading in range(CLOCK_READINGS):
         asked, theirs, answered = now(), read(), now()
@@ -85,7 +85,7 @@ def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = t
             return Clock(0.0, 0.0)
         new = Clock(theirs - answered, theirs - asked, answered - asked)
         both = Clock(max(new.low, found.low), min(new.high, found.high), max(new.trip, found.trip)) if found else new
-        found = both if both.low <= both.high else new  # the bounds conflict if a clock was set between the readings
+        found = both if both.low <= both.high else new  # if the bounds conflict, a clock was reset: use the new ones
     return t.cast("Clock", found)
 
 
@@ -132,7 +132,7 @@ class First(_Relay):
         self._started: dict[int, Clock] = {}
 
     def polled(self, asks: Mapping[str, t.Any]) -> None:
-        """Answer the load engine's requests once the other generators are ready. The next poll retries on error."""
+        """Answer the load engine's requests once the other generators are ready. On error, the next poll retries."""
         stage = str(asks.get("stage"))
         if stage in self._answered:
             return
@@ -202,7 +202,7 @@ class Other(_Relay):
         self._place = place
 
     def wait_for_plan(self, lane: str) -> Data:
-        """Wait for the module arguments from the first generator, and return them, or {} if the step ends first."""
+        """Wait for and return the module arguments from the first generator. Return {} if the step ends first."""
         self._lanes.wait(self._event("plan"), lane)
         return self._lanes.read(self._event("plan")) or {}
 
@@ -230,10 +230,10 @@ class Other(_Relay):
         return True
 
     def end(self, lost: str) -> str:
-        """Fetch this generator's samples, and tell the first generator that this one has finished.
+        """Fetch this generator's samples, and notify the first generator that this one has finished.
 
-        Return why this generator dropped out of the step, or "" if it did not. If the caller already knows such a
-        reason, it passes the reason as ``lost``.
+        Return why this generator dropped out of the step, or "" if it did not.
+        ``lost`` is that reason if the caller already knows it, and "" otherwise.
         """
         if not lost and shares.READY not in self._answered:
             lost = "it missed the start"

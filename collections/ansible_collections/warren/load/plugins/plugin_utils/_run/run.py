@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The Run: what a load test is asked to do, what it has done, and what went wrong."""
+"""The Run class, which holds a load test's settings, progress and errors."""
 
 # pylint takes the properties of `overridable` for functions.
 # pylint: disable=using-constant-test
@@ -32,8 +32,8 @@ from .host import StageError
 from .state import Error, Result, State
 from .variables import Variables, overridable
 
-MARGIN = 600.0  # seconds added to the cluster lock's lifetime for everything besides the steps
-SHARING = 300.0  # extra seconds for a step that several generators run together, to wait for each other
+MARGIN = 600.0  # seconds added to the cluster lock's lifetime, to cover the work outside the steps
+SHARING = 300.0  # extra seconds allowed for the load generators to wait for each other in a shared step
 MOST_SAMPLES = 7200  # the maximum number of samples per process while a load is held
 COMPANIONS, SHARERS, BYSTANDERS = "warren_load_companions", "warren_load_sharers", "warren_load_bystanders"
 
@@ -99,7 +99,7 @@ class Run:
 
     @property
     def playbook_errors(self) -> list[Error]:
-        """The errors that a user's task has set on this host, in load_broken and load_trouble."""
+        """The errors that a user's task reported on this host through the variables load_broken and load_trouble."""
         given = {**self.variables.get("load_broken", {})}
         if (trouble := self.variables.get("load_trouble")) and trouble not in given.values():
             given[""] = trouble
@@ -113,7 +113,7 @@ class Run:
 
     @property
     def broken(self) -> dict[str, str]:
-        """The last error of each phase that has one."""
+        """The last error message of each failed phase, by phase name."""
         return {error["phase"]: error["message"] for error in self.errors if error["phase"]}
 
     @contextlib.contextmanager
@@ -142,7 +142,7 @@ class Run:
         return checked["scenario"] if (checked := self.state.checked) else self.read_scenario()
 
     def with_values(self, steps: list[Step]) -> list[Step]:
-        """Return the steps with the values of their `with` options filled in.
+        """Return the steps with the values of their `with:` options restored from the scenario file.
 
         The run's state stores only the options' names, because the values may come from a vault.
         """
@@ -157,7 +157,7 @@ class Run:
 
     @overridable("load_objectives")
     def objectives(self) -> list[Result]:
-        """The built-in objectives with the scenario's changes."""
+        """The built-in objectives, with the scenario's overrides applied."""
         rows = self._built_in_objectives
         if self.settings["all_targets"]:
             rows = [{key: value for key, value in row.items() if key != "advisory"} for row in rows]
@@ -219,7 +219,7 @@ class Run:
         return TASKS in self.schedule.phases
 
     def deadline(self, step: Step) -> float:
-        """Return the seconds after which the step's module stops."""
+        """Return the time limit for the step's module, in seconds."""
         seconds, variable = self.schedule.deadline(step), f"load_{step['phase']}_deadline"
         if not step["settings"] and step["rounds"] == 1 and self.variables.is_overridden(variable):
             seconds = float(self.variables.get(variable))
@@ -230,7 +230,7 @@ class Run:
 
     @property
     def shared_steps(self) -> list[str]:
-        """The keys of the steps that several generators can share, except those that a resumed run had finished."""
+        """The keys of the steps whose calls can be split among generators. A resumed run omits its finished steps."""
         return [key for key in self.schedule.shared if key not in self.state.resumed]
 
     # Sizes and times
@@ -262,17 +262,19 @@ class Run:
 
     @cached
     def pull_seconds(self) -> float:
-        """The longest time for pulling the images: one after another, on as many hosts at once as Ansible has forks."""
+        """The maximum seconds needed to pull the images.
+
+        Each host pulls its images one after another. Ansible's fork count limits how many hosts pull at once.
+        """
         batches = math.ceil(len(self.settings["container_hosts"]) / self.variables.get("ansible_forks"))
         pulls = batches * len(self.settings["images"]) if self.settings["pull_before"] else 0
         return float(self.variables.get("load_pull_patience")) * pulls
 
     @overridable("load_lock_silence")
     def lock_silence(self) -> float:
-        """The seconds that a run may show no sign of life before its lock counts as stale.
+        """The seconds that a run may go without renewing its lease before its lock counts as stale.
 
-        Only modules give signs of life, by renewing the run's lease. The time therefore has to cover image pulls and
-        the user's task files.
+        Only the collection's modules renew the lease, so this time has to cover image pulls and the user's task files.
         """
         silent = max((step["timeout"] for step in self.schedule.steps if step["phase"] == TASKS), default=0)
         return MARGIN + self.pull_seconds + silent
@@ -293,7 +295,7 @@ class Run:
 
     @cached
     def generators(self) -> list[str]:
-        """The hosts that share the calls, the first generator first. --limit may leave some out."""
+        """The load generator hosts, starting with the main one. Hosts that --limit excludes are omitted."""
         others = self.settings["generators"][1:]
         return [self.settings["generator"], *(host for host in others if host in self.state.generators)]
 
@@ -329,7 +331,7 @@ class Run:
 
     @property
     def costs(self) -> str:
-        """The cost model of simulated managers, or "real"."""
+        """The name of the simulated managers' cost model, or "real" if the managers are not simulated."""
         return self.settings["costs"] if "simulator" in self.marks else "real"
 
     @overridable("load_resources_here")
@@ -355,7 +357,7 @@ class Run:
 
     @overridable("load_tested")
     def tested(self) -> Result:
-        """What the hosts reported about themselves and their programs."""
+        """The information that the hosts under test reported about themselves and their Warren binaries."""
         return dict(tested_hosts({host: self.state.inspected.get(host, {}) for host in self.hosts_to_inspect}))
 
     # Folders
