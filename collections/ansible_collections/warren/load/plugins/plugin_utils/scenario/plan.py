@@ -28,13 +28,13 @@ from .schedule import Schedule
 
 HEAVY_NODE = 1000
 """Above this many containers on one node, a heartbeat may miss its 5 s deadline: each container costs a Raft commit."""
-# The low and high estimate of the seconds that several generators need to agree on a start and deliver their samples.
+# (low, high) estimate of the extra seconds that multiple generators need to synchronise and to deliver their samples.
 SHARING = (5.0, 15.0)
 SHARP_P99 = 3000
 
 
 class SampleCount(t.TypedDict):
-    """How many samples an objective on a percentile will get, and how many it needs."""
+    """The expected and the required number of samples for an objective that limits a percentile."""
 
     id: str
     label: str
@@ -47,7 +47,7 @@ class SampleCount(t.TypedDict):
 
 
 class PlanData(t.TypedDict):
-    """The plan as results.json stores it."""
+    """The run's plan, in the form that is stored in results.json."""
 
     services: int
     replicas: int
@@ -59,7 +59,7 @@ class PlanData(t.TypedDict):
 
 
 class Profiling(t.TypedDict, total=False):
-    """The plan for profiling: the numbers of managers and workers, a CPU profile's length, and the interval."""
+    """The plan for profiling: how many managers and workers are profiled, how often, and how long a CPU profile is."""
 
     managers: int
     workers: int
@@ -98,9 +98,10 @@ class Plan:
         }
 
     def durations(self) -> dict[str, Span]:
-        """Return the low and high estimate of each step's seconds, summed over its rounds, and the total of all steps.
+        """Return the (low, high) estimated duration in seconds of each step, and of the whole run under "total".
 
-        If a step runs beside another step, only the time by which it outlasts the other step counts.
+        A repeated step's estimate covers all its rounds. A step that runs in parallel with another step counts only for
+        the time by which it outlasts the other step.
         """
         own: dict[str, Span] = {}
         spans: dict[str, Span] = {}
@@ -123,7 +124,7 @@ class Plan:
     @functools.cached_property
     def samples(self) -> list[SampleCount]:
         """The expected and the required number of samples for each objective that limits a percentile."""
-        # Skip the objectives on reads during writes: the number of those reads depends on how long the writes take.
+        # Skip objectives for reads that run during writes, because their sample count depends on the write latency.
         rows = (
             row for row in self._run["objectives"] if not row.get("disabled") and ".reads." not in row.get("path", "")
         )
@@ -131,9 +132,9 @@ class Plan:
         return [count for row in applying for count in self._sample_counts(row)]
 
     def _sample_counts(self, row: ObjectiveRow) -> Iterator[SampleCount]:
-        """Yield an objective's sample count in the step with the fewest samples.
+        """Yield the number of samples that an objective will get in the step that has the fewest.
 
-        An objective that judges each RPC separately gets one count per RPC.
+        If the objective is evaluated separately for each RPC, yield one count per RPC.
         """
         statistic, path, name = str(row.get("statistic", "")), str(row.get("path", "")), row.get("id", "")
         needed = samples_needed(statistic, str(row.get("direction")))
@@ -170,7 +171,7 @@ class Plan:
 
     @property
     def warnings(self) -> list[str]:
-        """The notes that the user may need to act on."""
+        """The plan's warnings: those of its notes that may require action from the user."""
         return [note for note in self.notes if not isinstance(note, Remark)]
 
     @functools.cached_property
@@ -240,9 +241,10 @@ class Plan:
 
 
 def _shares(options: Options, each: str) -> dict[str, float]:
-    """Return each read RPC's fraction of the step's calls, by RPC name. If ``each`` is "write", do so for writes.
+    """Return the fraction of the step's calls that goes to each RPC, by RPC name.
 
-    If the result has only one RPC, its key is "" instead of the RPC's name.
+    The result covers the write RPCs if ``each`` is "write", and the read RPCs otherwise. If it covers only one RPC, the
+    key is "" instead of the RPC's name.
     """
     mix = parse_mix(options["latency_methods"])
     total = sum(mix.values())
@@ -251,7 +253,7 @@ def _shares(options: Options, each: str) -> dict[str, float]:
 
 
 def _order(schedule: Schedule) -> str:
-    """Return the step ids as one line for the plan, or "" if no step has its own entry in the results."""
+    """Format the sequence of steps as one line of the plan. Return "" if no step is reported separately."""
     names = [
         step["id"]
         + (f" x {step['rounds']}" if step["rounds"] > 1 else "")
@@ -263,7 +265,7 @@ def _order(schedule: Schedule) -> str:
 
 
 def _assumed(options: RunOptions) -> str:
-    """Describe what the duration estimate assumes about the speed of real workers. Return "" if there are none."""
+    """Describe the speed of real workers that the duration estimate assumes. Return "" if the run has none."""
     if not options["real_workers"]:
         return ""
     if options["earlier"]:

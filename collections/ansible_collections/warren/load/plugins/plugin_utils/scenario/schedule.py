@@ -48,21 +48,21 @@ class Schedule:
 
     @property
     def absent(self) -> list[str]:
-        """The measurement keys that no step of this run produces."""
+        """The names of the measurements that will be absent from the results, because no step produces them."""
         keys = {name: {name, *phase.yields} for name, phase in PHASES.items()}
         filled = {key for name in self.phases for key in keys.get(name, ())}
         return sorted({key for own in keys.values() for key in own} - filled)
 
     @property
     def companions(self) -> dict[str, str]:
-        """The host aliases that each run a step in parallel with a main step, mapped to the phase that they run."""
+        """The phase that each companion host runs. A companion is a host alias that runs a parallel step."""
         return {step["host"]: step["phase"] for step in self.steps if step["beside"]}
 
     @functools.cached_property
     def shared(self) -> list[str]:
-        """The keys of the steps whose calls are split among several generators.
+        """The keys of the steps whose calls are shared among several load generators.
 
-        If several such steps run at the same time, only the first one is split.
+        Among steps that run in parallel, only the first eligible one is shared.
         """
         first: dict[str, str] = {}
         for step in self.steps:
@@ -81,7 +81,7 @@ class Schedule:
 
     @property
     def methods(self) -> list[str]:
-        """The RPCs that the steps need and that some versions of Warren lack."""
+        """The RPC methods that the steps require but that not every Warren version provides."""
         return list(dict.fromkeys(phase_of(step).rpc for step in self.steps if phase_of(step).rpc))
 
     def deadline(self, step: Step) -> float:
@@ -89,14 +89,14 @@ class Schedule:
 
     @property
     def longest(self) -> float:
-        """The total seconds that the steps take if each one runs until its deadline."""
+        """The longest possible duration of the steps in seconds, reached if each one runs until its deadline."""
         seconds = {step["key"]: self.deadline(step) for step in self.steps}
         main = (step for step in self.steps if not step["beside"])
         return sum(max(seconds[key] for key in (step["key"], *step["companions"])) for step in main)
 
     @property
     def judged_apart(self) -> list[dict[str, object]]:
-        """The steps that are judged separately, in the form that module `judge` takes as its option `steps`."""
+        """The steps that are judged separately, formatted for the `steps` option of the `judge` module."""
         return [
             {
                 "key": step["key"],
@@ -110,7 +110,7 @@ class Schedule:
 
     @property
     def resumable(self) -> list[dict[str, object]]:
-        """All steps, in the form that module `resume` takes as its option `steps`."""
+        """The data needed to resume each step, formatted for the `steps` option of the `resume` module."""
         return [
             {
                 "key": step["key"],

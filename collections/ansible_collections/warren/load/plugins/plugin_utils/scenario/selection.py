@@ -20,7 +20,7 @@ from . import files
 from .expansion import Derive, expand
 from .files import Scenario
 
-# Any two of the latency test's call count, rate and duration determine the third.
+# The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = {"latency_calls", "latency_rate", "latency_seconds"}
 
 
@@ -57,9 +57,9 @@ def prepare(
 
 
 def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> Iterator[str]:
-    """Yield a warning for each `repeat` and each command-line setting that has no effect on a step.
+    """Yield a warning for each `repeat` key and each command-line setting that has no effect in the scenario.
 
-    ``typed`` has the names of the settings that were given with -e, without their prefix.
+    ``typed`` holds the unprefixed names of the settings that were given with -e.
     """
     yield from _ignored_repeats(scenario, scenario.steps)
     steps = [one for one in scenario.each_step() if one.phase != TASKS]
@@ -78,9 +78,9 @@ def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> 
 
 
 def _ignored_repeats(scenario: Scenario, entries: list[files.Entry]) -> Iterator[str]:
-    """Yield a warning for each step on which its group's `repeat` has no effect.
+    """Yield a warning for each step that ignores the `repeat` key of its group.
 
-    A step with `beside` repeats with the step that it names, not with the group that lists it.
+    A step with a `beside` key runs in parallel with another step, and repeats only when that other step does.
     """
     for group in (one for one in entries if one.steps):
         steps = {step.id: step for step in scenario.each_step(group.steps)}
@@ -98,7 +98,7 @@ def _repeats(entries: list[files.Entry]) -> bool:
 
 
 def _fault_objectives(rows: list[t.Any]) -> set[str]:
-    """Return the names of the scenarios that have an objective on lost writes."""
+    """Return the names of the scenarios that have an objective for writes lost during a fault."""
     return {name for row in rows if row["path"].startswith("audit_writes.") for name in row.get("scenarios", ())}
 
 

@@ -16,8 +16,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 
 LINES = 10
-LEAST_FACTS = 5  # lines reserved for the description of the run, however many warnings there are
-# The labels of the plan's lines that the summary may show, the most important first.
+LEAST_FACTS = 5  # minimum number of lines that describe the run, however many warnings there are
+# The labels of the plan lines that may appear in the summary, in order of priority.
 RANKS = (
     "Cluster",
     "Duration",
@@ -35,11 +35,11 @@ RANKS = (
 
 
 def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) -> list[Line]:
-    """Return the summary of a plan as terminal lines. Warnings that do not fit are left for overflow() to return."""
+    """Return a summary of the plan as terminal lines. Warnings that do not fit are omitted; see overflow()."""
     below = [line for warning in warnings[: _count_fitting(warnings)] for line in _warning_lines(warning)]
     room = LINES - 1 - len(below)
     kinds = [label.partition(" (")[0] for label, _text in facts]
-    # Rank the lines so that every label gets one line before any label gets a second.
+    # Several lines can share a label. Rank the first line of every label ahead of any label's second line.
     ranked = sorted((kinds[:at].count(kind), RANKS.index(kind), at) for at, kind in enumerate(kinds) if kind in RANKS)
     chosen = [at for _nth, _rank, at in ranked[:room]]
     indent = min(WIDTH // 3, max((width(facts[at][0]) for at in chosen), default=0) + 2)

@@ -21,12 +21,16 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 if t.TYPE_CHECKING:
     from .driver import Progress
 
-QUIET = 120  # seconds without output after which a log gets a progress line
+QUIET = 120  # seconds without output before a progress line is printed, when the output is not a terminal
 _STEP = re.compile(rf"(?:{'|'.join([*PHASES, 'cleanup'])})\S* +\S.*")
 
 
 class SeriesDisplay:
-    """Shows a live progress row on a terminal. A log gets a line after each run, and every two minutes during a run."""
+    """Displays the progress of a series of runs.
+
+    On a terminal it updates a live progress row. Otherwise it prints a line after each run, and every two minutes
+    during a run.
+    """
 
     def __init__(self, name: str) -> None:
         self._name, self._display = name, Display()
@@ -38,7 +42,7 @@ class SeriesDisplay:
         self._display.display(f"{self._name:<{NAME}} {clean(text)}")
 
     def on_output(self, progress: Progress, line: str) -> None:
-        """Update the progress from a line of the run's output. Raises Ended if this ansible-playbook was killed."""
+        """Update the progress from a line of the run's output. Raises Ended if the parent playbook was killed."""
         playbook_pid()
         if _STEP.fullmatch(line):
             self._step = re.sub(r", [\d:]+ left$", "", " ".join(clean(line).split()))

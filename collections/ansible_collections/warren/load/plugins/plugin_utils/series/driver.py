@@ -26,14 +26,14 @@ if t.TYPE_CHECKING:
     from .request import Program
 
 # The series stops after this many consecutive errors on one side (base or new) of a comparison.
-# It stops one error earlier if that side has never succeeded.
+# A side that has never had a successful run is allowed one error fewer.
 IN_A_ROW = 3
 
 
 class Progress(t.NamedTuple):
-    """The progress of a series, which is at run or round ``number`` of ``total``.
+    """The progress of a series: the current run (or round) is ``number`` out of ``total``.
 
-    ``begun`` is its monotonic start time, and ``each`` is the mean seconds of the earlier ones.
+    ``begun`` is the monotonic time at which it started. ``each`` is the mean duration of the earlier ones in seconds.
     """
 
     number: int
@@ -55,7 +55,7 @@ class Progress(t.NamedTuple):
 
 
 class Start(t.NamedTuple):
-    """A run to start: the side that it tests, its extra variables, and its log file."""
+    """The parameters of a run: the side that it tests (such as base or new), its extra variables and its log file."""
 
     side: str
     variables: dict[str, object]
@@ -64,7 +64,7 @@ class Start(t.NamedTuple):
 
 @dataclasses.dataclass
 class Driver:
-    """Executes a series. ``play`` starts one run, or both runs of a round, and returns their exit codes."""
+    """Executes a series of runs. The ``play`` callback executes one or two runs and returns their exit codes."""
 
     series: Series
     programs: Mapping[str, Program]
@@ -110,7 +110,7 @@ class Driver:
         return starts
 
     def _execute(self, starts: list[Start], progress: Progress) -> list[tuple[Attempt, str]]:
-        """Execute runs at the same time. Return the attempt of each, with a text on how it ended."""
+        """Execute the given runs concurrently. Return an (Attempt, verdict or error message) pair for each."""
         prepare(self.series.folder / "logs")
         before = {one.side: runs_in(self.series.folder / one.side) for one in starts}
         codes = self.play(starts, progress)
@@ -145,7 +145,7 @@ def _progress(series: Series) -> Progress | None:
 
 
 def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:
-    """Return a run's verdict and its error message. One of the two is empty."""
+    """Return (verdict, "") for a run that reached a verdict, or ("", error message) for one that did not."""
     if not run:
         return "", _refusal(junit) or f"ansible-playbook ended with exit code {code} and no results."
     try:

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The settings, hosts and files of a series, which must be the same to resume it. PRIVATE to the collection."""
+"""The inputs of a series: its settings, hosts and files. A series can be resumed only if they are unchanged.
+
+PRIVATE to the collection.
+"""
 
 from __future__ import annotations
 
@@ -22,16 +25,16 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
 
-# The settings that may change when a series is resumed. The binary's path may, because its hash is compared instead.
+# The settings that may change when a series is resumed. The Warren binary is compared by hash, so it may move.
 _MAY_DIFFER = ("resume", "confirm", "wipe", "results_dir", "binary", "binary_sha256")
 
 
 def inputs(
     kind: str, playbook: str, variables: Mapping[str, object], templar: Templar, loader: DataLoader
 ) -> dict[str, object]:
-    """Return the inputs of a series, keyed by the name that error messages use. Raises ScenarioError.
+    """Return the inputs of a series, keyed by their display names. Raises ScenarioError.
 
-    ``playbook`` is a path, or the qualified name of one of the collection's playbooks.
+    ``playbook`` is a path, or the fully qualified name of one of the collection's playbooks.
     """
     own = not playbook.startswith("warren.load.")
     cluster = cluster_lookup.derive(variables, templar, loader)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start the playbooks of a series with the options of this ansible-playbook. PRIVATE to the collection."""
+"""Launch the playbooks of a series with the parent playbook's command-line options. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ from . import supervisor
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-# Maps each key of Ansible's parsed command line to its option.
+# Maps the keys of Ansible's parsed arguments to the corresponding command-line flags.
 _OPTIONS = {
     "inventory": "--inventory",
     "extra_vars": "--extra-vars",
@@ -52,7 +52,7 @@ _PROMPTS = {
 
 
 def inherited(options: Mapping[str, object]) -> list[str]:
-    """Return the command-line arguments that pass this playbook's inventory, login and variables on to a run.
+    """Return the command-line arguments that give a child run the parent's inventory, credentials and variables.
 
     Raises ResultsError if an option would prompt the user, for example for a password.
     """

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Choose whether ab.yml runs its programs side by side or one after the other. PRIVATE to the collection."""
+"""Choose whether ab.yml tests the two Warren builds side by side or sequentially. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -36,16 +36,16 @@ _PLAYBOOKS: dict[str, dict[str, object]] = {
     "warren.load.load_small": {"load_scenario": "load", "warren_load_scale": "small"},
 }
 _PHASES = ("create", "await", "latency", "settle")
-# The calls per second of each side. At this rate each call has a turn of about 5 ms.
+# Calls per second to each of the two clusters. The calls alternate, so each one has a time slot of about 5 ms.
 RATE = 100
-# The seconds of calls in a round. They begin when the containers run, so they include the manager's 30th second.
+# Seconds of calls per round. Calls start once the containers run, and continue past 30 s of manager uptime.
 SECONDS = 25
 MOST_CONTAINERS, MOST_WORKERS = 300, 10
-HEAP_SAMPLE = 65536  # bytes; Go's default gives too few samples in a round to find a small increase
+HEAP_SAMPLE = 65536  # bytes per heap sample; Go's default yields too few samples to detect a small increase
 
 
 class Choice(t.NamedTuple):
-    """The variables of a side-by-side run, or else a clause that says why the load test cannot run side by side."""
+    """The result of planning a side-by-side run: its ``variables``, or the ``obstacle`` that makes it impossible."""
 
     variables: dict[str, object]
     obstacle: str = ""
@@ -54,7 +54,10 @@ class Choice(t.NamedTuple):
 def choose(
     playbook: str, extra: Mapping[str, object], variables: Mapping[str, object], templar: Templar, loader: DataLoader
 ) -> Choice:
-    """Plan the load test side by side. ``extra`` has the variables of a sequential run. Raises ScenarioError."""
+    """Plan a side-by-side run of the load test, if possible. Raises ScenarioError.
+
+    ``extra`` holds the extra variables that a sequential run would use.
+    """
     if playbook not in _PLAYBOOKS:
         return Choice({}, "only scenarios and load-small can run side by side")
     own = {**extra, **_PLAYBOOKS[playbook]}
@@ -72,7 +75,7 @@ def choose(
 
 
 def _defaults(run: Run) -> dict[str, object]:
-    """Return the settings that pace the calls, and that take the profiles which name a slower function."""
+    """Return the default settings of a side-by-side run: steady call rates, and profiling to locate a slowdown."""
     options = next(run.schedule.options(step) for step in run.schedule.steps if step["phase"] == "latency")
     return {
         "create_rate": WRITE_RATE,

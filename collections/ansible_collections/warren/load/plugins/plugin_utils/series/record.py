@@ -27,18 +27,19 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 SCHEMA = 1
 FILE = "series.json"
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
-SEEDS = 10**9  # warren_load_seed must be below this
+SEEDS = 10**9  # exclusive upper bound of warren_load_seed
 RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
-MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml adds runs, up to MOST_RUNS per side, within BUDGET seconds
-FEWEST_ROUNDS, MOST_ROUNDS, ROUNDS_BUDGET = 4, 8, 285.0  # side by side; set-up and the report take 10 s more
+MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
+# Default limits of a side-by-side comparison. The time budget, in seconds, excludes 10 s for set-up and the report.
+FEWEST_ROUNDS, MOST_ROUNDS, ROUNDS_BUDGET = 4, 8, 285.0
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 
 @dataclasses.dataclass(frozen=True)
 class Attempt:
-    """A run that has ended. ``run`` is its id if it has results, and ``error`` says why it has no verdict.
+    """A finished run. ``run`` is its id, or "" if it has no results. ``error`` is set if it reached no verdict.
 
-    The two runs of a round each count for half of the round's ``seconds``.
+    When two runs execute side by side, ``seconds`` is half of their shared duration.
     """
 
     side: str
@@ -53,8 +54,8 @@ class Series:
 
     ``given_runs`` is the number of runs that the user asked for, or None for the default.
     ``identity`` describes the series' inputs. The series can be resumed only if they are unchanged.
-    ``method`` is how an A/B comparison runs its programs, and ``reason`` is a clause that says why. Both are empty in a
-    series of an earlier release, which is sequential.
+    ``method`` is "side by side" or "sequential" for an A/B comparison, and ``reason`` explains that choice. Both are
+    empty if an earlier release recorded the series, in which case it is sequential.
     """
 
     folder: Path
@@ -97,7 +98,7 @@ class Series:
             return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts, *method)
 
     def save(self) -> None:
-        """Write the record, and point ``latest-KIND`` at the folder."""
+        """Write the series to disk, and point the ``latest-<kind>`` link at its folder."""
         prepare(self.folder)
         fields = {name: value for name, value in dataclasses.asdict(self).items() if name != "folder"}
         write(self.folder / FILE, encode({"schema": SCHEMA, **fields}))
@@ -121,10 +122,10 @@ class Series:
         return max(least, min(most, fit // 2), (made + 1) // 2)
 
     def order(self) -> list[str]:
-        """Return the side, such as base or new, that each run tests.
+        """Return the side (such as base or new) that each run tests, in execution order.
 
-        The order is in blocks of ABBA or BAAB, which cancel a steady drift of the host's speed. Adding runs does not
-        change the order of the earlier ones. Side by side, each pair is a round, whose first run sends the first call.
+        The runs form ABBA or BAAB blocks, which cancel out a steady drift in the host's speed. Adding runs does not
+        reorder the earlier ones. In side-by-side mode each pair runs together, and its first run sends the first call.
         """
         sides = SIDES[self.kind]
         chance = random.Random(self.seed)
@@ -135,7 +136,7 @@ class Series:
         return order[: self.runs * len(sides)]
 
     def next_seed(self) -> int:
-        """Return the seed of the next run. Both runs of a pair get the same seed, and so the same call times."""
+        """Return the next run's random seed. Both runs of an A/B pair share a seed, so their call schedules match."""
         return (self.seed + len(self.attempts) // len(SIDES[self.kind])) % SEEDS
 
     def results(self, side: str) -> RunSet:

@@ -51,7 +51,7 @@ class Program:
         return ",".join(file["sha256"] for file in self._find(Path(os.devnull), only_look=True).values())
 
     def on_this_machine(self, downloads: Path) -> str:
-        """Return the value of warren_load_binary for a run that cannot download anything. Raises ResultsError."""
+        """Return the program's local path (or "simulator"), for a run without network access. Raises ResultsError."""
         if self.source == SIMULATOR:
             return SIMULATOR
         files, own = self._find(downloads, only_look=False), binaries.own_architecture()
@@ -67,9 +67,9 @@ class Program:
 
 
 def same_managers(programs: Iterable[Program], typed: object, downloads: Path) -> dict[str, int]:
-    """Return the variables that limit both programs to one manager, if exactly one program cannot have more.
+    """Return variables that limit both programs to one manager, if only one of the two supports several managers.
 
-    Returns no variables if the user gave the number of managers (``typed``).
+    ``typed`` is the number of managers that the user set, if any. In that case no variables are returned.
     """
     limited = {program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs}
     return {"warren_load_managers": 1} if typed is None and len(limited) > 1 else {}
@@ -105,7 +105,7 @@ def load_test(playbook: str, cluster: Settings) -> tuple[str, dict[str, object]]
 
 
 def check_cluster(kind: str, cluster: Settings, running: Sequence[RunningNode]) -> None:
-    """Raise ResultsError unless the runs can be independent. ``running`` lists the nodes that are up."""
+    """Raise ResultsError if the runs would not be independent of each other. ``running`` lists the running nodes."""
     if cluster["keep"]:
         raise ResultsError("warren_load_keep would carry each run's services over to the next run: remove the setting.")
     if kind == "ab" and not cluster["ours"]:

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start the two runs of a round, each in network, mount and pid namespaces of its own. PRIVATE to the collection.
+"""Start a round: two simultaneous runs, each in its own network, mount and pid namespaces.
 
-Warren has fixed ports and a fixed socket in /run, so two clusters cannot share a network or that folder. The kernel
-removes the namespaces and kills their processes when the run's playbook ends, however it ends.
+PRIVATE to the collection. Warren uses fixed ports and a fixed socket in /run, so two clusters cannot share a network or
+that folder. When a run's playbook exits for any reason, the kernel removes its namespaces and kills their processes.
 """
 
 from __future__ import annotations
@@ -36,25 +36,25 @@ if t.TYPE_CHECKING:
 
 PLAYBOOK = "warren.load._side"
 ENTER = [
-    # Other programs disturb the comparison less at this priority. Without the right to it, nice warns and goes on.
+    # Raise the priority to reduce noise from other programs. If that is not permitted, nice only prints a warning.
     *("nice", "-n", "-15"),
     *("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
-    # The shell stays as pid 1, to reap the processes whose parents have ended.
+    # Keep the shell as pid 1, so that it reaps orphaned processes.
     *("sh", "-c", 'ip link set lo up && mount -t tmpfs -o mode=755 tmpfs /run && "$@"; exit $?', "sh"),
     # Temporary files vanish with the private /run, even if the run is killed.
     *("env", "TMPDIR=/run", "ANSIBLE_LOCAL_TEMP=/run/local", "ANSIBLE_REMOTE_TEMP=/run/remote"),
-    # Turn the junit callback off, so that the run writes its own junit.xml. Ansible refuses an empty list here.
+    # Disable the junit callback, so that the run writes junit.xml itself. Ansible rejects an empty callback list.
     "ANSIBLE_CALLBACKS_ENABLED=warren.load.quiet",
 ]
 _HIDDEN = re.compile(r"(?:^|[=@\s\"'])(?:/var)?/run/")
-_LOCK_EXPIRY = 3600.0  # seconds; only shown, because the lock of a local process lasts as long as that process
-_TRIAL_TIMEOUT = 30.0  # seconds for trying out the namespaces
+_LOCK_EXPIRY = 3600.0  # seconds; for display only, because a local lock is held until its process exits
+_TRIAL_TIMEOUT = 30.0  # timeout in seconds for the check that namespaces can be created
 
 
 def obstacle(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]) -> str:
-    """Return a clause that says why this machine cannot run a round, or "" if it can.
+    """Return the reason why this machine cannot run two clusters side by side, or "" if it can.
 
-    ``sources`` are the programs, and ``arguments`` is the command line that the runs inherit.
+    ``sources`` are the locations of the Warren programs. ``arguments`` is the command line that the runs inherit.
     """
     if sys.platform != "linux" or not state_folder.is_root():
         return "network namespaces need root on Linux"
@@ -68,7 +68,7 @@ def obstacle(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]
 
 @contextlib.contextmanager
 def sandbox_locked(cluster: Settings, series: str) -> Iterator[None]:
-    """Hold the sandbox's lock, so that the rounds and a load test cannot disturb each other. Raises ResultsError."""
+    """Hold the sandbox's lock, so that no other load test runs during the comparison. Raises ResultsError."""
     path, now = cluster["lock_file"], lock.uptime()
     with signals_raise():
         try:
@@ -85,10 +85,10 @@ def sandbox_locked(cluster: Settings, series: str) -> Iterator[None]:
 
 @dataclasses.dataclass(frozen=True)
 class Rounds:
-    """Makes the jobs of a series' rounds.
+    """Builds the jobs for each round (a pair of simultaneous runs) of a series.
 
-    ``variables`` are those of every run, and ``binaries`` has each side's program on this machine. ``job`` returns the
-    job for a playbook, its variables and its log file.
+    ``variables`` apply to every run. ``binaries`` maps each side to the local path of its program. ``job`` is a
+    callback that builds a job from a playbook, its variables and its log file.
     """
 
     series: str
@@ -98,7 +98,7 @@ class Rounds:
     job: Callable[[str, dict[str, object], Path], supervisor.Job]
 
     def jobs(self, starts: list[Start], number: int) -> list[supervisor.Job]:
-        """Create the folders of round ``number``, and return the jobs that use and remove them. Raises ResultsError."""
+        """Return the two jobs of round ``number``, after creating a temporary folder for each. Raises ResultsError."""
         folders = [f"{self.cluster['state_dir']}/{self.series}-{start.side}" for start in starts]
         jobs = []
         for start, own, other in zip(starts, folders, reversed(folders), strict=True):
@@ -112,7 +112,7 @@ class Rounds:
         return jobs
 
     def _prepare(self, folder: str) -> str:
-        """Create a run's empty folder. Return an inventory that has the sandbox's hosts, even if the user gave none."""
+        """Create an empty folder for a run, write an inventory of the sandbox's hosts into it, and return its path."""
         cluster, path = self.cluster, f"{folder}/hosts.json"
         host = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
         host["warren_load_sandbox"] = True

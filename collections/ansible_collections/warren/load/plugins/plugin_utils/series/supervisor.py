@@ -39,8 +39,8 @@ class Job(t.TypedDict):
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
-    enter: t.NotRequired[list[str]]  # a command that runs the playbook in new namespaces, which end with it
-    folder: t.NotRequired[str]  # with ``enter``: the folder that holds all of the job's state
+    enter: t.NotRequired[list[str]]  # a command prefix that runs the playbook in temporary namespaces
+    folder: t.NotRequired[str]  # the folder that holds all of the job's state, if the job runs in namespaces
 
 
 def main() -> int:
@@ -53,7 +53,7 @@ def main() -> int:
 
 
 def _supervise(job: Job) -> int:
-    run_id = ""  # parsed from the plan in the output, which the run prints before it creates anything
+    run_id = ""  # parsed from the run's output, where it appears before the run creates anything
     with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
 
         def relay(line: str) -> None:
@@ -61,7 +61,7 @@ def _supervise(job: Job) -> int:
             if not run_id and (plan := _PLAN.match(line)):
                 run_id = plan[1]
             for descriptor in (log.fileno(), sys.stdout.fileno()):
-                with contextlib.suppress(OSError):  # neither a full disk nor a dead controller may stop the cleanup
+                with contextlib.suppress(OSError):  # continue even if the disk is full or the controller has died
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
         code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
@@ -71,7 +71,7 @@ def _supervise(job: Job) -> int:
 
 
 def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Callable[[], bool]) -> int:
-    # Turn warren_load_confirm off for cleanup.yml, which would otherwise also stop another user's run.
+    # Never auto-confirm the prompts of cleanup.yml, or it could stop another user's run.
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Do not use ansible-runner: it always writes the environment and the arguments to a file, secrets included.
     with subprocess.Popen(
@@ -104,7 +104,7 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
 
 
 def _await_end(group: int) -> None:
-    """Wait until a process group is empty. The first process of a pid namespace ends only after all the others."""
+    """Wait until all processes in a group have exited. This covers a whole pid namespace, whose init exits last."""
     end = time.monotonic() + _KILL_SECONDS
     with contextlib.suppress(ProcessLookupError):
         while time.monotonic() < end:

@@ -32,8 +32,8 @@ def read_endpoint(public: Public) -> str:
 def of_manager(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> Manager:
     """Return a manager's API, Raft and HTTP addresses.
 
-    Host variables take precedence. In the sandbox, the defaults are consecutive loopback ports that start at ``port``.
-    Elsewhere they are Warren's default ports.
+    Addresses set in the host's variables override the defaults. In the sandbox, the defaults are consecutive loopback
+    ports that start at ``port``. Elsewhere they are Warren's default ports.
     """
     ip = _node_address(around, host)
     ip = f"[{ip}]" if ":" in ip and not ip.startswith("[") else ip
@@ -64,9 +64,9 @@ def free_port_base(first: int, nodes: int) -> int:
 
 
 def names_for_addresses(around: Surroundings, hosts: list[str]) -> t.Iterator[str]:
-    """Yield an error for each manager whose Raft address is a host name.
+    """Yield an error for each manager whose Raft address is a host name instead of an IP address.
 
-    A manager's certificate and its leader status both need an IP address.
+    Warren needs an IP address both for a manager's certificate and to determine whether the manager is the leader.
     """
     for host in hosts:
         given = str(around.of(host).get("warren_load_raft_address") or "")

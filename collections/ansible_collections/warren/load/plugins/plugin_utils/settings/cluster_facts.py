@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Build the result of lookup `cluster`. The lookup passes in all access to Ansible and to the file system.
+"""Build the result of the `cluster` lookup plugin, which injects all access to Ansible and to the file system.
 
 PRIVATE to the collection.
 """
@@ -34,7 +34,7 @@ from .model import (
 from .topology import WORDS, Cluster
 from .values import Public
 
-# These settings are copied into the result of derive() as parsed, unless derive() computes another value.
+# The settings that derive() passes through unchanged, unless it computes a value of its own for them.
 PLAIN = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
 CREATES_AT_ONCE = 16  # minimum concurrency of creates in a fault run
 OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "warren_load_host_id"}
@@ -93,17 +93,17 @@ def _nodes(cluster: Cluster) -> NodeSettings:
 
 def _hosts(cluster: Cluster) -> HostSettings:
     public, around = cluster.public, cluster.around
-    # A cloud host was created by hosts-up if it has the variable warren_load_host_id, which only our tagged hosts get.
-    # A Lima VM was created by hosts-up if it has the variable lima_owner; the inventory also lists other VMs.
+    # A cloud host that hosts-up created is recognised by the variable warren_load_host_id, which no other host has.
+    # A Lima VM that hosts-up created is recognised by the variable lima_owner. The inventory also lists other VMs.
     mark = OWNER_MARKS.get(public.get("provider"))
     created_by_us = bool(mark and around.of(around.host).get(mark))
-    # On the nodes of a cluster that we do not start, we only read memory usage, which needs no root.
+    # The nodes of an externally managed cluster need no root access, because we only read their memory usage.
     need_root = inventory.logins(around) if cluster.ours else [cluster.generator]
     return {
         "local": around.local,
         "logins": inventory.logins(around, root_too=not public.get("state_dir")),
         "refusals": list(inventory.login_errors(around, need_root)),
-        # lock_host is the manager host that stores the run's lock, visible to all controllers even if Warren is down.
+        # The run's lock is stored on a manager host, where all controllers can see it even if Warren is down.
         # lock_host is empty if we do not log in to any manager.
         "lock_host": "" if cluster.sandbox else next(iter(cluster.inventory), ""),
         "manager_hosts": cluster.hosts,
@@ -122,7 +122,7 @@ def _folders(cluster: Cluster) -> PathSettings:
     controller_dir = folders.cluster_dir(public, controller, cluster.name)
     sees_controller = around.local or around.of(around.host).get("ansible_connection") == NAMESPACES
     # Hollow workers in network namespaces use the generator's Python, but cannot see the generator's state folder.
-    # Every host that can see the controller's files therefore uses the libraries in the controller's state folder.
+    # Use the libraries in the controller's state folder on every host that can see the controller's files.
     libraries_dir = f"{controller_state if sees_controller else state_dir}/libraries"
     first = next(iter(cluster.inventory), around.host)
     wheels = path_setting(public, around, "wheels")
@@ -151,7 +151,7 @@ def _folders(cluster: Cluster) -> PathSettings:
         "worker_dir": f"{cluster.dir}/{cluster.worker(around.host)}",
         "lock_file": f"{cluster.dir}/locks/{cluster.name}.json",
         "simulator": f"{controller_dir if sees_controller else cluster.dir}/warren-simulator.pyz",
-        # Only simulated managers need the cryptography package, and their hosts always see the controller's files.
+        # Skip cryptography on remote hosts: only simulated managers need it, and they never run remotely.
         "requirements": [one for one in around.requirements if sees_controller or not one.startswith("cryptography")],
     }
 
@@ -169,7 +169,7 @@ def _connection(cluster: Cluster) -> ApiSettings:
     if cluster.ours and not ca_file and cluster.tls != "plaintext" and cluster.hosts:
         own = f"{cluster.dir}/{cluster.hosts[0]}/home/.warren/certs/manager-{cluster.hosts[0]}/ca.crt"
         folder = cluster.dir_on(cluster.generator)
-        # Hollow workers in other namespaces read the CA file too, so keep it in the controller's folder.
+        # Keep the CA file in the controller's folder, so that hollow workers in other namespaces can read it.
         if cluster.around.of(cluster.generator).get("ansible_connection") == NAMESPACES:
             folder = folders.cluster_dir(public, replace(cluster.around, local=True), cluster.name)
         ca_file = own if cluster.sandbox else f"{folder}/ca.crt"
@@ -217,7 +217,7 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
     clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
     rate, concurrency = public.get("create_rate"), public.get("create_concurrency")
-    # In a fault run, spread the creates over the fault, and send several at once so that a hung one blocks no others.
+    # In a fault run, pace the creates to span the fault, and send them concurrently because some may hang.
     if fault:
         rate, concurrency = fault["create_rate"], max(concurrency, CREATES_AT_ONCE)
     return {

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import C
 PREFIX = "warren_load_"
 MOST = 1e9  # exclusive upper bound of every numeric setting
 UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
-# Matches the type and range at the end of a description. The header of argument_specs.yml lists the forms.
+# Matches the type and range at the end of a setting's description. The syntax is documented in argument_specs.yml.
 FORM = re.compile(
     r"(?: (?P<kind>Boolean|Integer|Number|Duration|List|One of)(?: in (?P<unit>\w+))?"
     r"(?:, (?P<minimum>\S+) (?:or more|to (?P<maximum>\S+))| (?P<choices>V\([^.]+\))|, or separated by commas)?\.)?"
@@ -35,7 +35,7 @@ class _Option(t.TypedDict):
 
 @dataclass(frozen=True)
 class Setting:
-    """The declaration of one setting. ``name`` lacks the prefix `warren_load_`."""
+    """The declaration of one setting. ``name`` is its name without the prefix `warren_load_`."""
 
     name: str
     section: str
@@ -43,12 +43,12 @@ class Setting:
     default: object
     short: str
     choices: tuple[str, ...]
-    unit: str  # for a duration: the unit of a bare number, and of the result of parse()
+    unit: str  # the unit of a duration setting; it applies to input without a unit and to the parsed value
     minimum: float
     maximum: float
 
     def parse(self, value: object) -> str | bool | float | list[str]:
-        """Convert ``value`` to the setting's type. Raises ValueError with the remedy if the value is invalid."""
+        """Convert ``value`` to the setting's type. If it is invalid, raise a ValueError that says how to fix it."""
         text = as_text(value)
         if self.kind == "List":
             return [as_text(word).strip() for word in (value if isinstance(value, list) else text.split(","))]
@@ -131,7 +131,7 @@ def read(text: str) -> dict[str, Setting]:
 
 
 def in_sections(*titles: str) -> frozenset[str]:
-    """Return the names of the settings in the sections with these titles."""
+    """Return the names of the settings that are listed under the given section titles of the argument spec."""
     return frozenset(name for name, setting in SETTINGS.items() if setting.section in titles)
 
 

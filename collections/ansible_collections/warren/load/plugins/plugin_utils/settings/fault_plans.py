@@ -25,10 +25,10 @@ from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import
 from .model import FaultPlan, FaultTarget, Manager, Sampler
 from .values import Public
 
-# The default seconds from the first create to the fault, by target. They come from Warren's load testing guide.
+# Default delay in seconds from the first create to the fault, by target. Taken from Warren's load testing guide.
 AFTER = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
 MARGIN = 20.0  # seconds for which creates continue after the fault
-SILENT = 90.0  # default seconds for which a worker is paused or cut off, long enough for Warren to mark it down
+SILENT = 90.0  # default seconds for which a worker is paused or isolated; enough to be marked down
 KNOWN = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
 LATER = (
     RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
@@ -46,11 +46,11 @@ def fault_plan(
     endpoint: str,
     single_manager: bool = False,
 ) -> FaultPlan:
-    """Return the plan of a run's fault, except for the nodes it may hit. Invalid settings add to ``public.errors``.
+    """Return the plan of a run's fault, without its candidate nodes. Invalid settings are added to ``public.errors``.
 
-    ``role`` is leader, follower or worker. ``there`` is the number of managers, or of workers if the target is a
-    worker. A ``create_rate`` of 0 spreads the creates over the fault. ``single_manager`` means that the tested Warren
-    supports only one manager.
+    ``role`` is the target: leader, follower or worker. ``there`` is the number of workers for a worker fault, and of
+    managers otherwise. If ``create_rate`` is 0, a rate is chosen so that the creates span the fault.
+    ``single_manager`` means that the Warren version under test supports only one manager.
     """
     kind = public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
@@ -59,7 +59,7 @@ def fault_plan(
         seconds = SILENT / factor
     after = public.get("fault_after") or AFTER[role]
     anyway = public.get("fault_anyway")
-    # Repeated faults start `seconds` apart and last `seconds` each, except that a kill takes no time.
+    # Repeated faults start at intervals of `seconds`. Each lasts for one interval, but a kill is instantaneous.
     last = after + (count - 1 if kind in FATAL else count) * seconds
     span = services / create_rate if create_rate else last + MARGIN
     if endpoint:
@@ -110,7 +110,7 @@ def fault_plan(
 
 
 def recovering(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
-    """Return the minimum and maximum seconds from the last create until recovery is complete or has failed."""
+    """Estimate the (minimum, maximum) seconds from the last create until the recovery succeeds or fails."""
     silent = fault["kind"] in SILENCING
     hit = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # when the last fault starts
     known = hit + (KNOWN / factor if silent else 0.0) - fault["span"]
@@ -128,7 +128,7 @@ def what(fault: FaultPlan) -> str:
 
 
 def meaning(fault: FaultPlan) -> list[str]:
-    """Return sentences that explain how the fault affects the cluster and how it is reverted."""
+    """Return notes for the user on how the fault affects the cluster and how it is reverted."""
     found = []
     if fault["role"] == "leader" and fault["kind"] in SILENCING:
         found.append(
@@ -166,7 +166,7 @@ def candidates(
     managers: list[Manager],
     shares_kernel: t.Callable[[str], bool],
 ) -> list[FaultTarget]:
-    """Return the nodes that the fault may hit, each with its arguments for module `fault`.
+    """Return the nodes that the fault may hit, each with its arguments for the `fault` module.
 
     ``nodes`` maps the process name of each eligible manager or worker to its node name.
     """

@@ -18,7 +18,7 @@ from .declared import TextName
 from .inventory import FLEETS, NAMESPACES, Surroundings, is_here, login_of, machine_id
 from .values import Public
 
-# Matches the names in the state folder that are reserved for things other than a cluster's folder.
+# Matches the reserved names in the state folder, which a cluster's folder must not use.
 OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")
 
 
@@ -43,7 +43,7 @@ def cluster_dir_on(public: Public, around: Surroundings, cluster: str, host: str
 def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
     """Return the cluster's folder on ``around.host``.
 
-    A cluster that an earlier release put in its default state folder stays there until the cluster is removed.
+    A cluster that an earlier release created in the old default location keeps that folder until it is removed.
     """
     current = f"{state_dir(public, around)}/{cluster}"
     if public.get("state_dir"):
@@ -66,7 +66,7 @@ def state_dir(public: Public, around: Surroundings) -> str:
     own = around.of(around.host)
     if given and not around.local:
         if given.partition("/")[0] == "~" and own.get("ansible_connection") != NAMESPACES:
-            # Fall back to /root, because module `login` does not report the home of hosts where root logs in.
+            # Fall back to /root, because the `login` module reports no home directory when the login user is root.
             given = str(login_of(own).get("home") or "/root") + given[1:]
         # Use one subfolder per machine, because network namespaces and NFS hosts share the folder.
         # The subfolder's name must have no colons, because colons separate the entries of PYTHONPATH.
@@ -86,7 +86,7 @@ def state_dir(public: Public, around: Surroundings) -> str:
 
 
 def path_setting(public: Public, around: Surroundings | None, name: TextName) -> str:
-    """Return a setting as an absolute path, or unchanged if it is on another machine (``around`` is None)."""
+    """Return a path setting as an absolute path. If ``around`` is None, the path is remote and stays as given."""
     given = public.get(name)
     return absolute(around, given) if given and around else given
 

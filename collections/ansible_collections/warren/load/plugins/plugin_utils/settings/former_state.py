@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Keep using the folders that were the default state folders in an earlier release (2c78807).
+"""Support clusters that an earlier release (2c78807) created in the old default state folders.
 
-A cluster that has its folder there keeps it until the cluster is removed. The folder cannot be moved, because running
-programs use its path. PRIVATE to the collection.
+Such a cluster keeps its folder until the cluster is removed. The folder cannot be moved, because running programs use
+its path. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -20,11 +20,12 @@ OF_HOSTS = "/var/tmp/warren-load"
 MARK = "--warren.load.former--"
 
 
-@functools.cache  # the answer must not change while a playbook stops the cluster
+@functools.cache  # cached, so that the result does not change while a playbook stops the cluster
 def stays(former: str, current: str) -> bool:
-    """Return whether a cluster stays in ``former``, its folder from an earlier release, instead of using ``current``.
+    """Return whether a cluster should keep using its old folder, ``former``, instead of ``current``.
 
-    It stays only if we own ``former``, and either ``current`` does not exist or only ``former`` has running nodes.
+    We must own the old folder. In addition, either ``current`` must not exist, or only the old folder may have running
+    nodes.
     """
     try:
         if not (state_folder.check(former) and state_folder.made_here(former)):
@@ -35,7 +36,10 @@ def stays(former: str, current: str) -> bool:
 
 
 def kept_file(former: str, current: str) -> str:
-    """Return ``former`` if only that file exists and its folder is safe, or else ``current``."""
+    """Choose between a file's old and new path.
+
+    Return ``former`` if the file exists only there and its folder is safe. Otherwise return ``current``.
+    """
     try:
         return former if not os.path.lexists(current) and state_folder.has(former) else current
     except (state_folder.StateFolderError, OSError):
@@ -47,10 +51,11 @@ def _has_running_nodes(folder: str) -> bool:
 
 
 def listing(former: str = OF_HOSTS) -> str:
-    """Return shell code that lists the clusters that keep using ``former`` instead of the state folder in $state.
+    """Return a shell script that lists the clusters that still use the old state folder, ``former``.
 
-    The code prints one line per cluster: a fixed prefix, then the name. It applies the rule of stays(), but counts a
-    node as running if its pid file exists. Modules check the folder again before they use it.
+    The script expects the current state folder in $state, and prints each cluster's name after a fixed prefix. It uses
+    the same rule as stays(), except that a node counts as running if its pid file exists. Modules check the folder
+    again before they use it.
     """
     return (
         'has() { for one in "$1"/*/pid.json; do [ -f "$one" ] && return; done; false; }; '

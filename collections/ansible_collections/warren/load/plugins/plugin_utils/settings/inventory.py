@@ -15,13 +15,13 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from .model import RunningNode
 
 NAMESPACES = "warren.load.netns"  # the connection plugin for network namespaces
-FLEETS = "hollow_workers"  # the inventory group among whose hosts the hollow workers are divided
+FLEETS = "hollow_workers"  # the inventory group of the hosts that run hollow workers
 NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # matches a loopback address
-NAMED = 5  # a message lists this many hosts and counts the rest
+NAMED = 5  # maximum number of host names in a message
 
 
 class Login(t.TypedDict, total=False):
-    """The result of module `login`."""
+    """The result of the `login` module."""
 
     state_dir: str
     home: str
@@ -31,10 +31,10 @@ class Login(t.TypedDict, total=False):
 
 @dataclass(frozen=True)
 class Surroundings:
-    """The inputs other than the settings: the inventory, the current host and the controller's environment.
+    """The context in which settings are resolved: the inventory, the current host and the controller's environment.
 
-    ``root`` is true if the controller runs as root. ``unsafe`` returns an error message if a folder on the controller
-    must not be used.
+    ``root`` is true if the controller runs as root. ``unsafe`` is a callback that returns an error message if a folder
+    on the controller must not be used.
     """
 
     host: str
@@ -74,7 +74,7 @@ def is_here(around: Surroundings, host: str) -> bool:
 
 
 def login_of(own: Variables) -> Login:
-    """Return the result of module `login` among a host's variables, or {} if the module has not run there."""
+    """Return the `login` module's result from a host's variables, or {} if the module has not run on that host."""
     return t.cast("Login", own.get("cluster_login") or {})
 
 
@@ -94,9 +94,9 @@ def some(names: t.Sequence[str]) -> str:
 
 
 def logins(around: Surroundings, root_too: bool = False) -> list[str]:
-    """Return the remote hosts on which to test privilege escalation: the sudo password may be wrong or missing.
+    """Return the remote hosts on which to test privilege escalation, to detect a wrong or missing sudo password.
 
-    ``root_too`` adds the hosts where root logs in, which may have a cluster in the former default state folder.
+    ``root_too`` also includes hosts whose login user is root, because they may have a cluster in the old state folder.
     """
     hosts = (host for group in ("managers", "workers", FLEETS, "generators") for host in around.groups.get(group, []))
     remote = (host for host in dict.fromkeys(hosts) if not (around.shares_kernel(host) or is_here(around, host)))

@@ -20,10 +20,10 @@ from .model import DeadlineSettings, HoldSettings, LatencySettings, ServiceKind,
 from .topology import Cluster
 from .values import Public
 
-FEW_CALLS, MANY_CALLS = 1000, 3000  # default numbers of latency calls; more calls give a more precise p99
-BEFOREHAND = 2.0  # maximum seconds of warm-up before a latency test, and of its calibration against a dummy server
-ARCHIVED = "127.0.0.1:5000/archived:latest"  # the image name is arbitrary: our local registry serves only one image
-# Any two of the latency test's call count, rate and duration determine the third.
+FEW_CALLS, MANY_CALLS = 1000, 3000  # default latency call counts; larger scales use more for a more precise p99
+BEFOREHAND = 2.0  # maximum seconds for a latency test's warm-up, and for its calibration
+ARCHIVED = "127.0.0.1:5000/archived:latest"  # any name works, because our local registry has only one image
+# The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")
 
 
@@ -70,7 +70,7 @@ def _kinds(cluster: Cluster) -> list[Kind]:
         return services_file.parse(around.services_file(path), path, image, replicas, whole_names=not cluster.sandbox)
     except services_file.ServicesFileError as error:
         public.errors.append(str(error))
-        # Modules reject an empty image name, so the run fails even if the services file vanishes after the checks.
+        # Return an empty image name, which modules reject. This fails the run even if validation has already passed.
         return [Kind("", replicas)]
 
 
@@ -84,7 +84,7 @@ def deadlines(public: Public, services: int, containers: int, rate: float) -> De
 
 
 def hold_plan(public: Public, services: int) -> HoldSettings:
-    """Return how many services churn replaces during a hold, and the interval between heap profiles."""
+    """Return the plan of the hold phase: how many services are replaced (churn), and the heap profile interval."""
     hold, churn, interval = public.get("hold"), public.get("churn"), public.get("churn_interval")
     if churn and interval >= hold:
         public.errors.append(
@@ -135,6 +135,6 @@ def methods(public: Public) -> list[str]:
 
 
 def replaced(services: int, churn: float, hold: float, interval: float) -> int:
-    """Return how many services a hold replaces, at ``churn`` percent every ``interval`` seconds."""
+    """Return how many services are replaced in ``hold`` seconds, at ``churn`` percent every ``interval`` seconds."""
     share = max(1, round(churn * services / 100)) if churn else 0
     return share * max(0, math.ceil(hold / interval) - 1)

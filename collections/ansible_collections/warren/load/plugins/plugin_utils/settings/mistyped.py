@@ -31,14 +31,14 @@ ARGUMENTS = {
 
 
 class Problem(t.NamedTuple):
-    """A message for the user. It is fatal if the playbook would otherwise do something that was not asked for."""
+    """A problem with the settings. It is fatal if ignoring it would make the playbook do something unintended."""
 
     text: str
     fatal: bool = False
 
 
 def setting_of(variable: str) -> str:
-    """Return the setting that a variable or short name sets, without its prefix, or "" if there is none."""
+    """Return the unprefixed name of the setting that ``variable`` sets, or "" if it sets none. Accepts short names."""
     variable = SHORT_NAMES.get(variable, variable)
     name = variable.removeprefix(PREFIX)
     return name if name != variable and name in SETTINGS else ""
@@ -63,7 +63,7 @@ def missing_prefixes(
     Such a variable may be the user's own, so the problem is fatal only for the ``critical`` settings. ``given`` has the
     current values of the settings.
     """
-    # Skip misspellings of the settings' short (unprefixed) names, which lookup `cluster` already rejects.
+    # Skip misspelt short names of settings, because the `cluster` lookup already rejects them.
     for variable in sorted(one for one in typed if not (one.startswith(PREFIX) or closest(one, SHORT_NAMES, 0.8))):
         bare = re.sub(r"^(warren|wl)_", "", "_".join(_words(variable)))
         name = bare if bare in SETTINGS else closest(bare, SETTINGS, 0.83)
@@ -73,7 +73,7 @@ def missing_prefixes(
 
 
 def near_own_variables(playbook: str, typed: Iterable[str], variables: Collection[str]) -> Iterator[Problem]:
-    """Report likely misspellings of a playbook's arguments, or of the variables of a role that creates hosts."""
+    """Report likely misspellings of playbook arguments and of the variables of host provisioning roles."""
     candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in typed]
     for defaults in Path(COLLECTION, "roles").glob("*_hosts/defaults/main.yml") if playbook == "hosts-up" else ():
         names = tuple(re.findall(r"^(\w+):", defaults.read_text(encoding="utf-8"), re.MULTILINE))
@@ -96,7 +96,7 @@ def overridden(typed: Mapping[str, object]) -> Iterator[Problem]:
 
 
 def cut_short(options: Iterable[str]) -> Iterator[Problem]:
-    """Report words that Ansible drops from options such as ``-e "hold=1h 30m"``, where a space ends the value."""
+    """Report words that Ansible silently drops from -e options, such as `30m` in ``-e "hold=1h 30m"``."""
     for option in (one for one in options if one[:1] not in "@[{"):
         variable = ""
         for word in filter(None, map(str.strip, split_args(option))):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The type of the dictionary that lookup `cluster` returns. PRIVATE to the collection."""
+"""The type of the dictionary that the `cluster` lookup returns. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class Manager(t.TypedDict):
 
 
 class Locators(t.TypedDict, total=False):
-    """The ways to find a process and its metrics."""
+    """The files, URLs and patterns that are used to locate a process and its metrics."""
 
     pid_file: str
     log_file: str
@@ -70,7 +70,7 @@ class ServiceKind(t.TypedDict):
     services: int
     image: str
     replicas: int
-    own: bool  # whether the entry sets an environment or a command
+    own: bool  # whether the entry defines its own environment or command
 
 
 class FaultTarget(t.TypedDict):
@@ -79,7 +79,7 @@ class FaultTarget(t.TypedDict):
     name: str
     host: str
     dir: str
-    ask: dict[str, object]  # the arguments of module `fault`
+    ask: dict[str, object]  # the arguments for the `fault` module
 
 
 class FaultPlan(t.TypedDict):
@@ -90,12 +90,12 @@ class FaultPlan(t.TypedDict):
     after: float
     seconds: float
     count: int
-    noticed: bool  # whether a worker is silent for long enough to be marked down
+    noticed: bool  # whether the fault lasts long enough for Warren to mark the worker down
     together: bool
     anyway: bool
-    ask: dict[str, object]  # the extra arguments of module `fault` for this kind of fault
-    last: float  # when the last fault ends
-    span: float  # when the creates end
+    ask: dict[str, object]  # extra arguments for the `fault` module, specific to this kind of fault
+    last: float  # seconds from the first create to the end of the last fault
+    span: float  # seconds from the first create to the last
     create_rate: float
     probe_rate: float
     candidates: list[FaultTarget]
@@ -115,7 +115,7 @@ class Scale(t.TypedDict):
 
 
 class NodeSettings(t.TypedDict):
-    """The nodes of the cluster, and the program that they run."""
+    """The settings that describe the cluster's nodes and the Warren program that they run."""
 
     name: str
     sandbox: bool
@@ -141,7 +141,7 @@ class NodeSettings(t.TypedDict):
 
 
 class HostSettings(t.TypedDict):
-    """The inventory's hosts, and how tasks run on them."""
+    """The settings that describe the inventory's hosts and how to run tasks on them."""
 
     local: bool
     logins: list[str]
@@ -191,7 +191,7 @@ class ApiSettings(t.TypedDict):
     managers: list[Manager]
     me: Manager  # the current host's addresses; empty if it is not a manager
     raft_map: str
-    connection: dict[str, object]  # the arguments that every module with an API client takes
+    connection: dict[str, object]  # the connection arguments shared by all modules that call the API
 
 
 class MonitoringSettings(t.TypedDict):
@@ -228,14 +228,14 @@ class DeadlineSettings(t.TypedDict):
 
 
 class HoldSettings(t.TypedDict):
-    """The settings of a hold, during which the load stays on the cluster."""
+    """The settings of the hold phase, which keeps the load on the cluster for a set time."""
 
     replaced: int
     hold_profile_interval: float
 
 
 class LatencySettings(t.TypedDict):
-    """The calls that measure latency."""
+    """The settings of the latency test."""
 
     latency_arrivals: str
     latency_calls: int

@@ -21,7 +21,7 @@ LOWER_CASE = ("id", "statistic", "direction", "each", "marks", "scenarios")  # k
 
 
 def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
-    """Return the rows of all YAML documents in a file. Raises ObjectiveError. Module `judge` validates the rows."""
+    """Return the objectives from all YAML documents in a file. Raises ObjectiveError. `judge` validates them later."""
     if not os.path.isfile(path):
         raise ObjectiveError(
             f"warren_load_objectives_file is {path}, which is not a file: correct the path, or leave it out."
@@ -34,7 +34,7 @@ def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
 
 
 def normalized(given: Row, path: str) -> Row:
-    """Convert a row from user_yaml.parse to plain data, normalise its letter case, and add its file and line.
+    """Convert a parsed objective to plain data, normalise its letter case, and record its source file and line.
 
     Raises YamlError.
     """
@@ -49,9 +49,9 @@ def normalized(given: Row, path: str) -> Row:
 
 
 def unused(changes: list[Row], merged: list[Row], scale: str, scenario: str) -> Iterator[str]:
-    """Yield a warning for each change to an objective that has no effect in this run.
+    """Yield a warning for each of the user's objective ``changes`` that has no effect in this run.
 
-    ``merged`` has all objectives, with the changes applied.
+    ``merged`` holds all objectives, with the changes applied.
     """
     rows = {row["id"]: row for row in merged}
     for change in changes:

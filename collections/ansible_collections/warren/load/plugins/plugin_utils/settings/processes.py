@@ -16,7 +16,7 @@ from .topology import Cluster
 
 
 def samplers(cluster: Cluster) -> list[Sampler]:
-    """Return one sampler per machine, in the form that module `sampler` takes.
+    """Return one sampler configuration per machine, for the `sampler` module.
 
     Hosts on the same machine, such as the sandbox's nodes or aliases of one address, share a sampler.
     """
@@ -66,12 +66,12 @@ def samplers(cluster: Cluster) -> list[Sampler]:
         add(cluster.generator, name, "other", {})
     for host, fleet in cluster.fleets.items():
         add_hollow(host, fleet["name"])
-    machine(cluster.generator)  # the load engine needs a sampler even if no node runs on its machine
+    machine(cluster.generator)  # always sample the load generator's machine, even if no node runs on it
     return list(machines.values())
 
 
 def profilers(samplers: list[Sampler]) -> list[Profiler]:
-    """Return each machine's processes that may serve profiles, in the form that module `profile` takes."""
+    """Return the processes that may serve profiles, grouped by machine, for the `profile` module."""
     found: list[Profiler] = []
     for sampler in samplers:
         processes = [
@@ -113,7 +113,7 @@ def _on_controller(cluster: Cluster, host: str) -> bool:
 
 
 def node_processes(cluster: Cluster, host: str) -> list[Process]:
-    """Return the processes on ``host`` for module `host_info`. In a sandbox, the generator has all of them."""
+    """Return the node processes on ``host``, for the `host_info` module. A sandbox runs them all on the generator."""
     here = cluster.sandbox or bool(cluster.endpoint)
     rows: list[Process] = [
         {"name": row["name"], "kind": "manager", **_manager_match(row["api_address"])}
@@ -151,9 +151,9 @@ def _worker_match(cluster: Cluster) -> Locators:
 
 
 def _listen_pattern(address: str) -> str:
-    """Return a regex for the listen addresses of a program that is reachable at ``address``.
+    """Return a regex that matches the addresses that a program reachable at ``address`` may be listening on.
 
-    Except on loopback, only the port must match, because the host may be reached at an address that is not its own.
+    For a non-loopback address only the port is compared, because the host may be behind address translation.
     """
     host, _colon, port = address.rpartition(":")
     if NEAR.match(address):

@@ -23,14 +23,14 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from .declarations import PREFIX, SETTINGS, SHORT_NAMES
 from .values import EMPTY, Public
 
-# Any two of the latency test's call count, rate and duration determine the third.
+# The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = {f"warren_load_latency_{name}" for name in ("calls", "rate", "seconds")}
 SERIES_ARGUMENTS = (
     *(f"{side}_binary{suffix}" for side in ("base", "new") for suffix in ("", "_sha256")),
     *("runs", "threshold", "playbook"),
 )
 PYTHON = "ansible_python_interpreter"
-# Ansible options that break a run and that a play cannot override: constant name, ansible.cfg name, and reason.
+# Ansible options that break a run and that a play cannot override, as (constant name, ansible.cfg key, reason).
 UNFIT = (
     ("DEFAULT_PRIVATE_ROLE_VARS", "private_role_vars", "the roles of a load test share variables"),
     ("TASK_TIMEOUT", "task_timeout", "a task timeout could interrupt a phase or the cleanup"),
@@ -39,12 +39,12 @@ UNFIT = (
 
 @functools.cache
 def known() -> frozenset[str]:
-    """Return the full names of all settings that role `cluster` documents."""
+    """Return the full names of all known settings, which are those that the `cluster` role documents."""
     return frozenset(PREFIX + name for name in SETTINGS)
 
 
 def typed_variables(loader: DataLoader, variables: Variables) -> dict[str, object]:
-    """Return the variables given with -e. In ab.yml, repeat.yml and their runs, omit those playbooks' arguments."""
+    """Return the variables given with -e. During a series, the arguments of ab.yml and repeat.yml are excluded."""
     own = SERIES_ARGUMENTS if "load_series" in variables else ()
     return {name: value for name, value in load_extra_vars(loader).items() if name not in own}
 
@@ -58,12 +58,12 @@ def public_variables(
 ) -> Public:
     """Return the `warren_load_*` settings among a host's variables.
 
-    A scenario's ``defaults`` have the lowest precedence, then come the variables, and then a step's ``changes``. The
-    keys of ``defaults`` and ``changes`` lack the prefix `warren_load_`.
+    The variables override the scenario's ``defaults``, and a step's ``changes`` override both. The keys of ``defaults``
+    and ``changes`` have no `warren_load_` prefix.
     """
     extra_vars = typed_variables(loader, variables)
     given, unresolved = {}, []
-    # A setting without its prefix counts only with -e. In an inventory, such a name is an unrelated variable.
+    # Accept a setting's short name only from -e. In an inventory, the same name may be an unrelated variable.
     # Skip variables that are not our settings, because they may fail to template here.
     for name in (one for one in variables if one.startswith(PREFIX) or (one in SHORT_NAMES and one in extra_vars)):
         try:
@@ -104,5 +104,5 @@ def host_settings(raw: Variables, template: t.Callable[[object], object]) -> dic
         try:
             found[name.removeprefix(PREFIX)] = template(raw[name])
         except AnsibleError:
-            continue  # the value may need facts that a later play gathers
+            continue  # skip a value that cannot be templated yet: it may need facts from a later play
     return {name: value for name, value in found.items() if value not in EMPTY}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read the user's services file, which is a list of kinds of service or a set of Warren manifests."""
+"""Read the user's services file, which holds either a list of service definitions or Warren manifests."""
 
 from __future__ import annotations
 
@@ -44,11 +44,11 @@ class _KindArguments(t.TypedDict, total=False):
 
 
 class ServicesFileError(Exception):
-    """The services file is invalid. The message is one sentence with the file, the line and the remedy."""
+    """The services file is invalid. The message gives the file, the line and how to fix the problem."""
 
 
 def read(path: str, decrypt: t.Callable[[str], str]) -> str:
-    """Return the text of a services file, using ``decrypt`` if it is a vault. Raises ServicesFileError."""
+    """Return the text of a services file, decrypting it if it is vault-encrypted. Raises ServicesFileError."""
     if not os.path.isfile(path):
         raise ServicesFileError(
             f"{_SETTING} {path} is not a file on the controller: give a file with a list of services, such as - "
@@ -76,7 +76,10 @@ def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool 
 
 
 def unused(text: str, path: str, services: int, typed: t.Collection[str] = ()) -> list[str]:
-    """Return warnings about the parts of a valid file, and the ``typed`` settings, that this run ignores."""
+    """Return warnings about the parts of a valid services file that this run ignores.
+
+    Also warn about command-line settings (``typed``) that the file overrides.
+    """
     entries, warnings = _load(text, path)
     shares = Workload(parse(text, path, IMAGE, 1, whole_names=False)).shares(services)
     if idle := [line for (line, _given), count in zip(entries, shares, strict=True) if not count]:
@@ -107,7 +110,7 @@ def _line_list(lines: Sequence[int]) -> str:
 
 @functools.lru_cache(maxsize=4)  # one task parses the same file several times
 def _load(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[str]]:
-    """Return each entry's line and validated keys, and warnings about ignored parts of manifests."""
+    """Parse a services file into ([(line number, validated entry), ...], warnings about ignored manifest parts)."""
     entries, dropped = [], dict[str, list[int]]()
     try:
         for line, item in _items(user_yaml.parse(text, path, typed=False), path):
@@ -145,7 +148,7 @@ def _items(documents: list[object], path: str) -> Iterator[tuple[int, Entry]]:
 
 
 def _from_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]:
-    """Return the entry for a `warren apply` manifest (None unless it is a service), and its ignored parts."""
+    """Convert a `warren apply` manifest to (entry, ignored parts). The entry is None if it is not a service."""
     if str(manifest["kind"]).lower() != "service":
         return None, [f"kind {_describe(manifest['kind'])}"]
     spec, metadata = (value if isinstance(value := manifest.get(key), dict) else {} for key in ("spec", "metadata"))
@@ -164,7 +167,7 @@ def _from_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]
 
 
 def _validate_entry(entry: Entry, path: str) -> _KindArguments:
-    """Validate an entry, and return it as arguments of Kind. Empty values are omitted."""
+    """Validate an entry and return it as keyword arguments for Kind. Empty values are omitted."""
     given: dict[str, object] = {}
     for key, value in entry.items():
         try:
@@ -207,7 +210,7 @@ def _env(value: object, name: str) -> dict[str, str]:
 
 
 def _env_from_pairs(pairs: list[Entry]) -> Entry:
-    """Convert a list of `{name, value}`, as most of Warren's examples write an environment, to a mapping."""
+    """Convert an environment from a list of `{name, value}` items, the form in most Warren examples, to a mapping."""
     lines: dict[str, int] = {}
     for pair in pairs:
         user_yaml.match_keys(pair, ("name", "value"))

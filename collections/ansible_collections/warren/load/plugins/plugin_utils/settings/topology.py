@@ -19,8 +19,8 @@ from .inventory import FLEETS, NEAR, Surroundings, is_here, machine_of
 from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
-# The preset cluster sizes from Warren's load testing guide, each with the API version that the sandbox defaults to.
-# Only one-manager sizes default to the `containers` API (Warren v1.1 and later), which cannot have more managers.
+# The preset cluster sizes from Warren's load testing guide. Each also sets the sandbox's default API dialect.
+# The `containers` API (Warren v1.1 and later) allows just one manager, so only single-manager sizes default to it.
 SCALES: dict[str, Scale] = {
     "small": {"services": 50, "replicas": 3, "managers": 1, "workers": 2, "dialect": "containers"},
     "medium": {"services": 200, "replicas": 3, "managers": 3, "workers": 5, "dialect": "tasks"},
@@ -82,7 +82,7 @@ class Cluster:
         public.errors += [*self._start_errors(), *self._sandbox_conflicts()]
 
     def worker(self, host: str) -> str:
-        """Return the name of a host's worker, which also names its folder. On a manager's host it ends in `-worker`."""
+        """Return the name of a host's worker and of its folder. The name ends in `-worker` on a manager's host."""
         return f"{host}-worker" if host in self.hosts else host
 
     def fleet(self, host: str) -> Fleet:
@@ -99,7 +99,7 @@ class Cluster:
         return folders.cluster_dir_on(self.public, self.around, self.name, host)
 
     def notes(self) -> list[str]:
-        """Return a sentence for each default that was adapted to the program or the machine."""
+        """Return a note for the user if the default number of managers was reduced to suit the program or machine."""
         if self.public.given("managers") is not None or self.default_managers <= 1:
             return []
         start = f"Using 1 manager instead of {self.default_managers}"
@@ -141,7 +141,7 @@ class Cluster:
         return manager | {name: fleet[name] for name in ("workers", "workers_apart") if name in fleet}
 
     def _limited_to_one_manager(self) -> bool:
-        """Return whether we start Warren v1.1 or later (the `containers` API), where no second manager can join."""
+        """Return whether the cluster that we start is limited to one manager, as Warren v1.1 and later are."""
         if not self.ours:
             return False
         dialect = self.public.get("dialect")
@@ -151,16 +151,16 @@ class Cluster:
         return bool(dialect == "containers")
 
     def _has_too_few_cpus(self) -> bool:
-        """Return whether the sandbox's default number of real managers would starve each other of CPU.
+        """Return whether the machine has too few CPUs for the sandbox's default number of real managers.
 
-        Every manager of a real Warren runs the scheduler's scans, which take most of a CPU from scale medium on.
+        Every real manager runs the scheduler's scans, which take most of a CPU at the `medium` scale and above.
         """
         cpus = self.around.cpus if is_here(self.around, self.generator) else None
         heavy = self.public.get("scale") in HEAVY and not self.public.get("fault_target")
         return bool(self.sandbox and self.binary and heavy and cpus and cpus < self.default_managers)
 
     def _detected_dialect(self) -> str:
-        """Return the dialect that role binary found on the first manager, or "" before that."""
+        """Return the API dialect that the `binary` role detected on the first manager, or "" if it has not run yet."""
         program = self.around.of(self.inventory[0]).get("binary_program") if self.inventory else None
         return str(program.get("dialect", "")) if isinstance(program, t.Mapping) else ""
 
@@ -202,7 +202,7 @@ class Cluster:
         """
         around = self.around
         left_out = list(around.groups.get("warren_load_companions", ()))
-        # Do not use a manager as an extra generator just because the Lima inventory lists it as a fallback.
+        # The Lima inventory lists managers as fallback generators. Do not use them if a dedicated generator exists.
         if self.generator not in self.inventory:
             left_out += self.inventory
         others = [host for host in around.groups.get("generators", [])[1:] if host not in left_out]
@@ -211,7 +211,10 @@ class Cluster:
         return [self.generator, *others]
 
     def _workers_apart(self) -> list[str]:
-        """Return the sandbox's hollow workers if each runs in its own process, so that a fault can hit just one."""
+        """Return the names of the sandbox's hollow workers if each has its own process, or else an empty list.
+
+        Separate processes allow a fault to hit a single worker.
+        """
         wanted = self.sandbox and self.public.get("fault_target") == "worker"
         apart = self.found.get("workers_apart") == "yes" if "workers" in self.found else wanted
         if wanted and not apart:
@@ -222,7 +225,7 @@ class Cluster:
         return [f"worker-{number + 1}" for number in range(self.hollow)] if apart else []
 
     def _fleets(self) -> dict[str, Fleet]:
-        """Return, by host, the process name, first worker number and count of the hollow workers that it runs."""
+        """Return each host's share of the hollow workers: their process name, first worker number and count."""
         hosts = [] if self.apart else self.fleet_hosts or [self.generator]
         return {host: fleet for host in hosts if (fleet := self.fleet(host))["count"]}
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Find settings that are spelt correctly but have no effect.
 
-scenario/selection.py reports the settings that no step of a scenario reads. PRIVATE to the collection.
+Settings that no step of a scenario uses are reported by scenario/selection.py instead. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ CLUSTER = (
 HOSTS = {"provider", "cluster", "state_dir", "confirm", "netns_name", "netns_directory"}
 # hosts-up reads these settings to check that cloud machines suit the planned cluster and load.
 TO_COME = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
-# The settings that each playbook reads, keyed by the playbook's variable settings_playbook.
+# The settings that each playbook reads. The keys are the values of the `settings_playbook` variable.
 USED: dict[str, Collection[str]] = {
     **dict.fromkeys(("run", "ab", "repeat"), ALL - HOST_CREATION - {"orphans"} | {"ssh_public_key"}),
     "cluster-up": CLUSTER | {"image_archive", "fault_target", "memory_profile_rate"},
@@ -62,7 +62,7 @@ FAULT_KINDS = {
     "memory_pressure": ("fault_memory",),
     "slow_disk": ("fault_disk_rate", "fault_disk_iops"),
 }
-INSTEAD = {"manager_hosts": "managers", "worker_hosts": "workers"}  # pairs of settings that users mix up
+INSTEAD = {"manager_hosts": "managers", "worker_hosts": "workers"}  # maps a setting to the one it is mistaken for
 
 Reasons = Iterable[tuple[Collection[str], str]]
 """Pairs of setting names and the reason why those settings have no effect."""
@@ -121,7 +121,10 @@ def by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> R
 
 
 def warnings(typed: Mapping[str, str], reasons: Reasons) -> Iterator[str]:
-    """Yield one warning per reason. ``typed`` maps each -e setting to the variable name that the user typed."""
+    """Yield warnings about settings that have no effect, grouped by reason.
+
+    ``typed`` maps each setting given with -e to the variable name that the user typed.
+    """
     left = dict(typed)
     for names, why in reasons:
         found = sorted(left.pop(name) for name in names if name in left)
@@ -146,7 +149,7 @@ def misplaced(
         having = [host for host, own in hosts.items() if name in own]
         if name in OF_MANAGERS and having and not set(having) & set(managers):
             yield f"{PREFIX}{name} has no effect on {some(having)}: set it for hosts of the group managers."
-        # Do not warn of per-node settings, nor of the Warren binary, of which hosts may need different builds.
+        # Per-node settings may differ between hosts. So may the Warren binary, because hosts may need different builds.
         elif name in OF_NODES or (name == "binary" and reader in having):
             continue
         elif others := [host for host in having if str(hosts[host][name]) != str(hosts[reader].get(name))]:

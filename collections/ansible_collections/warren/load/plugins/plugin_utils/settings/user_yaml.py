@@ -32,7 +32,7 @@ _WORDS |= {"false": False, "no": False, "off": False}
 _NUMBER = re.compile(
     r"[-+]?(?!0\d)(?:(?P<whole>\d+(?:_\d+)*)|(?:\d+(?:_\d+)*\.?\d*|\.\d+)(?:e[-+]?\d+)?)", re.IGNORECASE | re.ASCII
 )
-_CAUSES = {  # common causes of syntax errors, by a regex for the start of the line
+_CAUSES = {  # maps a regex for the start of a line to a hint about that common syntax error
     r"[ -]*\t": "YAML does not allow tabs here: indent with spaces.",
     r"[ -]*([\w.-]+:)?\xa0": "this line has a non-breaking space: replace it with an ordinary one.",
     r"```": "this is a Markdown fence: remove the line.",
@@ -42,11 +42,11 @@ _Value = t.TypeVar("_Value")
 
 
 class YamlError(Exception):
-    """A YAML file is invalid. The message is one sentence with the file, the line and the remedy."""
+    """A YAML file is invalid. The message gives the file, the line and how to fix the problem."""
 
 
 class Vaulted(str):
-    """The plain text of a `!vault` value."""
+    """The decrypted text of a `!vault` value."""
 
 
 class _Located:
@@ -64,7 +64,7 @@ class _List(_Located, list[object]):
 
 
 def read(path: str, decrypt: Callable[[str], str]) -> str:
-    """Return the text of a file, using ``decrypt`` if it is a vault. Raises YamlError."""
+    """Return the text of a file, decrypting it if it is vault-encrypted. Raises YamlError."""
     try:
         content = untrusted.read_file(path, LIMIT, "make it smaller")
         if content.startswith(VAULT.encode()):
@@ -104,17 +104,17 @@ def parse(text: str, name: str, *, typed: bool = True) -> list[object]:
 
 
 def line_of(container: object, key: object = None) -> int:
-    """Return the line number of a mapping or list from parse(), or of its item ``key``."""
+    """Return the line on which a parsed mapping or list starts. If ``key`` is given, return that item's line."""
     return container.lines.get(key, container.line) if isinstance(container, _Located) else 1
 
 
 def keyword(value: _Value, known: Iterable[str]) -> str | _Value:
-    """Return the known word that equals ``value`` ignoring case, or else ``value``."""
+    """Return the word in ``known`` that matches ``value`` case-insensitively, or ``value`` if there is none."""
     return next((word for word in known if word.lower() == str(value).lower()), value)
 
 
 def match_keys(mapping: t.Any, known: Iterable[str]) -> None:
-    """Rename the keys of a mapping from parse() to the letter case in ``known``. Raises YamlError on duplicates."""
+    """Respell the keys of a parsed mapping to match the letter case in ``known``. Raises YamlError on duplicates."""
     for key in list(mapping):
         if (word := keyword(key, known)) != key:
             if word in mapping:
@@ -142,8 +142,8 @@ class _Builder:
     def __init__(self, content: bytes, name: str, typed: bool) -> None:
         self._next = getattr(yaml, "CSafeLoader", yaml.SafeLoader)(content).get_event
         self._name, self._typed = name, typed
-        self._size = 0  # characters so far, with aliases expanded
-        self._anchors: dict[str, tuple[object, int]] = {}  # finished values and their sizes
+        self._size = 0  # the number of characters parsed so far, with aliases expanded
+        self._anchors: dict[str, tuple[object, int]] = {}  # (value, expanded size) by YAML anchor name
 
     def documents(self) -> list[object]:
         found = []
@@ -232,7 +232,7 @@ class _Builder:
                 inherited += mappings
             else:
                 found[key], found.lines[key] = value, line
-        for other in inherited:  # in a `<<` merge, the mapping's own keys win, then those of earlier mappings
+        for other in inherited:  # in a `<<` merge, explicit keys override merged ones, and the first merge wins
             for key in other:
                 if key not in found:
                     found[key], found.lines[key] = other[key], other.lines[key]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The values of the settings, parsed as they are declared. PRIVATE to the collection."""
+"""Parse the values of the settings according to their declarations. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -14,24 +14,25 @@ from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName,
 
 EMPTY = (None, "", "None")
 SHOWN = 100  # maximum characters of a value in a message
-# A setting with no value and no default is False, [] or "", according to its type; for other types it is None.
+# Factories for the empty value of an unset setting without a default, by type. Other types get None.
 UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}
 
 _Default = t.TypeVar("_Default")
 
 
 class Public:
-    """The settings among a set of variables. An invalid value adds a message to `errors` and counts as unset.
+    """Typed access to the public `warren_load_*` settings in a set of variables.
 
-    Methods take names without the prefix. If ``known`` is given, any other name with the prefix is an error. ``said``
-    lists the variables that were given with -e.
+    Methods take setting names without the prefix. An invalid value is recorded in `errors` and treated as unset. If
+    ``known`` is given, a prefixed variable that it does not list is also an error. ``said`` lists the variables that
+    were given with -e.
     """
 
     def __init__(
         self, values: t.Mapping[str, object], known: t.Collection[str] = (), said: t.Collection[str] = ()
     ) -> None:
         self._values = {name: value for name, value in values.items() if value not in EMPTY}
-        # Unrelated group variables may be called `services` or `profile`, so short names count only with -e.
+        # Accept short names only from -e, because unrelated group variables may be called `services` or `profile`.
         for short, name in SHORT_NAMES.items():
             if short in said and short in self._values and not (name in said and name in self._values):
                 self._values[name] = self._values[short]
@@ -79,7 +80,7 @@ class Public:
         return setting.parse(default) if setting.kind == "List" else default
 
     def refuse(self, name: str, value: object, remedy: str) -> None:
-        """Add an error that quotes the setting's value and gives the remedy."""
+        """Record an error that quotes the setting's invalid value and says how to fix it."""
         self.errors.append(f"{PREFIX}{name} is {shown(value)!r}: {remedy}.")
 
 
@@ -95,7 +96,7 @@ def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
 
 
 def _misspelt(values: t.Iterable[str], known: t.Collection[str], said: t.Iterable[str]) -> t.Iterator[str]:
-    """Yield an error for each unknown variable with our prefix, and for each near miss of a short name."""
+    """Yield an error for each unknown `warren_load_*` variable, and for each misspelt short name of a setting."""
     for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known):
         # Compare the names without `warren_load_`, because the shared prefix would make all names look similar.
         near = closest(name.removeprefix(PREFIX).lower(), SETTINGS, 0.7)

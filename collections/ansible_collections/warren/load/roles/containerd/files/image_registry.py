@@ -42,7 +42,7 @@ FILES = 100_000  # maximum number of files in an archive
 DEPTH = 4  # maximum nesting depth of image indexes
 NAME = "org.opencontainers.image.ref.name"
 FULL_NAME = "io.containerd.image.name"
-# The magic bytes of compressed layers, and their media type suffixes. Clients decompress according to the media type.
+# Maps a compressed layer's magic bytes to its media type suffix, from which clients choose the decompressor.
 PACKED = ((b"\x1f\x8b", "+gzip"), (b"\x28\xb5\x2f\xfd", "+zstd"))
 
 
@@ -277,7 +277,7 @@ def _blob(member: tarfile.TarInfo, media_type: str = "") -> Blob:
 
 
 def _resolve_member(members: dict[str, tarfile.TarInfo], name: str) -> tarfile.TarInfo:
-    """Return the tar member ``name``, following links. Docker stores a layer shared by two images as a link."""
+    """Return the tar member ``name``, following links, which Docker uses for layers that images share."""
     member = members[_member_path(name)]
     if member.issym():
         return members[_member_path(posixpath.join(posixpath.dirname(name), member.linkname))]

@@ -98,13 +98,13 @@ def add_token_flags(parser: argparse.ArgumentParser) -> None:
 
 
 def add_cli_flags(parser: argparse.ArgumentParser) -> None:
-    """Add the flags of `init`."""
+    """Add the flags of `init`, the command that requests the CLI's certificate."""
     add_manager_flag(parser)
     tokens.add_flags(parser, "join token (required)")
 
 
 def add_stub_flags(parser: argparse.ArgumentParser) -> None:
-    """Add the flags of `cluster join`."""
+    """Add the flags of `cluster join`, which is only a stub."""
     parser.add_argument("--token", default="", help="join token")
 
 

@@ -153,7 +153,7 @@ class ContainerWorker(HollowWorker):
         """Detect containers that have exited on their own, mark them complete and delete them."""
         if "unnoticed-death" in self.behaviour.defects:
             return
-        # List the running containers first: a container that starts during the query is missing from the reply.
+        # Note the running containers before querying containerd, whose reply omits any that start in the meantime.
         running = [container_id for container_id, held in self.held.items() if held.state == RUNNING]
         try:
             states = await self._containerd.states()

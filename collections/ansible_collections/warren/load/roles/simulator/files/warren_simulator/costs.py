@@ -20,20 +20,21 @@ if t.TYPE_CHECKING:
 COST_MODELS = ("ideal", "measured")
 BATCH = 64  # maximum entries that hashicorp/raft appends in one round
 # In real Warren, the control loops' table scans slow down commits, because both compete for the same cores.
-# CONTENTION is the extra slowdown factor of commits when the machine spends all its time scanning tables.
-# Commits slow down with the square of the share of time spent scanning, so medium clusters are barely affected.
+# When table scans use all of the machine's time, commits take (1 + CONTENTION) times as long.
+# The slowdown grows with the square of the scan load, so it barely affects medium-sized clusters.
 CONTENTION = 5.0
 LOAD_MEMORY = 5.0  # time constant of the scan load's moving average, in seconds
 
 
 @dataclasses.dataclass(frozen=True)
 class Rates:
-    """Costs in milliseconds, fitted to measurements of real Warren.
+    """The cost of each operation in milliseconds, fitted to measurements of real Warren.
 
-    A batch of commits shares one ``round`` (network and log fsync), and each commit adds one ``apply`` (FSM fsync).
-    ``record`` is the time to JSON-decode one record in a table scan.
+    ``round`` is the cost of one batch of commits (network and log fsync). ``apply`` is the additional cost of each
+    commit (FSM fsync). ``record`` is the cost of JSON-decoding one record in a table scan.
 
-    Measured: with 3 managers, 2.4 ms for a single commit and 1000 commits/s under concurrency; with 1 manager, 1.2 ms.
+    With 3 managers, a single commit was measured at 2.4 ms, and concurrent commits at 1000 per second. With 1 manager,
+    a single commit took 1.2 ms.
     """
 
     round: float
@@ -46,7 +47,7 @@ ONE_MANAGER = Rates(round=0.6, apply=0.6)
 
 
 class IdealCosts:
-    """A cost model with free commits and scans, which batches a heartbeat or scheduler tick into one commit."""
+    """A cost model in which commits and scans take no time. Each heartbeat or scheduler tick is a single commit."""
 
     batches = True
 

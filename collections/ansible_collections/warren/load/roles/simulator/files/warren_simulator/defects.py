@@ -96,11 +96,14 @@ class Defects:
         return self.switches[name]
 
     def timer(self, name: str, default: float) -> float:
-        """Return the seconds that the defect ``name`` sets for a timer, or ``default`` if the defect is off."""
+        """Return a timer's period in seconds: the parameter of the defect ``name`` if enabled, or else ``default``."""
         return self.switches.get(name, default)
 
     def hits(self, name: str, count: int) -> bool:
-        """Return whether the every-Nth defect ``name`` is on and triggers on occurrence ``count`` (1-based)."""
+        """Return whether the defect ``name`` triggers on event number ``count`` (1-based).
+
+        An enabled defect triggers on every Nth event, where N is its parameter.
+        """
         return name in self.switches and count % max(1, int(self.switches[name])) == 0
 
 

@@ -58,7 +58,7 @@ STOPPED_KEPT = 2.0
 SHORTEST_DEADLINE = 1.0  # minimum call timeout in real seconds, because the network is not sped up like the timers
 CHUNK = 800  # maximum container statuses per heartbeat in `changes` mode
 LATE_SHARE = 0.1  # a timer counts as late if it is delayed by more than this fraction of its interval
-QUIET_FOR = 60.0  # real seconds until heartbeats report container states again, if nobody turns quiet mode off
+QUIET_FOR = 60.0  # real seconds after which quiet mode (heartbeats without container states) expires
 STATS_INTERVAL = 1.0  # real seconds between writes of the stats file
 REGISTER_PAUSE = 0.5
 REGISTERING_AT_ONCE = 16
@@ -100,8 +100,8 @@ class Beat(t.NamedTuple):
 class Held:
     """A worker's local state for one container.
 
-    ``stopped``: the container was shut down at the manager's request. ``stopping``: a real container is still shutting
-    down. ``reported``: the manager has acknowledged the current state.
+    ``stopped`` means that the container was shut down at the manager's request. ``stopping`` means that a real
+    container is still shutting down. ``reported`` means that the manager has acknowledged the current state.
     """
 
     state: str
@@ -125,7 +125,7 @@ class HollowWorker:
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
         self._leaks_shutdowns = "leaked-shutdown" in behaviour.defects
-        self._due: list[tuple[float, str]] = []  # heap of (time, container id): when to start it, or to forget it
+        self._due: list[tuple[float, str]] = []  # heap of (due time, container id) for delayed starts and removals
         self._last_reply: bytes | None = None
         self._empty_beat = Beat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
         self._full_beat: Beat | None = None  # cached, because encoding thousands of states costs more than sending them
@@ -163,7 +163,10 @@ class HollowWorker:
                 heapq.heappush(self._due, (now + STOPPED_KEPT, container_id))
 
     def advance(self, now: float) -> None:
-        """Start or fail the pending containers that are due. With the ``leaked-shutdown`` bug, forget stopped ones."""
+        """Advance to time ``now``: each pending container whose start delay has elapsed starts or fails.
+
+        If the ``leaked-shutdown`` defect is enabled, also forget the stopped containers that are due for removal.
+        """
         while self._due and self._due[0][0] <= now:
             container_id = heapq.heappop(self._due)[1]
             held = self.held.get(container_id)
@@ -193,7 +196,7 @@ class HollowWorker:
         if before := self.held.pop(container_id, None):
             self.states[before.state] -= 1
         self._full_beat = None
-        # The manager may have silently dropped the last status, so make the next poll recheck every record.
+        # Make the next poll recheck every record, in case the manager silently dropped this container's final status.
         self._last_reply = None
 
     async def check(self) -> None:
@@ -245,8 +248,8 @@ class HollowWorker:
 class Counts:
     """Counters for one kind of call: heartbeats or polls.
 
-    ``failed`` counts the ``sent`` calls that failed, and ``missed`` the failed calls that timed out. ``late`` counts
-    the timers that fired late.
+    ``failed`` is the number of failed calls, including timeouts. ``missed`` is the number of timeouts alone. ``late``
+    is the number of times that the call's timer fired late.
     """
 
     sent: int = 0
@@ -460,7 +463,7 @@ class Fleet:
             pause = due - time.monotonic()
             if pause > 0:
                 await asyncio.sleep(pause)
-                # Only oversleeping counts as late: a tick delayed by a slow call is the manager's fault.
+                # A tick is late only if our own timer overran. Delays from slow calls are the manager's fault.
                 if time.monotonic() - due > LATE_SHARE * interval:
                     counts.late += 1
             await tick(worker)

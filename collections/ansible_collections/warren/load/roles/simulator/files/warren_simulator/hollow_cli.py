@@ -188,7 +188,7 @@ async def _request_certificate(address: str, resolved: Resolved, node_id: str, t
 
 
 def _worker_security(arguments: argparse.Namespace) -> Security:
-    """Return the worker's TLS settings. If the manager uses TLS and no certificate is saved, request one by token."""
+    """Return the worker's TLS settings. If a certificate is needed and none is saved, request one from the manager."""
     # Like a real worker's first connection, this connection does not verify the server's certificate.
     resolved = resolve(arguments.manager, Security())
     if not resolved.tls:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The memory, threads and open files that seeded defects leak."""
+"""Simulated leaks of memory, threads and open files."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ if t.TYPE_CHECKING:
 
 
 class Leaks:
-    """Leaks resources as ``defects`` specifies: every second, or for each call."""
+    """Leaks the resources that the enabled ``defects`` specify, either once per second or once per API call."""
 
     def __init__(self, defects: Defects) -> None:
         self._amounts = defects.switches
@@ -32,7 +32,7 @@ class Leaks:
         self._leak(self._amount("leak") * 2**20, self._amount("leak-threads"), self._amount("leak-files"))
 
     def deleted_service(self) -> None:
-        """Leak the memory, threads and files for one deleted service."""
+        """Leak the configured amount of memory, threads and files after a service is deleted."""
         self._leak(self._amount("kept-memory") * 2**10, self._amount("kept-threads"), self._amount("kept-files"))
 
     def listed_services(self) -> None:

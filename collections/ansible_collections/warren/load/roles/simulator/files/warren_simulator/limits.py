@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Seeded capacity limits: defects that take effect only above a given cluster size or request rate."""
+"""Simulated capacity limits: defects that take effect only above a given cluster size or request rate."""
 
 from __future__ import annotations
 
@@ -18,12 +18,12 @@ if t.TYPE_CHECKING:
     from .store import Store
 
 SLOW_LIST = 0.3  # seconds by which the simulated bug `list-limit` delays ListServices
-SLOW_TICKS = 6  # with the simulated bug `scheduler-limit`, the scheduler runs only one in this many ticks
+SLOW_TICKS = 6  # the simulated bug `scheduler-limit` lets the scheduler run only on every Nth tick
 BALLAST = 100 << 20  # bytes that the simulated bug `memory-limit` allocates
 
 
 class Limits:
-    """Applies the seeded capacity limits. The API handlers and the scheduler call these hooks before doing work."""
+    """Applies the simulated capacity limits. The API handlers and the scheduler call these hooks before doing work."""
 
     def __init__(self, defects: Defects, store: Store, clock: Clock) -> None:
         self._defects = defects

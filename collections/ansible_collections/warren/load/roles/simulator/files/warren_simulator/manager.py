@@ -101,7 +101,7 @@ class Manager:
     # -- background tasks
 
     async def announce_itself(self) -> None:
-        """Once this manager leads, commit its id and address so that managers that join later know about it."""
+        """Wait to become the leader, then commit this manager's id and address for managers that join later."""
         await self.replica.leading.wait()
         try:
             await self.replica.commit(("server", self.options.node_id, self.options.bind_addr))

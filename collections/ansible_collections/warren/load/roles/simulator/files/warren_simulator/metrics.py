@@ -73,7 +73,7 @@ warren_ingress_update_duration_seconds warren_reconciliation_duration_seconds
 
 
 class Metrics:
-    """All metrics of one manager. As in Warren, a gauge keeps its last value even after its state has disappeared."""
+    """All metrics of one manager. As in Warren, a labelled gauge goes stale when nothing has that label any more."""
 
     def __init__(self, dialect: Dialect) -> None:
         self.noun = "tasks" if dialect is Dialect.TASKS else "containers"
@@ -83,7 +83,7 @@ class Metrics:
             (f"warren_{self.noun}_failed_total", ()): 0,
         }
         self.histograms: dict[tuple[str, Labels], Histogram] = {("warren_scheduling_latency_seconds", ()): Histogram()}
-        self.fed = dialect is not Dialect.TASKS  # older Warren versions have fewer metrics, and leave some unset
+        self.fed = dialect is not Dialect.TASKS  # whether the metrics added in Warren v1.1 are updated
         if self.fed:
             self.counters["warren_reconciliation_cycles_total", ()] = 0
             self.histograms.update({(name, ()): Histogram() for name in _HISTOGRAMS_SINCE_V1_1.split()})

@@ -22,8 +22,8 @@ if t.TYPE_CHECKING:
     from .store import Command
 
 ACTIVE = frozenset(("pending", "running"))
-NAP_EVERY = 10  # with the simulated bug `scheduler-nap`, the scheduler sleeps once in this many cycles
-SLICE = 0.05  # seconds of planning after which a tick commits and yields to the API handlers
+NAP_EVERY = 10  # the simulated bug `scheduler-nap` makes the scheduler sleep on every Nth cycle
+SLICE = 0.05  # maximum seconds that a tick plans before it commits and yields to the API handlers
 
 
 def _is_active(container: t.Any) -> bool:
@@ -69,9 +69,9 @@ def plan_replicated(
 ) -> list[Command]:
     """Return commands that bring a service to its replica count. ``node_ids`` and ``containers`` are sorted by id.
 
-    Warren picks the node with the fewest containers of the service, but ignores the ones it has just created, so all of
-    a tick's new containers land on one node. ``spread`` repairs that. ``fewer`` is the number of replicas that a seeded
-    defect withholds. ``turn`` is the index of the node that wins a tie.
+    Warren picks the node with the fewest containers of the service, but does not count those created in the same tick,
+    so all new containers land on one node. If ``spread`` is true, they are spread over the nodes instead. ``fewer`` is
+    the number of replicas to omit, to simulate a bug. ``turn`` is the index of the node that wins a tie.
     """
     missing = service.replicas - fewer - sum(map(_is_active, containers))
     if missing < 0:
@@ -160,7 +160,7 @@ class Scheduler:
                 await self._commit([("steer", running[self._passes % len(running)].id, "shutdown", "", "")])
 
     def _is_younger(self, service: t.Any, defect: str) -> bool:
-        """Return whether ``defect`` is enabled and the service is younger than the defect's value in seconds."""
+        """Return whether ``defect`` is enabled and the service's age in seconds is below the defect's parameter."""
         defects = self._manager.defects
         return defect in defects and _age(service) < defects.number(defect)
 

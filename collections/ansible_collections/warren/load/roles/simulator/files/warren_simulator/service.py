@@ -125,8 +125,8 @@ class Service:
     async def heartbeat(self, request: t.Any) -> bytes:
         """Record a worker's heartbeat and container states.
 
-        Like Warren, the `measured` cost model pays for one commit for the node and one per container, changed or not.
-        The `ideal` model commits only the changes, in batches.
+        Like Warren, the `measured` cost model spends one commit on the node and one on each container, even if
+        nothing has changed. The `ideal` model commits only the changes, in batches.
         """
         manager = self.manager
         self._get_or_refuse(self.store.nodes, request.node_id, "node")

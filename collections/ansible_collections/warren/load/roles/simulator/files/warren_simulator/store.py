@@ -53,7 +53,7 @@ def varint(number: int) -> bytes:
 
 
 def field_one(encoded: bytes) -> bytes:
-    """Wrap ``encoded`` as field 1 of a message: a single-record response, or one element of a list response."""
+    """Wrap ``encoded`` as protobuf field 1, which is where every response holds its records."""
     return b"\x0a" + varint(len(encoded)) + encoded
 
 

@@ -30,19 +30,19 @@ FOLLOWER, CANDIDATE, LEADER = "follower", "candidate", "leader"
 # The Raft timeouts below are in seconds, and are longer than Warren's 0.5 to 1 s.
 # Shorter timeouts would expire needlessly when the simulator shares two cores with the load generator.
 HEARTBEAT = 0.1
-ELECTION = (1.0, 1.6)  # range of the election timeout, after which a follower without a leader campaigns
-ANOTHER_TRY = (0.1, 0.4)  # range of the delay before a candidate without a majority retries
-LOYALTY = ELECTION[0] - 2 * HEARTBEAT  # a member refuses to vote for this long after hearing from a leader
+ELECTION = (1.0, 1.6)  # (min, max) seconds without a leader before a follower starts an election
+ANOTHER_TRY = (0.1, 0.4)  # (min, max) seconds before a candidate without a majority retries
+LOYALTY = ELECTION[0] - 2 * HEARTBEAT  # seconds after a leader's message during which votes are refused
 LEASE = 1.5  # a leader steps down if it has not heard from a majority for this long
 
 AT_ONCE = 1 << 20  # maximum bytes of entries per message; a larger entry is sent alone
-LONGEST_LOG = 4000  # beyond this many entries the older half is compacted, and lagging members get a snapshot
-LARGEST_LOG = 32 << 20  # the log is also compacted beyond this many bytes of data
+LONGEST_LOG = 4000  # maximum log entries before the older half is compacted; lagging members then get a snapshot
+LARGEST_LOG = 32 << 20  # maximum bytes of data in the log before it is compacted
 
 
 @dataclasses.dataclass
 class _Peer:
-    """The leader's replication state for one follower. ``awaited`` is the number of the in-flight message, or 0."""
+    """The leader's replication state for a follower. ``awaited`` is the in-flight message's sequence number, or 0."""
 
     next: int
     heard: float
@@ -154,7 +154,7 @@ class Core:
         )
 
     def change(self, now: float, members: Iterable[str]) -> int:
-        """Add or remove one member and return the log entry's index. The change applies before it is committed."""
+        """Add or remove one member, and return the log entry's index. The change takes effect before it commits."""
         members = frozenset(members)
         assert self.may_change()
         assert len(members ^ self.members) == 1
@@ -187,7 +187,7 @@ class Core:
         self.wake_at = now + self._random.uniform(*ELECTION)
 
     def _campaign(self, now: float, *, pre_vote: bool) -> None:
-        """Become a candidate. A pre-vote comes first, so that a candidate that cannot win deposes no leader."""
+        """Start an election. A pre-vote comes first, so that a candidate that cannot win does not disrupt a leader."""
         self.role, self.leader, self._pre_vote = CANDIDATE, "", pre_vote
         self._votes = set()
         self.wake_at = now + self._random.uniform(*ANOTHER_TRY)
@@ -323,7 +323,10 @@ class Core:
         return True, message.last
 
     def _restore_members(self) -> None:
-        """Restore the membership after a truncation, from the last membership entry or else the applied state."""
+        """Recompute the membership after the log is truncated.
+
+        Use the last unapplied membership entry if there is one, and the applied membership otherwise.
+        """
         for index in range(self.log.last, self.applied, -1):
             if self.log[index].kind == "members":
                 self.members = frozenset(json.loads(self.log[index].data))

@@ -16,7 +16,7 @@ FORM = re.compile(r"[0-9a-f]{64}")
 
 
 class KeyFileError(Exception):
-    """The Raft key file is unusable. The message gives the reason and the remedy."""
+    """The Raft key file is unusable. The message says why, and how to fix it."""
 
 
 def make_key(path: Path) -> None:

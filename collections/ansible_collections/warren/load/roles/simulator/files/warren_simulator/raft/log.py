@@ -58,7 +58,7 @@ class Log:
         self.size += len(entry.data)
 
     def after(self, index: int, most: int) -> tuple[Entry, ...]:
-        """Return the entries after ``index`` that fit in ``most`` bytes. The first is included even if it is larger."""
+        """Return the entries after ``index``, up to ``most`` bytes in total. The first entry ignores this limit."""
         first = end = index - self.start
         size = 0
         while end < len(self._entries) and (end == first or size + len(self._entries[end].data) <= most):

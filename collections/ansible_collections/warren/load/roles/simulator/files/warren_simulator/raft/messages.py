@@ -25,7 +25,7 @@ class Vote(t.NamedTuple):
 
 
 class Voted(t.NamedTuple):
-    """The reply to a Vote."""
+    """The reply to a vote request."""
 
     term: int
     pre_vote: bool
@@ -55,10 +55,10 @@ class Snapshot(t.NamedTuple):
 
 
 class Appended(t.NamedTuple):
-    """The reply to an Append or a Snapshot.
+    """The reply to an Append or a Snapshot message.
 
-    If ``good``, the logs match up to index ``last``. Otherwise ``last`` is the index from which the leader should
-    retry.
+    If ``good`` is true, the follower's log matches the leader's up to index ``last``. Otherwise the leader should retry
+    from index ``last``.
     """
 
     term: int

@@ -4,8 +4,8 @@
 
 """Authenticated connections between managers.
 
-The caller sends a fixed protocol header and a nonce. The listener replies with its own nonce, its "life" (a random id
-of its process) and an HMAC over these values. The caller then authenticates itself with an HMAC too. These three
+The caller sends a fixed protocol header and a nonce. The listener replies with its own nonce, a random id that
+identifies its process, and an HMAC over these values. The caller then authenticates with an HMAC too. These three
 messages have fixed sizes, and nothing else is read until they are verified. Every later frame carries an HMAC over its
 content and sequence number, with a per-connection key. Frames therefore cannot be forged or replayed, but they are not
 encrypted.
@@ -151,7 +151,7 @@ class _Listener(_Connection):
 
 
 class _Caller(_Connection):
-    """The dialling end of a connection. ``life`` resolves to the listener's random id after the handshake."""
+    """The outgoing end of a connection. ``life`` is a future for the random id of the listening process."""
 
     def __init__(self, network: Network, address: str) -> None:
         super().__init__(network)
@@ -216,7 +216,10 @@ class Network:
             connection.abort()
 
     def greet(self, connection: _Listener) -> None:
-        """Track a new unauthenticated connection and start its handshake timeout. Evict the oldest if at the limit."""
+        """Track a new unauthenticated connection and start its handshake timer.
+
+        If there are too many unauthenticated connections, close the oldest.
+        """
         if len(self._unauthenticated) >= STRANGERS:
             oldest = next(iter(self._unauthenticated))
             self.forget(oldest)
@@ -236,7 +239,7 @@ class Network:
             timer.cancel()
 
     async def find(self, address: str) -> str:
-        """Connect to the manager at ``address`` and return its name. Raises OSError if that or the handshake fails."""
+        """Connect to the manager at ``address`` and return its member name. Raises OSError on failure."""
         host, port = split_address(address)
         async with asyncio_compat.timeout(HANDSHAKE_TIMEOUT):
             _transport, link = await asyncio.get_running_loop().create_connection(
