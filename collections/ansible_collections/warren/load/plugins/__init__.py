@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Lets a plain Python import files under their former names, as Ansible's own loader does by meta/runtime.yml."""
+"""Redirect imports of moved modules outside Ansible, using the same meta/runtime.yml entries as Ansible's loader."""
 
 from __future__ import annotations
 
@@ -13,7 +13,7 @@ from pathlib import Path
 
 
 class _Redirects:
-    """The last finder that Python asks, so it sees only imports that would fail."""
+    """An import finder that redirects former module names. It runs last, so it sees only imports that would fail."""
 
     def find_spec(self, name: str, *_context: object) -> importlib.machinery.ModuleSpec | None:
         if not name.startswith(f"{__name__}."):
@@ -25,7 +25,7 @@ class _Redirects:
         return importlib.machinery.ModuleSpec(name, self, loader_state=target["redirect"]) if target else None  # type: ignore[arg-type]
 
     def create_module(self, _spec: importlib.machinery.ModuleSpec) -> None:
-        """Python makes a placeholder."""
+        """Return None, so that Python creates a default module, which exec_module() then replaces."""
 
     def exec_module(self, placeholder: types.ModuleType) -> None:
         sys.modules[placeholder.__name__] = importlib.import_module(placeholder.__spec__.loader_state)  # type: ignore[union-attr]

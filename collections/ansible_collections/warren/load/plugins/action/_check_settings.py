@@ -41,7 +41,7 @@ class ActionModule(_fail.ActionModule):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         problems = [Problem(error, True) for error in options["errors"]]
-        # Check on the first host only, because a user's play may import role `cluster` on every host.
+        # Run the check on the first host only, because a user's play may import the `cluster` role on every host.
         if magic(task_vars)["inventory_hostname"] == magic(task_vars)["ansible_play_batch"][0]:
             problems += _Check(options["playbook"], task_vars, self._templar, self._loader).problems(not problems)
         texts = list(dict.fromkeys(one.text for one in problems))
@@ -66,9 +66,10 @@ class _Check:
         self.hosts = {host: host_settings(*found) for host, found in self.raw.items()}
 
     def problems(self, valid: bool) -> list[Problem]:
-        """Return all problems with the settings.
+        """Return all errors and warnings about the settings.
 
-        Unused settings are reported only if there are no errors. ``valid`` is false if the caller found an error.
+        Unused settings are reported only if there are no errors. Pass ``valid=False`` if the caller has already found
+        one.
         """
         found = [*self._mistyped(), *self._invalid_host_settings(), *self._conflicting_totals()]
         if self.playbook in READ_ONLY:
@@ -114,7 +115,7 @@ class _Check:
                 )
 
     def _conflicting_totals(self) -> Iterator[Problem]:
-        """Report hosts that disagree on the total number of hollow workers, which determines each host's share."""
+        """Report hosts that disagree on the total number of hollow (simulated) workers to divide among the hosts."""
         if self.playbook not in STARTING or f"{PREFIX}workers" in self.typed:
             return
         total = str(self.hosts[self.reader].get("workers"))
@@ -138,7 +139,7 @@ class _Check:
             holds = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
             churns = [step.given.get("churn", cluster["churn"]) for step in holds]
             reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
-            # Only cluster-up shows the notes about the cluster here, because a load test shows them in its plan.
+            # Show warnings about the cluster only for the cluster-up playbook; a load test prints them in its plan.
             if self.playbook == "cluster-up":
                 yield from cluster["_notes"]
         yield from unused.warnings(typed, reasons)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fail, and record why in junit.xml. Documented in plugins/modules/_fail.py."""
+"""Fail the task, and record the reason in junit.xml. Documented in plugins/modules/_fail.py."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Fail with the given message, or else with that of the rescued task."""
+        """Fail with the given message. In a `rescue` block, the message defaults to that of the task that failed."""
         result: dict[str, t.Any] = {"changed": False, "failed": True, "msg": options["msg"]}
         if options["msg"] is None:
             rescued = task_vars.get("ansible_failed_result") or {}

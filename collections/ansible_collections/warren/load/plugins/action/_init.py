@@ -29,7 +29,7 @@ class ActionModule(ControllerAction):
 
 
 def init(project: Path, *, check: bool = False) -> dict[str, object]:
-    """Copy the starter files that ``project`` lacks, and return the task's result."""
+    """Copy the missing starter files into the ``project`` folder, and return the task's result."""
     names = sorted(path.relative_to(STARTER) for path in STARTER.rglob("*") if path.is_file())
     theirs = _own_inventories(project, names)
     names = [name for name in names if theirs.isdisjoint(name.parents)]
@@ -65,9 +65,9 @@ def init(project: Path, *, check: bool = False) -> dict[str, object]:
 
 
 def _own_inventories(project: Path, names: list[Path]) -> set[Path]:
-    """Return the inventory folders that contain a user's file.
+    """Return the inventory folders that already contain files written by the user.
 
-    init adds nothing to these, because Ansible would read our files together with the user's.
+    No starter files are added to these folders, because Ansible would merge them with the user's inventory.
     """
     return {
         folder
@@ -88,7 +88,7 @@ def _create(path: Path, content: str) -> None:
 
 
 def _configuration(content: str, project: Path) -> str:
-    """Return the text of ansible.cfg, with a collections_path that covers this collection and the current paths."""
+    """Return the ansible.cfg text, with collections_path set to the configured paths plus this collection's path."""
     paths = []
     for path in (project / "collections", *map(Path, C.COLLECTIONS_PATHS), Path(COLLECTION).parents[2]):
         if path.is_relative_to(project / "collections"):
@@ -102,7 +102,7 @@ def _configuration(content: str, project: Path) -> str:
 
 
 def _listing(heading: str, names: list[Path]) -> list[str]:
-    """Format file names under a heading, with one entry per folder. Return no lines if there are no names."""
+    """Format file names as lines under a heading, with one entry per folder. Return [] if there are no names."""
     folders: dict[Path, list[str]] = {}
     for name in names:
         folder = Path(*name.parts[:-1][:2])

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run the module of a phase with live progress. Documented in plugins/modules/_phase.py.
+"""Run a load test phase's module and show its progress live. Documented in plugins/modules/_phase.py.
 
-meta/runtime.yml names this plugin as the action plugin of the phases' modules.
+meta/runtime.yml routes every phase module to this action plugin.
 """
 
 from __future__ import annotations

@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction, playbook_pid
 
 SPEC = documented_spec(__name__)
-# Like the phases' modules, these modules run in the generator's Python, which has gRPC and JMESPath.
+# These modules need gRPC and JMESPath, so they run with the load generator's Python interpreter.
 NEED_LIBRARIES = ("_share", "cleanup", "cluster_info", "fault_target", "judge", "preflight", "resume")
 # These keys of a module's result are meant for Ansible itself, and their values cannot be stored as JSON.
 FOR_ANSIBLE = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
@@ -36,7 +36,7 @@ SLEEP = 1.0  # seconds between checks that ansible-playbook is still running
 
 
 class ActionModule(ProgressAction):
-    """Runs one stage of a load test, and lets the stage run modules and use Ansible's other services."""
+    """Runs one stage of a load test, and gives the stage access to Ansible features such as running modules."""
 
     relays_captures = True
 
@@ -115,9 +115,9 @@ class ActionModule(ProgressAction):
         return {**self._task_vars, "ansible_python_interpreter": python}
 
     def _own_keys(self, result: Result) -> Result:
-        """Return a module's result without the keys that are meant for Ansible.
+        """Return a module's result without Ansible's internal keys.
 
-        Warnings, deprecations and facts, such as a discovered interpreter, are saved for the task's own result.
+        The removed warnings, deprecations and facts are saved, and are later added to this task's result.
         """
         for key in ("warnings", "deprecations"):
             if result.get(key):

@@ -123,7 +123,7 @@ class ActionModule(ControllerAction):
                 maker = rounds.Rounds(series.folder.name, cluster, paired.variables, binaries, job)
                 return launch.run_together(maker.jobs(starts, progress.number), on_output, [lock])
 
-            # Remove nodes that a killed run started for itself, because the next run would otherwise reuse them.
+            # Remove the nodes left behind by a killed run, because the next run would otherwise reuse them.
             if {node.get("labels", {}).get("run") for node in running} == {"yes"}:
                 display.say("removing the nodes that a killed run left")
                 base = programs["base"].variables() if programs else {}
@@ -151,7 +151,11 @@ def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, 
 
 
 def _set_method(series: Series, obstacle: str) -> None:
-    """Record how a comparison runs. ``obstacle`` says why it cannot run side by side. Raises ResultsError."""
+    """Record whether an A/B comparison runs its two clusters side by side or one after the other.
+
+    ``obstacle`` is the reason why they cannot run side by side, or "" if they can. Raises ResultsError if an obstacle
+    prevents resuming a side-by-side comparison.
+    """
     if obstacle and series.method == SIDE_BY_SIDE:
         raise ResultsError(
             f"Cannot resume {series.folder.name} side by side, because {obstacle}: change that, or run without -e "
@@ -181,9 +185,9 @@ def _plan(series: Series, load: str) -> str:
 
 @contextlib.contextmanager
 def _locked(series: Series, display: SeriesDisplay) -> Iterator[int]:
-    """Lock the folder of a series of runs, and reload the list of its attempts.
+    """Hold the lock on a run series' folder during the ``with`` block, and reload the series' attempts from disk.
 
-    This waits if an interrupted run of the series is still cleaning up, because that run holds the lock.
+    If an interrupted run is still cleaning up, wait for it to release the lock.
     """
     lock = os.open(series.folder, os.O_RDONLY)
     try:

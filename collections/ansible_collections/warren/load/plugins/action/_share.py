@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Send this load generator's part of the API calls that the first load generator planned.
+"""Send a secondary load generator's share of the API calls, as planned by the primary load generator.
 
 Documented in plugins/modules/_share.py.
 """
@@ -25,9 +25,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 
 class ActionModule(ProgressAction):
     def act(self, task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Wait for the first generator's plan, and send this generator's share of the calls.
+        """Wait for the primary load generator's plan, and send this generator's share of the calls.
 
-        The task succeeds even if this generator fails or is unreachable, because the first generator reports that.
+        The task succeeds even if this generator fails or is unreachable, because the primary generator reports the
+        failure.
         """
         key = self.validate_argument_spec({"step": {"type": "str", "required": True}})[1]["step"]
         run, name = Run(Variables(task_vars, self._templar, self._loader)), task_vars["inventory_hostname"]

@@ -21,14 +21,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import object
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
 
 MEGABYTE = 1 << 20
-FILES = 200  # the most files that a run creates, apart from profiles and the data of real managers
+FILES = 200  # maximum files that a run creates, not counting profiles and the managers' own data
 
 
 def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, str]:
-    """Check that ``needed`` MB can be written at ``path``. Return the free MB, and an error message or "".
+    """Check that ``needed`` MB can be written at ``path``, which need not exist yet.
 
-    ``path`` need not exist yet. ``hold`` is the duration of the run's hold steps in seconds, which account for most of
-    the space.
+    Return (free MB, error message). The message is empty if the check passes. ``hold`` is how many seconds the run
+    sustains its load; the message mentions it because long runs need the most space.
     """
     folder = os.path.abspath(path)
     while not os.path.lexists(folder) and os.path.dirname(folder) != folder:
@@ -75,7 +75,7 @@ class ActionModule(ControllerAction):
         free, wrong = place("warren_load_results_dir", options["results_dir"], needed, hold)
         problems = [wrong, self._objectives(options["objectives_file"])]
         if options["state_dir"]:
-            # In the sandbox, the state folder also holds the managers' data.
+            # On a local sandbox cluster, the state folder also holds the managers' data.
             data = round(options["managers_here"] * disk_needed(options["containers"], options["processes"], hold))
             problems.append(place("warren_load_state_dir", options["state_dir"], needed + data, hold)[1])
         told = "\n".join(problem for problem in problems if problem)
@@ -84,7 +84,7 @@ class ActionModule(ControllerAction):
         return {"changed": False, "needed": needed, "free": free}
 
     def _objectives(self, path: str) -> str:
-        """Return why the objectives file cannot be read, or an empty string. The `judge` module checks its content."""
+        """Return an error message if the objectives file cannot be read, or "". The content is not validated here."""
         try:
             objectives_file.load(path, self._loader.get_text_file_contents)
         except ObjectiveError as error:

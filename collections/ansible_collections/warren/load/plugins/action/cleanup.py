@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `cleanup` with live progress."""
+"""Run the `cleanup` module with live progress."""
 
 from __future__ import annotations
 
@@ -13,5 +13,5 @@ class ActionModule(ProgressAction):
     phase = "cleanup"
     runs_in_check_mode = True
     deadline_moves = True
-    # All cleanups share one work folder, so a cleanup must run even if the previous one was told to stop there.
+    # Ignore any stop request left by an earlier cleanup, because all cleanups share one work folder.
     takes_lease_back = True

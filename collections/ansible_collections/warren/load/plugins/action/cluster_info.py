@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `cluster_info`, and report which of the runs that have reserved the cluster are still active."""
+"""Run the `cluster_info` module, and report whether each run that has reserved the cluster is still active."""
 
 from __future__ import annotations
 

@@ -15,7 +15,7 @@ from ansible.plugins.action import add_host
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 
 SPEC = documented_spec(__name__)
-# The alias copies these variables from its host, plus those of the connection, shell and become plugins.
+# An alias copies these variables from its host, as well as all connection, shell and become variables.
 NAMES = (
     "ansible_connection",
     "ansible_host",

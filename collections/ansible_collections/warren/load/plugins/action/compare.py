@@ -37,10 +37,10 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        """Compare the runs, print the report, and write it."""
+        """Compare the runs, then print the report and save it to disk."""
         home = str(options["results_dir"] or results_home())
         base, new = (find_set(home, str(options[name])) for name in ("base", "new"))
-        # With a threshold, treat even two single runs as two sets, because only that comparison gives pass or fail.
+        # With a threshold, treat two single runs as two sets, because only set comparisons give a pass/fail verdict.
         if len(base) == len(new) == 1 and options["threshold"] in (None, ""):
             return self._two_runs([*base, *new])
         return self._two_sets(base, new, threshold_of(options["threshold"]))

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching impor
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 
-LARGEST = 256 * untrusted.MEGABYTE  # maximum unpacked bytes of an archive, which has the last 8 MB of each log
+LARGEST = 256 * untrusted.MEGABYTE  # maximum unpacked archive size; each log contributes at most its last 8 MB
 FILES = 2000  # maximum files in an archive
 
 

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `fault`. An unreachable host fails the task, and a fault does not outlive its playbook.
+"""Run the `fault` module. An unreachable host is reported as a failed task.
 
-When ansible-playbook is killed, its forked worker process continues the current task's loop. That loop would keep
-renewing the fault, so this plugin first checks that ansible-playbook is still running.
+When ansible-playbook is killed, its forked worker process continues the current task's loop, which would keep renewing
+the injected fault. This plugin therefore first checks that ansible-playbook is still running.
 """
 
 from __future__ import annotations

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Show comparable runs over time. Documented in plugins/modules/history.py."""
+"""Show how the results of comparable runs change over time. Documented in plugins/modules/history.py."""
 
 from __future__ import annotations
 
@@ -27,7 +27,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        """Find the change points in the results folder, write the page and the exports, and print a summary."""
+        """Detect performance changes across past runs, write the history page and its exports, and print a summary."""
         home = run_folder(str(options["results_dir"] or results_home()), "")
         runs = read_runs(home)
         if not runs.records:

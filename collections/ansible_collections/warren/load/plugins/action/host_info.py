@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `host_info`, and estimate the host's clock offset. Documented in plugins/modules/host_info.py."""
+"""Run the `host_info` module, and estimate the host's clock offset. Documented in plugins/modules/host_info.py."""
 
 from __future__ import annotations
 
@@ -13,10 +13,10 @@ from ansible.plugins.action import ActionBase
 
 
 def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str, object]:
-    """Estimate how many seconds the host's clock is ahead of the controller's, with bounds.
+    """Estimate how many seconds the host's clock is ahead of the controller's, with lower and upper bounds.
 
-    ``clock`` has the module's start and end times on the host's clock. ``asked`` and ``answered`` are the controller's
-    times before and after it ran the module.
+    ``asked`` and ``answered`` are read from the controller's clock before and after the module runs. ``clock`` holds
+    the module's start and end times according to the host's clock.
     """
     low, high = clock[1] - answered, clock[0] - asked
     return {

@@ -24,7 +24,7 @@ COMMAND = (
 )
 TRIES = 3
 LONGEST = 200  # maximum characters of an error message
-# Ansible's error contains this text when sudo hangs without a prompt. Ansible calls that a connection failure.
+# This text identifies the connection error that Ansible raises when sudo hangs without showing a prompt.
 NO_PROMPT = "privilege escalation prompt"
 CLOSED = "Shared connection to "  # ssh prints this when it closes a session with a terminal
 
@@ -64,7 +64,7 @@ class ActionModule(ControllerAction):
 
     def _run_command(self) -> dict[str, object]:
         """Run the command that finds the host's folders. Retry if sudo times out, as it may on a slow host."""
-        # Send the command the way modules are sent: sudo may require a terminal, and pipelining provides none.
+        # Use pipelining only if modules use it too, because it provides no terminal and sudo may require one.
         piped = ansible_compat.pipelines(self)
         command, data = ("/bin/sh", COMMAND.encode()) if piped else (COMMAND, None)
         tries = 0

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `preflight`, passing it the identity of this ansible-playbook process as the run's owner.
+"""Run the `preflight` module, with the current ansible-playbook process as the run's owner.
 
 An unreachable host is reported as a failed task.
 """
@@ -18,9 +18,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_ho
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module, and retry if it fails while the cluster is still reserved by a load test that has ended.
+        """Run the module, and retry if it failed because of a stale reservation of the cluster.
 
-        The retry passes the ids of the ended load tests, so that their reservations (claims) no longer block this one.
+        A reservation is stale if its load test has ended. The retry tells the module which reservations to ignore.
         """
         ended: set[str] = set()
         while True:

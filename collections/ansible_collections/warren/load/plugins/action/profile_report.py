@@ -68,7 +68,10 @@ class ActionModule(ControllerAction):
 
 
 def _folders(earlier: str, folder: Path) -> list[Path]:
-    """Return the folders that may hold earlier profiles. ``earlier`` is a profiles folder or a results directory."""
+    """Return the folders that may hold profiles from earlier runs, excluding the current ``folder``.
+
+    ``earlier`` is the path to search: either a single profiles folder or a results directory.
+    """
     if not earlier:
         return []
     base = Path(earlier).expanduser()

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Run module `program`, and upload the program if the host lacks it. Documented in plugins/modules/program.py."""
+"""Run the `program` module, uploading the Warren binary if necessary. Documented in plugins/modules/program.py."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import
 
 class ActionModule(DeliveringAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Upload the program if the host lacks it, and run the module once."""
+        """Upload the Warren binary if the host lacks it, then run the module."""
         try:
             source = None if self._task.args.get("in_place") else self._file_to_upload()
         except programs.ProgramError as error:
@@ -22,9 +22,9 @@ class ActionModule(DeliveringAction):
         return self.deliver(source, "warren_load_binary", self._task.args, task_vars)
 
     def _file_to_upload(self) -> str | None:
-        """Return the controller's path of the program to upload, or None if there is nothing to upload.
+        """Return the local path of the binary to upload, or None if there is nothing to upload.
 
-        Checks with a shell command, because a module would start another Python on the host.
+        The host is inspected with a shell command, which is faster than running a module.
         """
         files, shell = self._task.args["files"], self._connection._shell
         names = " ".join(f"warren-{file['sha256'][:12]}" for file in files.values())
@@ -33,7 +33,7 @@ class ActionModule(DeliveringAction):
         words = str(self._low_level_execute_command(command).get("stdout")).lower().split()
         own = next((programs.NAMES[word] for word in words if word in programs.NAMES), programs.ANY)
         wanted = files.get(own) or files.get(programs.ANY)
-        # If no program fits the host's architecture, let the module report the error.
+        # If no binary matches the host's architecture, let the module report the error.
         if wanted is None:
             return None
         system = next((word for word in words if word in programs.SYSTEMS), programs.ANY)

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find programs on the controller. Documented in plugins/modules/program_source.py."""
+"""Locate or download the binaries to test on the controller. Documented in plugins/modules/program_source.py."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
-        """Find the programs on the controller, or download them."""
+        """Find the binaries on the controller, or download them."""
         try:
             files = find(
                 options["source"],

@@ -25,9 +25,10 @@ SPEC: dict[str, dict[str, object]] = {
 
 class ActionModule(DeliveringAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Make the load engine's Python libraries available on the host, and return the Python that has them.
+        """Install the load engine's Python libraries on the host, and return the interpreter that can import them.
 
-        Nothing is uploaded if the host already has the libraries, which on the controller may be in Ansible's Python.
+        Nothing is uploaded if the host already has the libraries. On the controller, Ansible's own interpreter is used
+        if it has them.
         """
         options = self.validate_argument_spec(SPEC)[1]
         wanted = options["requirements"]

@@ -27,7 +27,7 @@ class ActionModule(ReportAction):
     of_killed = True
 
     def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
-        """Write the run's reports and print its summary. Missed objectives do not fail the task."""
+        """Write the run's reports and print its summary. The task succeeds even if the run failed its objectives."""
         home = str(options["results_dir"] or results_home())
         killed = unfinished.find(Path(home), str(options["run"]))
         if killed:

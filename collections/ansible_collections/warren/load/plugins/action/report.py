@@ -60,11 +60,11 @@ class ActionModule(ControllerAction):
         return self.report(t.cast("ReportOptions", options), task_vars)
 
     def report(self, options: ReportOptions, task_vars: dict[str, object]) -> dict[str, object]:
-        """Fetch the samples, write the results and print the summary. Missed objectives do not fail the task."""
+        """Fetch the samples, write the results and print the summary. Failed objectives do not fail the task."""
         environment = {"program": None, "hosts": [], **options["environment"]}
         options["environment"] = {**environment, "controller": _controller()}
         secrets = known_to(task_vars, self._templar.template)
-        # One side of a round cannot be repeated alone, so its command is not recorded.
+        # Record no command line for a run in a side-by-side comparison, because that run cannot be repeated alone.
         if not (self.of_killed or "load_turns" in task_vars) and (command := self._command()):
             options["run"] = {"command": command, **options["run"]}
         problem = ""
@@ -115,9 +115,7 @@ class ActionModule(ControllerAction):
         return {**result, "failed": True, "msg": problem} if problem else result
 
     def _command(self) -> dict[str, object]:
-        """Return the playbooks, inventory and settings given to ansible-playbook, or {} if another program runs the
-        task.
-        """
+        """Return the playbooks, inventory and settings on the ansible-playbook command line, or {} if there is none."""
         playbooks = context.CLIARGS.get("args")
         if not isinstance(playbooks, (list, tuple)) or not playbooks:
             return {}
@@ -181,7 +179,10 @@ def _write_records(records: Mapping[str, Record], folder: Path, secrets: Secrets
 
 
 def _mask_samples(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]:
-    """Mask the secrets in all samples files. Return the files that were kept, and a note on each deleted one."""
+    """Mask the secrets in all sample files, and delete the files that cannot be masked.
+
+    Return (names of the files kept, one message per deleted file).
+    """
     kept: list[str] = []
     notes: list[str] = []
     for path in sorted(folder.iterdir()) if folder.is_dir() else []:
@@ -207,7 +208,7 @@ def _mask_file(path: Path, secrets: Secrets) -> str:
 
 
 def _controller() -> Controller:
-    """Describe the controller, for the results' ``environment``."""
+    """Return a description of the Ansible controller for the ``environment`` section of the results."""
     return {
         "host": platform.node(),
         "system": platform.platform(),

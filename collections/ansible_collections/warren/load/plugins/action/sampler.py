@@ -23,7 +23,7 @@ class ActionModule(ActionBase):
     _supports_check_mode = True
 
     def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
-        """Run the module and fetch its files. A failure to fetch is only noted in `unavailable`."""
+        """Run the module and fetch its files. Fetch errors go to the result's `unavailable` list and are not fatal."""
         super().run(tmp, task_vars)
         result = dict(self._execute_module(task_vars=task_vars))
         target, archive = self._task.args.get("fetch_to"), result.pop("captures", "")

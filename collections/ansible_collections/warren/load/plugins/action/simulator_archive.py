@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Pack the simulator for the module to write on the host. Documented in plugins/modules/simulator_archive.py."""
+"""Package the Warren simulator and send it to the host. Documented in plugins/modules/simulator_archive.py."""
 
 from __future__ import annotations
 

@@ -112,7 +112,7 @@ PHASE_OF = {
 OF_EVERY_RUN = ("preflight", "plan", "cleanup", "resources", "judge", "report")
 LOAD_ROLE = "warren.load.load"
 _VERDICT_ACTIONS = ("ansible.builtin.fail", "ansible.builtin.assert", "fail", "assert", "_fail")
-_MASKED = "$REDACTED$"  # ansible-core 2.22 substitutes this for vaulted values in a result's strings, keys and numbers
+_MASKED = "$REDACTED$"  # the placeholder that ansible-core 2.22 puts in task results in place of vaulted values
 _MAX_TEXT_LENGTH = 10_000  # maximum characters of a test case's message or details
 
 
@@ -140,7 +140,7 @@ class CallbackModule(CallbackBase):
         self._logged: dict[str, PhaseLog] = {}
         self._default_path_checked = False
 
-    # Ansible calls the hooks below. An exception in a hook would only print a warning, and the report would be lost.
+    # Each hook below catches its own exceptions; otherwise Ansible would only warn, and the report would be lost.
 
     def v2_playbook_on_start(self, playbook: t.Any) -> None:
         self._safely(self._on_playbook_start, playbook)
@@ -218,7 +218,7 @@ class CallbackModule(CallbackBase):
             self._write()
 
     def _masked_result(self, result: t.Any) -> dict[str, t.Any]:
-        """Return the task result with secrets masked. Mask first: truncating or joining lines could hide a secret."""
+        """Return the task result with secrets masked. Call it before shortening text, which could split a secret."""
         return self._masked(result, result.result)
 
     def _masked(self, result: t.Any, data: t.Mapping[str, object]) -> dict[str, t.Any]:
@@ -242,7 +242,7 @@ class CallbackModule(CallbackBase):
         if action == "judge" and "judgements" not in data:
             if not data.get("msg"):
                 return  # the judge module only validated the objectives, so there is nothing to record
-            # Record a failure of the judge module as an error, although the role continues and writes the results.
+            # If the judge module itself failed, record an error, even though the run continues and writes its results.
             self._record_phase(result, phase, "error", _message(self._masked_result(result)))
             return
         self._record_phase(result, phase, "passed")
@@ -309,7 +309,7 @@ class CallbackModule(CallbackBase):
     def _record_stage(self, result: t.Any, failure: str = "") -> bool:
         """Add a test case for each phase that a task of the `load` role has logged.
 
-        Return whether the task's error message, ``failure``, was reported in the test case of a phase.
+        ``failure`` is the task's error message, if any. Return True if one of the test cases now reports that error.
         """
         state, stage = State(), result.task.args.get("stage")
         # Steps can run at the same time, so a newly logged phase may belong to another task.
@@ -337,13 +337,13 @@ class CallbackModule(CallbackBase):
             self._green = data.get("green")
             self._properties["verdict"] = str(data.get("verdict"))
             for judgement in data["judgements"]:
-                if _MASKED not in str(judgement):  # a judgement that Ansible redacted is read from results.json later
+                if _MASKED not in str(judgement):  # skip redacted judgements; they are read from results.json later
                     self._add_case(objective_case(judgement), write=False)
 
     def _record_phase(
         self, result: t.Any, phase: str, state: str, message: str = "", seconds: float | None = None
     ) -> None:
-        """Update the phase's test case. A phase has one case for all its tasks and hosts, and the worst state wins."""
+        """Update the test case of a phase. All tasks and hosts of the phase share it, and the first failure is kept."""
         before, seconds = self._cases.get((PHASES, phase)), self._seconds(result) if seconds is None else seconds
         if before is not None:
             before.seconds = max(before.seconds, seconds)
@@ -356,7 +356,7 @@ class CallbackModule(CallbackBase):
         self._add_case(case)
 
     def _record_run(self, action: str, data: t.Mapping[str, t.Any]) -> None:
-        """Record the run's results folder and names. After the `report` action, also merge in results.json."""
+        """Record the run's results folder, id, scale and scenario. After a `report` task, also read results.json."""
         if data.get("results_path") and _MASKED not in data["results_path"]:
             self._folder = str(data["results_path"])
             self._properties["results"] = self._folder
@@ -398,7 +398,7 @@ class CallbackModule(CallbackBase):
     def _add_case(self, case: Case, *, write: bool = True) -> None:
         for name in ("message", "text", "output"):
             setattr(case, name, self._secrets.out_of(getattr(case, name)))
-        # Only a task's name can contain a secret. The other test cases have fixed names or host names.
+        # Only test cases named after tasks need masking; the others have fixed names or host names.
         if case.classname == TASKS:
             case.name = self._secrets.out_of(case.name)
         self._cases[(case.classname, case.name)] = case
@@ -459,7 +459,10 @@ def _action_and_phase(result: t.Any) -> tuple[str, str | None]:
 
 
 def _run_from_arguments(result: t.Any) -> dict[str, str]:
-    """Return the run's results folder and names from the arguments of `plan` or `report`, which are not masked."""
+    """Return the run's results folder, id, scale and scenario from the arguments of a `plan` or `report` task.
+
+    The arguments are used because Ansible may redact the task's result, but not its arguments.
+    """
     arguments = getattr(result.task, "args", {})
     run = arguments["run"] if isinstance(arguments.get("run"), dict) else {**arguments, "id": arguments.get("run_id")}
     if not (arguments.get("results_dir") and run.get("id")):
@@ -479,6 +482,6 @@ def _message(data: t.Mapping[str, t.Any]) -> str:
 
 
 def _details(data: t.Mapping[str, t.Any]) -> str:
-    """Return a failed result's message, stdout, stderr and log tail. Other keys could hold anything, so skip them."""
+    """Return a failed task's message, stdout, stderr and log tail. Other result keys may be unsafe to show."""
     parts = [f"{key}:\n{data[key]}" for key in ("msg", "stdout", "stderr", "log_tail") if data.get(key)]
     return "\n\n".join(parts)[:_MAX_TEXT_LENGTH]

@@ -87,7 +87,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their own final progress line, so the callback prints no "changed" line for them.
 STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
-# These actions need no "still running" line: they print progress lines, or run beside an action that does.
+# These actions need no "still running" line, because they or a concurrent action already print progress.
 TALKING = (
     *STEPS,
     *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
@@ -97,7 +97,7 @@ SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "pre
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Matches the warning that Ansible prints for every host unless `interpreter_python = auto_silent` is set.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
-SIGNS = (3.0, 10.0, 30.0)  # task ages in seconds at which "still running" is printed; after that, once a minute
+SIGNS = (3.0, 10.0, 30.0)  # seconds into a task at which "still running" is printed; then every minute
 FEW = 3  # maximum hosts to list by name; beyond this, only the count is shown
 # Result keys to hide when a task fails: Ansible's bookkeeping, and data that our tasks pass to each other.
 BESIDE = (
@@ -107,7 +107,7 @@ BESIDE = (
 
 
 def next_sign(age: float) -> float:
-    """Return the age in seconds at which a task that is now ``age`` seconds old is next reported as still running."""
+    """Return how many seconds into a task the next "still running" line is due, given the task's current ``age``."""
     return next((sign for sign in SIGNS if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
 
 
@@ -160,10 +160,10 @@ class CallbackModule(Default):
         atexit.register(signal.setitimer, signal.ITIMER_REAL, 0)
 
     def _filter(self, text: str) -> str:
-        """Remove secrets, terminal control codes other than colours, and the interpreter discovery warning."""
+        """Remove secrets, non-colour terminal control codes, and Ansible's interpreter discovery warning from text."""
         if DISCOVERED.search(text) and not self._display.verbosity:
             return ""
-        # Strip colours first: Ansible colours each line separately, which would hide a multi-line secret.
+        # Strip colour codes before masking, because they would break up a multi-line secret and prevent a match.
         plain = COLOURS.sub("", text)
         clean = self._clean(plain)
         return text if clean == plain else clean
@@ -173,7 +173,7 @@ class CallbackModule(Default):
         return bool(record.msg)
 
     def _on_alarm(self, *_signal: object) -> None:
-        """Handle SIGALRM: print a "still running" line for each task that is due one, and set the next alarm."""
+        """Handle SIGALRM: print any "still running" lines that are due, and schedule the next alarm."""
         now = time.monotonic()
         waiting: dict[str, list[tuple[float, str, Any]]] = {}
         for (host, task_key), (began, task) in sorted(self._running_tasks.items(), key=lambda entry: entry[0]):
@@ -202,12 +202,12 @@ class CallbackModule(Default):
         try:
             self._secrets.learn(self._play, result)
         except AnsibleError:
-            # A variable is undefined, so its secrets are unknown. Text that looks like a secret is still masked.
+            # An undefined variable prevents collecting the secrets. Text that looks like a secret is still masked.
             pass
 
     @staticmethod
     def host_label(result: Any) -> str:
-        """Return the host's name, plus the delegate of a delegated task. Inherited methods use this label too."""
+        """Return the host's name for display. For a delegated task, include the host that it was delegated to."""
         return host_of(result)
 
     @staticmethod
@@ -219,7 +219,7 @@ class CallbackModule(Default):
         return self._secrets.out_of(untrusted.lines(text))
 
     def _dump_results(self, result: Any, *args: Any, **options: Any) -> str:
-        """Mask each string before dumping the result, because YAML output may fold a password across lines."""
+        """Format a task result with secrets masked. Masking comes first, because YAML may wrap a secret over lines."""
         return str(super()._dump_results(untrusted.clean(result, self._clean), *args, **options))
 
     def _print_task_line(self, word: str, host: str, task: Any, color: str | None = None) -> None:
@@ -304,7 +304,7 @@ class CallbackModule(Default):
             return
         self._print_task_line("FAILED", self.host_label(result), result.task, C.COLOR_ERROR)
         message = untrusted.lines(str(result.result.get("msg", "")).strip()).replace("\n", "\n  ")
-        # Print each failure message only once, because a run raises a deferred failure again after its cleanup.
+        # Print each failure message only once, because the same failure is raised again after the run's cleanup.
         self._display.display(f"  {'as above' if message in self._already_shown else message}", color=C.COLOR_ERROR)
         self._already_shown.add(message)
         extra = {

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A connection plugin for hosts created by the netns module: Ansible's local connection, run in their namespaces."""
+"""A connection plugin that runs commands locally, inside the namespaces of a host created by the netns module."""
 
 from __future__ import annotations
 
@@ -85,7 +85,7 @@ class Connection(LocalConnection):
         return t.cast("tuple[int, bytes, bytes]", super().exec_command(f"exec {inside}", in_data, sudoable))
 
     def put_file(self, in_path: str, out_path: str) -> None:
-        """Copy a file from the controller into the host's mount namespace, where the same path may be another file."""
+        """Copy a file from the controller to the host, which has its own mount namespace."""
         self._connect()
         try:
             with open(in_path, "rb") as source:

@@ -282,7 +282,10 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         self._add_host_to_keyed_groups(self.get_option("keyed_groups"), variables, host, strict=strict)
 
     def _passes_filters(self, instance: records.Instance, variables: dict[str, object]) -> bool:
-        """Return whether the `filters` option includes the instance. The first match decides; no match includes it."""
+        """Return whether the instance passes the `filters` option.
+
+        The first matching rule decides. An instance that matches no rule passes.
+        """
         for entry in self.get_option("filters"):
             kinds = [kind for kind in ("include", "exclude") if entry.get(kind) is not None]
             if len(entry) != 1 or len(kinds) != 1:
@@ -308,7 +311,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
             ) from None
 
     def _user_v2_address(self, instance: records.Instance) -> str:
-        """Return the instance's address on the user-v2 network, or "" if it is unknown."""
+        """Return the instance's IP address on Lima's `user-v2` network, or "" if it is unknown."""
         if "user-v2" not in instance["networks"] or not records.reachable(instance):
             return ""
         home = instance["home"]
@@ -324,7 +327,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
         return records.address_of(instance, self._machine_id, self._leases[home])
 
     def _warn_if_broken(self, instance: records.Instance) -> None:
-        """Warn about an excluded instance if it is Broken or its lima.yaml is unreadable."""
+        """Warn that an instance was excluded, if its status is "Broken" or its lima.yaml is unreadable."""
         if instance["status"] == records.NOT_KNOWN or not instance["config"]:
             self.display.warning(
                 f"Lima cannot read {instance['dir']}/lima.yaml: instance {instance['name']} was left out."

@@ -47,7 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources, magic
 
 DEFAULT = "/etc/ansible/hosts"
-# If one of these variables is set, do not report an empty inventory: it is valid, or a later check explains it.
+# An empty inventory is not reported if one of these variables is set, because each provides another source of hosts.
 TARGETS = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox")
 
 
@@ -83,7 +83,7 @@ class LookupModule(LookupBase):
         failed = [file for file in files if file not in parsed]
         if not needs_hosts and failed != files:
             # Ignore a failing inventory plugin, so that the user can still remove cloud hosts.
-            # The cloud provider's role does not need the plugin, because the role queries the cloud itself.
+            # Removing cloud hosts needs no inventory plugin, because the provider's role queries the cloud directly.
             failed = [file for file in failed if not self._configures_plugin(file)]
         if not failed:
             return []
@@ -99,7 +99,7 @@ class LookupModule(LookupBase):
 
 
 def _is_named(source: str) -> bool:
-    """Return whether the user chose this source. Ansible's default and /dev/null (no inventory) do not count."""
+    """Return whether the user explicitly specified this inventory source. Always False for /dev/null."""
     if source == DEFAULT:
         origin = C.config.get_config_value_and_origin("DEFAULT_HOST_LIST")[1]
         return origin != "default" or any(DEFAULT in argument for argument in sys.argv)

@@ -43,7 +43,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import addres
 
 
 def _free_port_base(run: Run) -> int:
-    """Return the first port for a sandbox that is about to start."""
+    """Return the start of a free port range for a new local sandbox cluster."""
     settings = cluster_lookup.derive(*run.variables.context)
     return addresses.free_port_base(settings["port_base"], len(settings["managers"]))
 

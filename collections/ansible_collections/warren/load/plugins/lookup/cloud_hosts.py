@@ -100,7 +100,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 
 
 def owner() -> str:
-    """Return `user.hostname` of the current user, the default owner of new hosts."""
+    """Return the default owner of new cloud hosts, in the form `<user>.<hostname>`."""
     try:
         user = getpass.getuser()
     except (KeyError, OSError):
@@ -110,7 +110,7 @@ def owner() -> str:
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[Facts]:
-        """Return the cloud settings, with the plan, table or error message that the options ask for."""
+        """Return the cloud settings. Depending on the options, add a provisioning plan, a table or an error message."""
         variables = variables or {}
         self.set_options(var_options=variables, direct=kwargs)
         now = dt.datetime.now(dt.UTC)

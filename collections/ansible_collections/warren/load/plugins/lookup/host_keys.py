@@ -59,7 +59,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[str]:
-        """Return the SSH arguments or the path of the known_hosts file, for each term."""
+        """Return one value per term: the SSH arguments for "arguments", or the known_hosts path for "file"."""
         variables = variables or {}
         public = public_variables(self._templar, self._loader, variables)
         sources = inventory_sources(variables)

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The parts of Python 3.11's asyncio that Python 3.10 (Ubuntu 22.04) lacks. PRIVATE to the collection.
 
-Use `timeout` instead of `asyncio.wait_for`: before 3.11, that raises an error that `except TimeoutError` misses.
+Use timeout() instead of `asyncio.wait_for`, whose timeout error is not the built-in TimeoutError before Python 3.11.
 """
 
 from __future__ import annotations

@@ -54,7 +54,7 @@ class BoundedHandler(BaseHTTPRequestHandler):
         super().handle_one_request()
 
     def parse_request(self) -> bool:
-        """Parse the request. A valid request protects its connection from being closed to make room for new ones."""
+        """Parse the request. If it is valid, mark the connection so that it is not evicted at the connection limit."""
         good = super().parse_request()
         if good:
             self.server.asked(self.connection)

@@ -21,8 +21,9 @@ if t.TYPE_CHECKING:
 class Request:
     """An encoded request that identical calls can share. Built by http2.request().
 
-    ``fields`` is the header block without grpc-timeout, and ``message`` includes the gRPC length prefix. ``frames``
-    holds the HEADERS and DATA frames, split at the two places where the stream id goes.
+    ``fields`` is the header block without grpc-timeout. ``message`` is the payload with its gRPC length prefix.
+    ``frames`` holds the HEADERS and DATA frames in three pieces; joining them with the stream id gives the bytes to
+    send.
     """
 
     method: str
@@ -47,7 +48,7 @@ class Call:
         self.left = 0  # bytes of the message that are still to be sent
         self.granted = 0  # stream flow-control credit from the server beyond the initial window, in bytes
         self.refusals = 0  # how many times the server refused the call without processing it
-        self.reply: bytes | bytearray = b""  # bytes received so far; includes the length prefix until complete
+        self.reply: bytes | bytearray = b""  # reply bytes so far; the gRPC length prefix is removed on completion
         self.error: BaseException | None = None
         self.over = False
         self.then: Callable[[], None] | None = None  # an optional callback that runs as soon as the call ends
@@ -81,7 +82,7 @@ class Call:
                 self.then()
 
     def cancel(self) -> None:
-        """Cancel the call. The server is notified at the client's next deadline check."""
+        """Cancel the call. The server is notified later, when the client next checks for expired calls."""
         self.end(asyncio.CancelledError())
 
     def expire(self) -> None:

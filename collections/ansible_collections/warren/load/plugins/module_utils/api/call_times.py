@@ -28,9 +28,9 @@ MOST_TEXTS = 10  # maximum number of distinct error messages per RPC
 class Counts(t.TypedDict):
     """The latencies and error counts of one RPC's calls.
 
-    ``answered`` is a latency histogram. ``failed`` counts the failed calls by error message. ``refused`` counts the
-    failed calls that got a permanent error or kept hanging, unless their phase reports those errors itself. ``wrong``
-    counts the wrong replies by what was wrong with them.
+    ``answered`` is a latency histogram, and ``failed`` counts the failed calls by error message. ``refused`` counts the
+    failures that are blamed on Warren: permanent errors, and calls that hung on every retry. It omits errors that a
+    phase reports separately. ``wrong`` counts the incorrect replies by defect.
     """
 
     answered: dict[str, int]
@@ -49,7 +49,7 @@ class CallTimes:
         self._wrong: dict[str, Counter[str]] = defaultdict(Counter)
 
     def add(self, method: str, seconds: float, error: WarrenError | None = None) -> None:
-        """Record one call. "Not found" and a redirect to the leader count as answers."""
+        """Record one call. "Not found" errors and redirects to the leader count as successful responses."""
         if error is None or isinstance(error, (NotFound, NotLeader)):
             self._answered[method][_bucket(1e3 * seconds)] += 1
         else:
@@ -61,10 +61,11 @@ class CallTimes:
             _count(self._refused[method], str(error), 1)
 
     def add_many(self, method: str, times: Iterable[float], errors: Mapping[str, int], *, judged: bool = True) -> None:
-        """Record calls that were timed elsewhere: the ms of each answered call, and the count of each error.
+        """Record a batch of calls that were timed elsewhere.
 
-        Pass ``judged=True`` if another objective already checks these errors. Otherwise, permanent errors are also
-        counted as calls that Warren refused.
+        ``times`` holds the latency of each successful call in ms, and ``errors`` maps error messages to counts.
+        Permanent errors are also counted as refusals by Warren, unless ``judged`` says that another objective already
+        covers them.
         """
         self._answered[method].update(map(_bucket, times))
         for text, count in errors.items():
@@ -74,7 +75,7 @@ class CallTimes:
                 _count(self._refused[method], text, count)
 
     def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
-        """Count the timeouts and connection errors of a call that never succeeded on retry as calls Warren refused."""
+        """Record the errors of a call that timed out or lost its connection on every retry. They count as refusals."""
         for text, count in errors.items():
             _count(self._refused[method], text, count)
 
@@ -109,7 +110,7 @@ def recording() -> Iterator[CallTimes]:
 
 
 def current() -> CallTimes:
-    """Return the collector of the innermost recording() block. Outside such a block, calls are discarded."""
+    """Return the CallTimes of the innermost recording() block, or a throwaway instance outside any such block."""
     return _current.get() or CallTimes()
 
 
@@ -126,7 +127,7 @@ def timing(method: str) -> Iterator[None]:
 
 
 def milliseconds(bucket: str) -> float:
-    """Return the time that a histogram bucket stands for, rounded to the two digits that it can resolve."""
+    """Convert a histogram bucket to its latency in ms, rounded to two significant digits."""
     return float(f"{math.exp(int(bucket) / BUCKETS):.2g}")
 
 

@@ -46,13 +46,13 @@ WRONG_PURPOSE = 26
 class Security:
     """The TLS settings for connections to managers.
 
-    ``mode`` is one of MODES; ``auto`` uses the protocol that the port speaks. With TLS, the server is verified against
-    ``ca_file`` (PEM) under the name ``server_name``. Warren's certificates name ``localhost`` and ``manager-<node
-    id>``. Without ``ca_file``, the first certificate seen is trusted and its SHA-256 is saved in ``pin_file``, unless
-    ``first_use`` is false.
+    ``mode`` is one of MODES, where ``auto`` detects whether the port uses TLS. The server's certificate must be signed
+    by ``ca_file`` (PEM) and valid for ``server_name``. Warren's certificates are valid for ``localhost`` and
+    ``manager-<id>``. Without ``ca_file``, the certificate is trusted on first use (if ``first_use`` is true) and its
+    SHA-256 is saved in ``pin_file``.
 
-    ``unlisted`` allows following a leader that is not among the listed managers. ``may_pin`` also allows trusting that
-    leader's certificate on first use.
+    If ``unlisted`` is true, the client may connect to a leader that is not among the configured managers. If
+    ``may_pin`` is also true, that leader's certificate is trusted on first use too.
     """
 
     mode: str = "auto"
@@ -70,7 +70,8 @@ class Security:
 class Resolved:
     """The connection settings negotiated with one address.
 
-    ``how`` is "plaintext", "ca file" or "pinned". ``pin`` is the SHA-256 of the server's certificate.
+    ``how`` is the method of verifying the server: "plaintext" (none), "ca file" or "pinned". ``pin`` is the SHA-256 of
+    the server's certificate.
     """
 
     tls: bool
@@ -116,7 +117,7 @@ def tls_context(resolved: Resolved) -> ssl.SSLContext:
     """Return an SSLContext that verifies the server as ``resolved`` specifies. Raises SecurityError for bad PEM."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     context.minimum_version = ssl.TLSVersion.TLSv1_3
-    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # a pinned certificate is its own root
+    context.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN  # accept a pinned certificate as a trust anchor
     try:
         context.load_verify_locations(cadata=(resolved.root_pem or b"").decode())
     except (ssl.SSLError, ValueError) as error:
@@ -182,7 +183,7 @@ def _speaks_http2(address: str, timeout: float) -> bool:
 
 
 def _verify_server(address: str, resolved: Resolved, ca_file: str | None, timeout: float) -> None:
-    """Verify the server with the same TLS handshake that clients use. Raises SecurityError with cause and remedy."""
+    """Verify the server with a trial TLS handshake. On failure, raise a SecurityError that suggests a fix."""
     name = resolved.server_name
     context = tls_context(resolved)
     with _connect(address, timeout) as plain:

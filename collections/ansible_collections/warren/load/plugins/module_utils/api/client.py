@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A gRPC client for one manager's API, in either dialect."""
+"""A gRPC client for one manager's API. It supports both API versions (dialects)."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ CALL_TIMEOUT = 10.0  # seconds; the same timeout as Warren's own CLI
 
 
 def whole(method: str, reply: bytes | None) -> bytes:
-    """Return the encoded ``reply``. Raises WarrenError if it is None: gRPC reported success but gave no message."""
+    """Return ``reply`` unchanged, or raise WarrenError if gRPC reported success but delivered no message (None)."""
     if reply is None:
         raise classify("INTERNAL", "the reply is an incomplete message", method)
     return reply
@@ -92,15 +92,15 @@ class Client:
         return decoded(method, reply)
 
     def raw(self, method: str) -> t.Any:
-        """Return a callable for ``method`` on encoded bytes: ``reply = await call(request_bytes, timeout=…)``.
+        """Return a function that calls ``method`` with an encoded request and returns the encoded reply.
 
-        The callable raises grpc's errors, so that only gRPC code runs while a call is timed. Convert them with
-        errors.from_rpc().
+        Use it as ``reply = await call(request_bytes, timeout=…)``. To keep overhead out of timed calls, it raises
+        grpc's own errors; convert them with errors.from_rpc().
         """
         return self.channel.unary_unary(self.dialect.path(method))
 
     def lean(self) -> LeanClient:
-        """Return a low-overhead client for measuring this manager, on a separate connection. Use ``async with``."""
+        """Return a LeanClient, which has less overhead, on a new connection to this manager. Use ``async with``."""
         return LeanClient(self.address, self._resolved, self.dialect)
 
     def stream(self, method: str, request: t.Any) -> t.Any:
@@ -119,7 +119,7 @@ async def detect_dialect(address: str, resolved: Resolved, timeout: float = CALL
     async with Client(address, resolved, Dialect.CONTAINERS) as client:
         try:
             # Filter by a node id that does not exist, so that the reply is empty however many containers there are.
-            with call_times.recording():  # an error is expected here, so keep the call out of the run's counts
+            with call_times.recording():  # discard the stats of this call, which is expected to fail
                 await client.call("ListContainers", message("ListContainersRequest")(node_id="-"), timeout)
         except Unimplemented:
             return Dialect.TASKS

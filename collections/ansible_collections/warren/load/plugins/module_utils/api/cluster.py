@@ -86,8 +86,9 @@ class Cluster:
     ) -> Cluster:
         """Connect to every manager that answers. At least one must answer.
 
-        ``dialect`` "auto" detects the dialect from the first manager. ``timeout`` is in seconds per step. Raises
-        Unreachable (no manager answers), SecurityError (TLS mismatch) or ValueError (no managers, or a bad address).
+        If ``dialect`` is "auto", the API version is detected from the first manager. ``timeout`` is the limit in
+        seconds for each network operation. Raises Unreachable (no manager answers), SecurityError (TLS mismatch) or
+        ValueError (no managers, or a bad address).
         """
         if not managers:
             raise ValueError("no manager is known: set warren_load_endpoint, or put hosts into the group managers")
@@ -167,7 +168,10 @@ class Cluster:
         return None
 
     def _identify_leader(self, leader_id: str, raft_address: str) -> str:
-        """Return the leader's manager name, matched by Raft address, then id, then host. Raises WarrenError if none."""
+        """Return the name of the manager that is the leader, matching by Raft address, then node id, then host.
+
+        Raises WarrenError if the leader cannot be identified.
+        """
         name = self._by_raft_address(raft_address)
         if name is None and leader_id in self.managers:
             name = leader_id
@@ -229,9 +233,10 @@ class Cluster:
     async def write(
         self, method: str, request: t.Any = None, deadline_s: float = 30.0, timeout: float = CALL_TIMEOUT
     ) -> Answer:
-        """Send a write to the leader. Retry for up to ``deadline_s`` while the error proves that nothing was written.
+        """Send a write to the leader, retrying for up to ``deadline_s`` seconds as long as retrying is safe.
 
-        A write whose outcome is unknown is never retried and raises OutcomeUnknown. Every error carries ``attempts``.
+        A retry is safe if the error proves that nothing was written. A write whose outcome is unknown raises
+        OutcomeUnknown instead. Every raised error has the number of attempts in its ``attempts`` attribute.
         """
         end = time.monotonic() + deadline_s
         attempts = redirects = 0
@@ -273,11 +278,10 @@ class Cluster:
         return await self.leader(max(0.1, end - time.monotonic()))
 
     async def create_service(self, request: t.Any, deadline_s: float = 30.0) -> Created:
-        """Create a service exactly once, even if the leader changes.
+        """Create a service exactly once, even if the leader changes. The service's name must be unique.
 
-        If a create's outcome is unknown, look up the service by its name, which must be unique, on the current leader.
-        The lookup first waits out Warren's enqueue timeout and makes another write. After that write is acknowledged,
-        the original create can no longer take effect.
+        If the outcome of the request is unknown, first make sure that it can no longer take effect: wait for Warren's
+        enqueue timeout, then commit a no-op write. Then look up the service by name, and retry only if it is missing.
         """
         end = time.monotonic() + deadline_s
         attempts = 0
@@ -298,10 +302,10 @@ class Cluster:
                 return Created("found", service, attempts, unknown)
 
     async def _find_service_after_barrier(self, name: str, sent_at: float, end: float) -> t.Any:
-        """Return the service ``name``, or None if it does not exist, after a create whose outcome is unknown.
+        """Find out whether a CreateService call with an unknown outcome succeeded. Return the service, or None.
 
-        First waits until the create, sent at monotonic time ``sent_at``, can no longer take effect. Raises WarrenError
-        if the outcome cannot be determined before the deadline ``end``.
+        The lookup waits until the call, sent at monotonic time ``sent_at``, can no longer take effect. Raises
+        WarrenError if the outcome cannot be determined before the deadline ``end``.
         """
         wait = sent_at + ENQUEUE_TIMEOUT + ENQUEUE_SLACK - time.monotonic()
         if time.monotonic() + wait > end:

@@ -75,7 +75,7 @@ class Unimplemented(WarrenError):
 
 
 class ReplyTooLarge(WarrenError):
-    """A message exceeds the receiver's size limit: our limit for replies, or the server's 4 MiB for requests."""
+    """A message exceeds a size limit: either a reply is too large for this client, or a request exceeds 4 MiB."""
 
 
 def too_large(method: str) -> ReplyTooLarge:
@@ -145,7 +145,7 @@ _NEVER_SENT = (
     "dns resolution",
     f"{_RESET} with error code 7",
 )
-# Words in the UNAVAILABLE and INTERNAL errors that gRPC or this collection raises for a broken connection.
+# Matches words that identify an UNAVAILABLE or INTERNAL error as a connection failure.
 _TRANSPORT = re.compile(
     r"connect|socket|stream|transport|channel|endpoint|http|tcp|tls|ssl|handshake|goaway|\bping|keepalive|\beof\b|pipe"
     r"|peer|frame|recvmsg|sendmsg|closed|cancel|timed out|timeout|network|route|resol|nothing answers|no text",
@@ -198,15 +198,18 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
 
 
 def from_message(text: str) -> WarrenError | None:
-    """Return the error whose str() is ``text``, without its method, or None if the text has no gRPC status."""
+    """Parse an error message back into a WarrenError, or return None if it contains no gRPC status.
+
+    The error's ``method`` attribute is not restored.
+    """
     match = _MESSAGE.fullmatch(text)
     return classify(match[2], match[1]) if match else None
 
 
 def is_from_handler(text: str) -> bool:
-    """Return whether an error message comes from Warren's RPC handler rather than from a broken connection.
+    """Return whether ``text`` is an INTERNAL or UNAVAILABLE error that Warren's RPC handler itself returned.
 
-    Only the statuses INTERNAL and UNAVAILABLE, which can have either cause, are considered; others give False.
+    A broken connection produces the same two statuses, and gives False. So does any other status.
     """
     error = from_message(text)
     return error is not None and error.code in ("INTERNAL", "UNAVAILABLE") and not _TRANSPORT.search(error.details)

@@ -44,7 +44,7 @@ _ERROR_NAMES = (
 ERRORS = _ERROR_NAMES.split()  # HTTP/2 error names, indexed by error code
 PROTOCOL_ERROR, REFUSED_STREAM, CANCEL = 1, 7, 8
 WINDOW_MAX = STREAM_MAX = 2**31 - 1
-# The highest stream id for new calls on a connection, shortly before HTTP/2 runs out of stream ids.
+# Stop sending new calls on a connection after this stream id, which leaves a margin below the HTTP/2 maximum.
 STREAM_LAST = STREAM_MAX - (1 << 21)
 WINDOW_DEFAULT = 65535
 WINDOW_GIVEN = WINDOW_MAX  # our receive window: bytes that a server may send before it needs a WINDOW_UPDATE
@@ -87,7 +87,7 @@ def frame(kind: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
 
 
 def request(method: str, fields: bytes, timeout: bytes, message: bytes) -> Request:
-    """Build a Request from the header block ``fields``, an encoded grpc-timeout header, and a prefixed message."""
+    """Build a Request from its encoded parts: the headers, the grpc-timeout header and the length-prefixed message."""
     headers = fields + timeout
     data = frame(DATA, END_STREAM, 0, message[:FRAME_MAX])[:5]  # frame header only; longer messages are sent in parts
     frames = (frame(HEADERS, END_HEADERS, 0, headers)[:5], headers + data, message)
@@ -105,10 +105,10 @@ def _require(condition: object, violation: str) -> None:
 
 
 class _ReplyTemplate(t.NamedTuple):
-    """The byte layout of a typical three-frame reply (HEADERS, DATA, trailers).
+    """The byte layout of a typical reply (HEADERS, DATA, trailers), used to decode similar replies quickly.
 
-    ``layout`` is a struct that splits a reply into its stream ids, its message and its constant bytes. A reply matches
-    the template if those constant bytes equal ``fixed``.
+    ``layout`` unpacks a reply into its stream ids, its message, and the bytes that do not vary between replies. A reply
+    matches the template if those bytes equal ``fixed``.
     """
 
     layout: struct.Struct
@@ -140,12 +140,13 @@ class Owner(t.Protocol):
     waiting: deque[Call]
 
     def room(self) -> None:
-        """Send queued calls, because the connection may have free streams again."""
+        """Notify the owner that the connection may have free streams again, so that it can send its queued calls."""
 
     def again(self, call: Call, why: str, *, refused: bool) -> None:
-        """Retry a call that the server refused, or did not reach before it sent GOAWAY.
+        """Retry a call that the server did not process.
 
-        ``refused`` is true if the server refused the call's stream, or sent GOAWAY without processing any call.
+        ``refused`` is true if the server refused the call's stream, or closed the connection (GOAWAY) without
+        processing any call.
         """
 
     def closing(self, connection: Connection) -> None:
@@ -155,8 +156,9 @@ class Owner(t.Protocol):
 class Connection(asyncio.Protocol):
     """One HTTP/2 connection and its calls in flight.
 
-    ``answered`` is set once the server has sent its settings or the connection is lost. ``why`` is the reason that the
-    connection takes no new calls, or empty while it takes them. ``lost`` is true once the connection has ended.
+    The ``answered`` event is set when the server's SETTINGS frame arrives or the connection is lost. ``why`` is empty
+    while the connection accepts new calls, and afterwards holds the reason it stopped. ``lost`` is true once the
+    connection has ended.
     """
 
     def __init__(self, owner: Owner) -> None:
@@ -269,9 +271,9 @@ class Connection(asyncio.Protocol):
         self._leftover = data[position:]
 
     def _read_fast_path(self, data: bytes, position: int) -> int:
-        """Complete the calls whose replies have the same byte layout as the last successful reply, without parsing.
+        """Complete calls without parsing frames, as long as their replies have the layout of the last successful one.
 
-        Return the offset after the last reply handled. The regular frame handlers would give the same result.
+        Return the offset just past the last reply handled. This is purely an optimization of the normal frame parser.
         """
         if self._reply_template is None or self._block_stream or self._waiting or self.why:
             return position
@@ -485,7 +487,7 @@ class Connection(asyncio.Protocol):
         if name == "REFUSED_STREAM":  # the server did not process the call (RFC 9113, 8.7)
             self._owner.again(call, why, refused=True)
             if call.refusals > 1:
-                # Do not retry at once, because the server may still count a finished call against its stream limit.
+                # Do not retry a refused call immediately: the server may still count a finished call against its limit.
                 # The refused call is retried when another call ends, or at the next deadline check.
                 return
         elif name == "CANCEL" and call.deadline <= self.loop.time():  # the server also enforces the deadline

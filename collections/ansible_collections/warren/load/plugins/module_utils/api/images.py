@@ -8,7 +8,7 @@ from __future__ import annotations
 
 
 def unfit(image: str, setting: str = "warren_load_image") -> str:
-    """Return an error message, with the remedy, if ``image`` is not a full name that a real worker can pull; else "".
+    """Check that ``image`` is a fully qualified image name. Return an error message if it is not, or else "".
 
     ``setting`` is the name of the setting to mention in the message.
     """

@@ -84,7 +84,7 @@ class LeanClient:
     the connection. Calls that the server did not process are retried, but only a few times if it refused them. If
     connecting fails, calls fail immediately until the client has reconnected.
 
-    ``closed`` counts the connections that the server closed, by reason.
+    The ``closed`` attribute counts how often the server closed the connection, by reason.
     """
 
     def __init__(self, address: str, resolved: Resolved, dialect: Dialect) -> None:
@@ -164,7 +164,7 @@ class LeanClient:
                 await asyncio.sleep(RECONNECT_PAUSE)
 
     def raw(self, method: str, timeout: float) -> Callable[[bytes], Call]:
-        """Return a callable that sends an encoded request to ``method`` (canonical name), with ``timeout`` seconds."""
+        """Return a function that sends an encoded request to the RPC ``method``. ``timeout`` is in seconds."""
         fields = _header_block(
             {
                 ":method": "POST",
@@ -246,7 +246,10 @@ class LeanClient:
     # --- deadlines
 
     def _schedule_check(self, deadline: float) -> None:
-        """Schedule the next check for timed-out and cancelled calls at ``deadline``, but within LOOK_PERIOD seconds."""
+        """Schedule the next check for expired and cancelled calls.
+
+        The check runs at ``deadline``, or after LOOK_PERIOD seconds if that is sooner.
+        """
         if self._check_timer:
             self._check_timer.cancel()
         loop = asyncio.get_running_loop()

@@ -27,9 +27,9 @@ def unsupported(method: str) -> str:
 
 
 async def implemented(cluster: Cluster, method: str) -> bool:
-    """Return whether the leader implements ``method``. The test request names no service, so it changes nothing."""
+    """Return whether the leader implements the RPC ``method``. The check sends an empty request, which is harmless."""
     try:
-        with call_times.recording():  # an error is expected here, so keep the call out of the run's counts
+        with call_times.recording():  # discard the stats of this call, which is expected to fail
             await cluster.write(method, None, PROBE_TIMEOUT)
     except WarrenError as error:
         return not isinstance(error, Unimplemented)

@@ -30,7 +30,7 @@ def is_run_id(text: str) -> bool:
 
 
 def service_name(run_id: str, index: int) -> str:
-    """The name of a run's service number ``index`` (from 1): ``wl-20261123-120102-4f1a-0001``."""
+    """Return the name of a run's nth service, such as ``wl-20261123-120102-4f1a-0001`` for ``index`` 1."""
     return f"{PREFIX}{run_id}-{index:04d}"
 
 
@@ -46,20 +46,23 @@ def claiming_run(name: str) -> str | None:
 
 
 def probe_name(run_id: str, index: int) -> str:
-    """The name of a run's probe service number ``index`` (from 1): ``wl-20261123-120102-4f1a-probe-0001``."""
+    """Return the name of a run's nth probe service, such as ``wl-20261123-120102-4f1a-probe-0001`` for ``index`` 1.
+
+    Probe services are created and deleted during measurements.
+    """
     return f"{PREFIX}{run_id}-probe-{index:04d}"
 
 
 def probing_run(name: str) -> str | None:
-    """Return the run id in the name of a probe service, or None. Probes are created and deleted during measurements."""
+    """Return the run id from a name built by probe_name(), or None for any other service name."""
     match = _PROBE.fullmatch(name)
     return match.group(1) if match else None
 
 
 def node_prefix(run_id: str) -> str:
-    """Return the prefix of the node ids of the hollow nodes that a run adds.
+    """Return the node id prefix for the hollow (simulated) workers that a run adds.
 
-    The prefix starts with "x" so that these nodes sort after others, because Warren prefers the smallest node id.
+    The prefix starts with "x" so that these nodes sort last, because Warren's scheduler prefers the smallest node id.
     """
     return f"x{PREFIX}{run_id}-"
 
@@ -71,7 +74,7 @@ def adding_run(node_id: str) -> str | None:
 
 
 def owning_run(name: str) -> str | None:
-    """Return the id of the run that must clean up a load or probe service, or None for any other service."""
+    """Return the id of the run that created the service ``name``, or None if it is not a load or probe service."""
     return run_id_of(name) or probing_run(name)
 
 

@@ -4,9 +4,9 @@
 
 """Warren's messages as protobuf classes, built on first use.
 
-The schema of v1.3.0 to v1.6.0 serves both dialects: ``tasks`` servers use the same field numbers and types under other
-names. The exception is HealthCheck, which is therefore never sent to them. Generated code is avoided because it would
-pin the user's protobuf version and fail ansible-test sanity.
+The schema is that of Warren v1.3.0 to v1.6.0. It also works with older servers (the ``tasks`` dialect), whose fields
+differ only in name. The HealthCheck message is incompatible, so it is never sent to those servers. Generated code is
+avoided because it would pin the user's protobuf version and fail ansible-test sanity.
 """
 
 from __future__ import annotations
@@ -179,7 +179,7 @@ ENUMS = {
 
 
 class Method(t.NamedTuple):
-    """An RPC and its message names. ``stream`` is true if the server streams, ``write`` if the RPC uses Raft."""
+    """An RPC and its message type names. ``stream`` marks server-streaming RPCs; ``write`` marks Raft writes."""
 
     name: str
     request: str

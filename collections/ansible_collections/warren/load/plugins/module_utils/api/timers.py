@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The timers of Warren v1.6.0, in seconds.
+"""The intervals and timeouts of Warren v1.6.0, in seconds.
 
-The Warren under test may use other values. Use these only for estimates and in text that calls them assumptions. To
-wait for something, poll for the condition instead.
+The version under test may use other values, so use these only for estimates, and label them as assumptions in reports.
+To wait for something, poll for it instead of sleeping for one of these intervals.
 """
 
 from __future__ import annotations
@@ -19,11 +19,11 @@ HEARTBEAT = 5.0
 NODE_DOWN_AFTER = 30.0  # seconds without a heartbeat before a node counts as down
 METRICS_TICK = 15.0
 HEALTH_CHECK = 30.0  # default interval of container health checks
-MINUTE = 60.0  # the period of non-Warren jobs on the hosts, which often run once a minute
+MINUTE = 60.0  # the assumed interval of other periodic jobs on the hosts, such as cron jobs
 NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # worst case until a silent node is marked down
 CYCLES = 4  # a latency measurement must cover this many cycles of the longest timer
 # The minimum seconds of a latency measurement, by test scale.
-# Small clusters need a shorter measurement: their slowest relevant timer is the one that refreshes Warren's metrics.
+# At the "small" scale, a measurement only needs to cover Warren's metrics refresh timer, so it can be shorter.
 WINDOWS = {"small": CYCLES * METRICS_TICK}
 WINDOW = CYCLES * HEALTH_CHECK  # the minimum seconds of a latency measurement at all scales except "small"
 # The intervals, in seconds, of the periodic work that could cause recurring stalls.
@@ -32,7 +32,7 @@ SEEN = (("scheduler tick", SCHEDULER_TICK), ("reconciler cycle", RECONCILER_TICK
 
 
 def window(scale: str, clock_factor: float = 1.0) -> float:
-    """Return the minimum duration of a latency measurement, in seconds, to cover all the server's periodic work."""
+    """Return how many seconds a latency measurement must last to cover all of the server's periodic tasks."""
     return WINDOWS.get(scale, WINDOW) / clock_factor
 
 
@@ -46,7 +46,7 @@ def periods(clock_factor: float = 1.0) -> list[float]:
 
 
 def cycles_seen(seconds: float, clock_factor: float = 1.0) -> str:
-    """Describe how many assumed timer cycles fit into ``seconds``: ``12 scheduler ticks, 6 reconciler cycles, ...``."""
+    """Describe how many cycles of Warren's timers fit in ``seconds``, such as "12 scheduler ticks, ..."."""
     counts = [(math.floor(seconds * clock_factor / period + 0.05), name) for name, period in SEEN]
     seen = [f"{count} {name}{'' if count == 1 else 's'}" for count, name in counts if count]
     return ", ".join(seen) or "less than one scheduler tick"

@@ -30,8 +30,8 @@ NOT_FOR_LACK_OF_CPU = ("crash", "replies", "refusals", "memory", "creates")
 CPU_WAIT_LIMIT = 20.0  # maximum percent of the time that a manager may wait for a CPU held by other programs
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
-# For the node, service and container counts that Warren's load testing guide sets targets for, this table gives a pair.
-# The pair is the capacity search dimension that varies the count, and the Ansible variable that otherwise sets it.
+# Warren's load testing guide sets targets for the number of nodes, services and containers.
+# TARGETS maps each of the three counts to (the search dimension that varies it, the Ansible variable that sets it).
 TARGETS = {
     "nodes": ("nodes", "warren_load_workers"),
     "services": ("services", "warren_load_services"),
@@ -40,7 +40,10 @@ TARGETS = {
 
 
 class Failure(t.TypedDict):
-    """A failure at one load size. ``of`` is what to blame: Warren, the generator, hollow workers or a shared CPU."""
+    """A failure at one load size.
+
+    The ``of`` field names the component at fault: Warren, the load generator, the hollow workers or a shared CPU.
+    """
 
     cause: str
     of: str
@@ -50,7 +53,7 @@ class Failure(t.TypedDict):
 def ranked(row: Mapping[str, t.Any]) -> list[Failure]:
     """Return the failures at one load size, with Warren's own failures first and causes before their symptoms.
 
-    If a manager was starved of CPU, the failures that this can explain are blamed on the shared CPU instead of Warren.
+    If a manager was starved of CPU, failures that starvation can cause are attributed to the host instead of Warren.
     """
     failures: list[Failure] = sorted(row["failures"], key=lambda one: CAUSES.index(one["cause"]))
     # The CPU wait is summed over all threads, so divide it by the number of cores that the manager used.
@@ -78,9 +81,9 @@ def bracket(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
 
 
 def concluded(search: Mapping[str, t.Any]) -> Data:
-    """Return ``search`` with its conclusions added: the limit, its cause, a summary, and the growth fits.
+    """Return a copy of the ``search`` record with conclusions: capacity, bottleneck, summary and growth curves.
 
-    Reads the keys ``dimension``, ``sizes``, ``max_size`` and ``predict``.
+    The record must have the keys ``dimension``, ``sizes``, ``max_size`` and ``predict``.
     """
     held, failed = bracket(search["sizes"])
     failures = ranked(failed) if failed else []
@@ -115,7 +118,7 @@ def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None
 
 
 def _capacity_measurement(name: str, found: Data, held: Data | None, failed: Data | None) -> Data:
-    """Return the cluster's capacity in nodes, services or containers, as a measurement for objectives to judge."""
+    """Return the cluster's capacity in nodes, services or containers, in the format that objectives are checked on."""
     dimension, setting = TARGETS[name]
     value = held[name] if held else found["holds"]
     capacity: Data = {"value": value, "unit": name}
@@ -130,7 +133,10 @@ def _capacity_measurement(name: str, found: Data, held: Data | None, failed: Dat
 
 
 def fits(rows: Sequence[Data]) -> dict[str, Growth]:
-    """Fit a growth curve to each measurement with enough data. Failed sizes are skipped: overload follows no curve."""
+    """Fit a curve of each metric against load size. Metrics with too few points and sizes that failed are skipped.
+
+    Measurements of an overloaded cluster would distort the curve.
+    """
     first_failure = next((place for place, row in enumerate(rows) if row["failures"]), len(rows))
     found = {}
     for name in FITTED:

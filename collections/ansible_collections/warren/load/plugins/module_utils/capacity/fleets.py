@@ -26,11 +26,11 @@ if t.TYPE_CHECKING:
 
 Snapshot = dict[str, dict[str, t.Any]]  # the statistics of each process, keyed by the path of its stats file
 
-PER_PROCESS = 1000  # hollow workers per process, since a process uses at most one core
+PER_PROCESS = 1000  # maximum hollow workers per process, because a process can use only one core
 STOP_TIMEOUT = 10.0
 STALE = 15.0  # seconds without a statistics update after which a process counts as dead
 FEWEST_FAILURES = 2  # fewer failed calls than this are ignored, because a single one can be a fluke
-LATE_SHARE = 0.25  # fraction of calls that may be late; beyond it, hollow workers send less load than real ones
+LATE_SHARE = 0.25  # maximum fraction of late calls before the hollow workers count as overloaded
 FEWEST_LATE = 10
 BUSY = 90.0  # a process is overloaded if it uses this percentage of a core
 CALLS = {"heartbeats": "heartbeat", "polls": "container poll"}
@@ -45,9 +45,10 @@ class _WorkerProcess:
 
 
 class Fleets:
-    """Manages the processes that run hollow workers.
+    """Manages the processes that run hollow (simulated) workers.
 
-    ``stats_file`` belongs to the cluster's existing hollow workers, if any. ``command`` starts additional workers.
+    ``stats_file`` is the statistics file of the hollow workers that the cluster already has, if any. ``command`` is the
+    command line that starts more workers.
     """
 
     def __init__(self, stats_file: Path | None, command: Sequence[str], run_id: str, folder: Path) -> None:
@@ -111,7 +112,10 @@ class Fleets:
         return found
 
     def gave_out(self, before: Snapshot, after: Snapshot) -> str:
-        """Describe how the hollow workers exited, hung or were overloaded between two snapshots, or return ""."""
+        """Return an error message if a hollow worker process exited, hung or was overloaded between two snapshots.
+
+        Return "" if all processes were healthy.
+        """
         if any(one.process.poll() is not None for one in self._added):
             return f"a process that runs hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
         for path, now in after.items():

@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 
 CREATES_AT_ONCE = 4
 # Seconds to wait for deleted services and their container records to disappear.
-# Records that outlast this timeout are detected later, when the search checks whether the cluster has recovered.
+# If records remain after REMOVAL_TIMEOUT, the capacity search detects them in its next recovery check.
 REMOVAL_TIMEOUT = 300.0
 
 
@@ -66,7 +66,10 @@ class Load:
         self._next_number = 1
 
     async def resize(self, shape: Shape, reporter: Reporter) -> str:
-        """Change the load to ``shape`` without waiting for containers. Return an error message if creates failed."""
+        """Create or delete services and nodes to match ``shape``, without waiting for containers to start.
+
+        Return an error message if services could not be created, or else "".
+        """
         # To change the replica count, recreate the services instead of resizing them.
         # Warren puts added replicas on other nodes, so resizing would make placement depend on the sizes tried before.
         kept = list(self.replicas)[: shape.services if shape.replicas == self._replicas_per_service else 0]

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.workload import
 
 from .search import DIMENSIONS
 
-SCENARIO = "capacity"  # the name of the set of objectives that each load size is judged by
+SCENARIO = "capacity"  # the scenario name used when checking a load size against the objectives
 MAX_SIZES = {"services": 20_000, "replicas": 2000, "nodes": 5000, "rate": 50_000}
 FIRST_SIZES = {"nodes": 25, "rate": 200}
 
@@ -82,7 +82,7 @@ class Options:
 
     @property
     def capped_by(self) -> str:
-        """The name of whatever limits the search's largest load size: the workers' free memory, or a setting."""
+        """What limits the largest load size, as text for reports: the workers' free memory, or a setting's name."""
         limited = self.largest < (self.max_size or MAX_SIZES[self.dimension])
         return "the workers' free memory" if limited else "warren_load_capacity_max"
 

@@ -25,13 +25,13 @@ def next_size(
 ) -> int | None:
     """Return the next load size to try, or None if the search is done.
 
-    ``holds`` is the largest size that passed, or 0 if none has, and ``fails_at`` is the smallest size that failed.
+    ``holds`` is 0 until a size passes, and ``fails_at`` is None until one fails.
 
-    ``landmarks`` are the sizes that objectives use as limits. After bisection, any landmark between ``holds`` and
-    ``fails_at`` is tried too, so that its objective can be judged.
+    ``landmarks`` are the sizes that objectives require. After bisection, any of them that is still undecided is tried
+    too.
 
-    ``near`` means that a measurement at the last size came close to its limit. The size then grows by only 10 %, which
-    needs no bisection and avoids a heavy overload that could slow Warren down permanently.
+    Pass ``near`` if a metric was close to its limit at the last size. The size then grows by only 10 %, which avoids a
+    heavy overload that could slow Warren down permanently, and makes bisection unnecessary.
     """
     if fails_at is None:
         larger = math.floor(holds * PRECISION) if near else _rounded(holds * GROWTH)

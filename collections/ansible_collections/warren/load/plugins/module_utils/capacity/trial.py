@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Try one load size: apply it, wait for the cluster to converge, measure, and judge. PRIVATE to the collection."""
+"""Test one load size: apply it, wait for convergence, measure, and check the objectives. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -39,15 +39,15 @@ if t.TYPE_CHECKING:
 
 Data = dict[str, t.Any]
 
-# A load size fails if the cluster makes no progress for STANDSTILL seconds on Warren's clock.
-# While the workers' calls to the managers are failing, the shorter timeout HOPELESS applies instead.
+# A load size fails if the cluster makes no progress for STANDSTILL seconds (less on a fast simulator).
+# While worker calls to the managers are failing, the stall timeout is only HOPELESS seconds.
 STANDSTILL, HOPELESS = NODE_DOWN_WITHIN, 4 * HEARTBEAT
-# The minimum timeout in real seconds: speeding up the simulator's clock does not speed up processes or the network.
+# The stall timeout is at least this many real seconds, because a faster simulator clock does not speed up the host.
 SHORTEST_WAIT = 4.0
-RECOVERY_FACTOR = 2  # wait this many times longer for progress when checking that an overloaded cluster recovers
+RECOVERY_FACTOR = 2  # multiplier for the stall timeout while checking that the cluster recovers from an overload
 NEAR = 0.7  # a value above this fraction of its limit counts as close to the limit
-POLL_PAUSE = 10  # pause for this multiple of a poll's duration, so that polling adds little load
-# Maps the measurement key that an objective reads to the failure cause to report if that objective is missed.
+POLL_PAUSE = 10  # the pause between polls, as a multiple of a poll's duration, so that polling adds little load
+# The failure cause to report when an objective fails, keyed by the measurement that the objective checks.
 READS = {"resources": "memory", "await": "scheduler", "latency": "calls"}
 OVERLOAD = ("unreachable", "heartbeats", "nodes")  # the kinds of failure after which Warren may mark workers down
 AFTERMATH = 2 * NODE_DOWN_WITHIN  # seconds for which Warren may keep replacing containers after a worker overload
@@ -74,8 +74,8 @@ class _PollResult:
 class Trials:
     """Tests one load size after another on a cluster.
 
-    ``memory_limit`` is the managers' limit in MB, set once a size has been judged. ``near`` is true if the last size
-    came close to any limit. ``replies`` adds up the reply checks of all sizes.
+    ``memory_limit`` is the managers' memory limit in MB, which is known after the first size. ``near`` is true if any
+    metric was close to its limit at the last size. ``replies`` accumulates the results of reply validation.
     """
 
     def __init__(self, cluster: Cluster, options: Options, load: Load, fleets: Fleets, vitals: Vitals) -> None:
@@ -206,7 +206,7 @@ class Trials:
         return failures
 
     async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
-        """Time API calls at one load size. Return the result row, and True if the size clearly failed."""
+        """Measure API latency at one load size. Return (result row, whether the size failed conclusively)."""
         options = self._options
         seconds = min(options.seconds, MOST_PLANNED / shape.rate)
         calls = latency.Options(
@@ -237,7 +237,7 @@ class Trials:
         return row, certain and not workers and all(one["of"] == WARREN for one in ranked(row)[:1])
 
     def _judge(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
-        """Return the objectives missed at this load size, and whether any miss is statistically certain."""
+        """Check the objectives at one load size. Return (failures, whether any failure is statistically certain)."""
         options, probes = self._options, timed["probes"]
         measured = {
             "latency": timed,
@@ -269,7 +269,10 @@ def _failure(cause: str, evidence: str, of: str = WARREN) -> Failure:
 
 
 def _wrong_answers(timed: Data) -> list[Failure]:
-    """Return the failures for wrong replies and refused calls, which, unlike timeouts, a busy host cannot explain."""
+    """Return the failures for incorrect replies and rejected calls.
+
+    Timeouts are excluded, because a busy host can cause them.
+    """
     failures, replies = [], timed["replies"]
     if replies["wrong"]:
         text = f"{replies['wrong']} of {replies['checked']} replies were wrong: {replies['examples'][0]}"
@@ -281,7 +284,7 @@ def _wrong_answers(timed: Data) -> list[Failure]:
 
 
 def _objective_failure(cause: str, judged: Data, generator: Use | None, errors: dict[str, int]) -> Failure:
-    """Build the Failure for a missed objective. Warren is not blamed if the generator may have caused the miss."""
+    """Build the Failure for a failed objective. It is attributed to the load generator if that may be the cause."""
     value = ("at least " if judged["at_least"] else "") + quantity(judged["value"], judged["unit"])
     limit = limit_text(judged["limit"], judged["unit"], judged["direction"], inclusive=judged["inclusive"])
     text = f"{judged['label']} was {value} (limit {limit})"

@@ -22,10 +22,10 @@ OWN = "-"
 
 
 class _Reading(t.NamedTuple):
-    """One reading of a process: the Unix time, its memory in MB, and counters in seconds.
+    """One sample of a process's resource use. ``time`` is Unix time, and ``memory`` is in MB.
 
-    ``cpu`` and ``waited`` are the time that the process has used a CPU and waited for one. ``machine`` is the CPU time
-    of the whole host, and ``stolen`` its steal time.
+    The other fields are cumulative seconds: the process's CPU time (``cpu``) and run queue wait (``waited``), and the
+    whole host's CPU time (``machine``) and steal time (``stolen``).
     """
 
     time: float
@@ -37,7 +37,11 @@ class _Reading(t.NamedTuple):
 
 
 class Use(t.NamedTuple):
-    """Resource use: peak MB, CPU in percent of a core, and percent of time waiting for a CPU held by other programs."""
+    """A process's resource use over a period.
+
+    ``memory`` is the peak in MB, and ``cpu`` is in percent of one core. ``cpu_wait`` is the percentage of time spent
+    waiting for a CPU that other programs were using.
+    """
 
     memory: float
     cpu: float
@@ -47,7 +51,8 @@ class Use(t.NamedTuple):
 class Vitals:
     """Samples the resource use of this process and of the managers on its host.
 
-    ``managers`` identifies each process in the ``sampler`` module's format. Processes that are not found are skipped.
+    ``managers`` specifies the manager processes, in the same format as for the ``sampler`` module. Processes that are
+    not found are skipped.
     """
 
     def __init__(self, managers: Sequence[Mapping[str, t.Any]], interval: float) -> None:
@@ -93,7 +98,7 @@ class Vitals:
         return [name for name, pid in self._pids.items() if process_table.start_time(pid) != self._starts[name]]
 
     def generator(self, start: float, end: float) -> Use | None:
-        """Return this process's resource use between two Unix times."""
+        """Return the resource use of the load generator (this process) between two Unix times."""
         return self._use(OWN, start, end)
 
     def managers(self, start: float, end: float) -> Use | None:
@@ -109,7 +114,7 @@ class Vitals:
             return None
         spent = _Reading(*(last - first for first, last in zip(inside[0], inside[-1], strict=True)))
         # The CPU wait of a process includes the time that its threads wait for each other.
-        # Cap the wait that is blamed on other programs at the CPU time that those programs used.
+        # Other programs cannot have delayed the process by more than the CPU time that they used, so cap the wait.
         waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
             1.0, spent.cpu / spent.time
         )

@@ -22,11 +22,11 @@ MARKS = 300
 
 
 def answers(recording: Recording) -> dict[str, t.Any] | None:
-    """Return ``{start, end, count, gaps}`` for the period in which calls were sent, or None if there were no calls.
+    """Return a compact timeline of when replies arrived, or None if no calls were sent.
 
-    ``start`` and ``end`` are Unix times, and ``count`` is the number of calls answered in between. ``gaps`` holds the
-    milliseconds between consecutive replies in an evenly spaced sample of the replies. It is a single string, which
-    Ansible handles much faster than a list of numbers.
+    ``start`` and ``end`` are the Unix times of the sending period, and ``count`` is the number of replies in it. The
+    timeline keeps an evenly spaced sample of the replies, and ``gaps`` lists the milliseconds between them. ``gaps`` is
+    a space-separated string, because Ansible handles that much faster than a list of numbers.
     """
     seconds = max(recording.sent, default=0.0)
     if seconds <= 0:
@@ -38,7 +38,7 @@ def answers(recording: Recording) -> dict[str, t.Any] | None:
 
 
 def _ranks(count: int, marks: int) -> list[int]:
-    """Return the ranks (from 1) of ``marks`` replies that are evenly spaced among ``count`` replies."""
+    """Return ``marks`` evenly spaced positions in the range from 1 to ``count``."""
     return [math.ceil(count * mark / marks) for mark in range(1, marks + 1)]
 
 

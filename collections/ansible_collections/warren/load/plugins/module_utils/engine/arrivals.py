@@ -21,7 +21,10 @@ STEPS = 5  # number of steps in a `steps` schedule; a ramp is reported in the sa
 
 
 class Part(t.NamedTuple):
-    """One segment of a rising schedule: from ``begin`` to ``end`` seconds, at ``low`` to ``high`` calls per second."""
+    """One segment of a rising schedule.
+
+    It lasts from ``begin`` to ``end`` (seconds), while the rate goes from ``low`` to ``high`` (calls per second).
+    """
 
     begin: float
     end: float
@@ -30,7 +33,7 @@ class Part(t.NamedTuple):
 
 
 def schedule(kind: str, rate: float, calls: int, seed: int) -> list[float]:
-    """Return when each of ``calls`` calls is due, in seconds from the start, for ``rate`` calls per second.
+    """Return the time at which each call is due, in seconds from the start. ``rate`` is in calls per second.
 
     ``poisson`` models independent users: a Poisson process, seeded by ``seed`` and conditioned on the number of calls.
     ``constant`` spaces calls evenly. ``ramp`` and ``steps`` model independent users whose rate rises to ``rate``.
@@ -56,7 +59,7 @@ def mean_share(kind: str) -> float:
 
 
 def lasting(kind: str, rate: float, calls: int) -> float:
-    """Return the duration in seconds of a schedule with ``calls`` calls and a peak of ``rate`` calls per second."""
+    """Return a schedule's duration in seconds, given its number of calls and its peak rate in calls per second."""
     return calls / (rate * mean_share(kind))
 
 
@@ -72,11 +75,11 @@ def parts(kind: str, rate: float, seconds: float) -> list[Part]:
 
 
 def _time_fraction(kind: str, share: float) -> float:
-    """Return how far through a schedule (0 to 1) the given ``share`` of its calls has become due."""
+    """Return the fraction of a schedule's duration that has passed when the fraction ``share`` of its calls is due."""
     if kind == "ramp":
         return math.sqrt(share)
     if kind == "steps":
-        # Step k has k times the calls of step 1, so count the calls that are due in multiples of step 1's calls.
+        # Measure progress in units of the first step's call count: step k contains k units.
         due = share * STEPS * (STEPS + 1) / 2
         for step in range(1, STEPS + 1):
             if due <= step:

@@ -51,10 +51,10 @@ __all__ = [
 ]
 
 
-LEAD = 0.02  # seconds between calling open_loop() and offset 0, so that the first call is not late
+LEAD = 0.02  # seconds from calling open_loop() to the schedule's start, so that the first call is not late
 WATCH_PERIOD = 0.25  # seconds between progress reports and checks for a stop
 AGAIN = 0.01  # seconds to pause after a failed call, so that instant connection failures do not cause a busy loop
-# If the oldest call in flight has waited this many seconds, calls skipped for lack of a slot are blamed on the server.
+# A skipped call is blamed on the server if the oldest call in flight has been waiting for this many seconds.
 UNANSWERED = 1.0
 
 
@@ -64,9 +64,10 @@ def describe_by_type(error: BaseException) -> str:
 
 
 class Share(t.NamedTuple):
-    """One generator's share of a schedule: every ``of``-th call, starting at index ``place``.
+    """The subset of a schedule that one of several load generators sends.
 
-    ``start`` is the event loop time of offset 0.
+    ``place`` is the generator's index and ``of`` is the number of generators, so it sends ``calls[place::of]``.
+    ``start`` is the event loop time at which the schedule begins.
     """
 
     place: int = 0
@@ -140,11 +141,10 @@ class _TimedCaller:
         self._clock = asyncio.get_running_loop().time
 
     async def make(self, index: int, intended: float | None = None, following: Iterator[int] | None = None) -> None:
-        """Make and record call number ``index``, which was due at ``intended`` (by default, when it is sent).
+        """Send call number ``index`` and record its timing. ``intended`` is its scheduled time, if it has one.
 
-        ``following`` yields the numbers of further calls to make. With LeanClient, each call's completion callback
-        starts the next call, which saves the event loop iteration needed to wake this task. The chain ends when a call
-        fails or cannot be sent immediately.
+        With LeanClient, also send the calls whose numbers ``following`` yields, one after another, until one fails or
+        has to wait. Each is started from the previous call's completion callback, which saves an event loop iteration.
         """
         call, clock, start, queued = self._call, self._clock, self._start, self._recording.queued
         keep_reply = self._recording.replies.keep
@@ -163,7 +163,7 @@ class _TimedCaller:
                 index, ready = after, now
                 try:
                     then, reply = reply.then, call(index)
-                    # Pass the callback on via reply.then: naming go_on here would form a cycle that leaks replies.
+                    # Reuse reply.then instead of referring to go_on(): a self-reference would leak the replies.
                     reply.then = then
                     if not reply.over:
                         return
@@ -186,7 +186,7 @@ class _TimedCaller:
             raise
         except Exception as error:
             failure = self._describe(error)
-            # Drop the traceback: its reference cycle would trigger garbage collection just when the server fails.
+            # Drop the traceback, whose reference cycle would cause garbage collection pauses during an outage.
             error.__traceback__ = None
         finally:
             done = self._clock() - self._start
@@ -211,14 +211,15 @@ async def open_loop(
     keep: Callable[[Recording], None] = _ignore,
     describe: Callable[[BaseException], str] = describe_by_type,
 ) -> Recording:
-    """Start ``call(index)`` at each offset (seconds, ascending), with at most ``outstanding`` calls in flight.
+    """Start ``call(index)`` at each time in ``offsets`` (seconds, ascending), without waiting for earlier replies.
 
-    Calls over that limit are skipped, not sent late. They count as unanswered if the server has been silent for a
-    while, and as refused otherwise. With ``patient``, they wait and are sent late instead. After the last call, wait up
-    to ``drain`` seconds for replies.
+    At most ``outstanding`` calls are in flight. Further calls are skipped, or sent late if ``patient`` is true. A
+    skipped call is recorded as unanswered if the server has stalled, and as refused otherwise. After the last call,
+    wait up to ``drain`` seconds for replies.
 
-    Sending stops as soon as ``ended()`` or ``hopeless(recording)`` is true. ``keep`` receives the recording
-    periodically and at the end, so that it can save new calls. Only the calls in ``share`` are sent.
+    Sending stops early when the ``ended`` or ``hopeless`` callback returns true. The ``keep`` callback receives the
+    recording periodically and at the end, so that it can save new calls. ``share`` selects the calls that this
+    generator sends.
     """
     recording = Recording()
     loop = asyncio.get_running_loop()
@@ -275,10 +276,10 @@ async def closed_loop(
     keep: Callable[[Recording], None] = _ignore,
     describe: Callable[[BaseException], str] = describe_by_type,
 ) -> Recording:
-    """Run ``call(index)`` ``calls`` times, ``concurrency`` at a time, starting each call as soon as another ends.
+    """Send a fixed number of calls, ``concurrency`` at a time, starting each call as soon as another ends.
 
-    Once ``ended()`` is true, start no more calls and wait up to ``drain`` seconds for those in flight. ``keep``
-    receives the recording periodically and at the end, so that it can save new calls.
+    When the ``ended`` callback returns true, stop sending and wait up to ``drain`` seconds for the calls in flight. The
+    ``keep`` callback receives the recording periodically and at the end, so that it can save new calls.
     """
     recording = Recording()
     clock = asyncio.get_running_loop().time

@@ -2,12 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks whether the load generator was fit to measure, and how much delay it may have added to each call.
+"""Check whether the load generator kept up, and how much delay it may have added to each call.
 
-``Stalls`` records the generator's pauses precisely enough to subtract them from a call's latency. A busy generator
-therefore turns a measured value into a range, instead of invalidating it. The audit's report says whether send lag, CPU
-wait and CPU pressure stayed within their limits. A counter that the host lacks (macOS has no /proc) is reported as
-unavailable and is not judged.
+``Stalls`` records the generator's pauses precisely enough to subtract them from a call's latency. If the generator was
+busy, a latency can therefore be reported as a range instead of being discarded. The audit's report says whether send
+lag, CPU wait and CPU pressure stayed within their limits. A counter that the host lacks (macOS has no /proc) is
+reported as unavailable and is not checked.
 """
 
 from __future__ import annotations
@@ -24,18 +24,18 @@ from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-SEND_LAG_LIMIT_MS = 20.0  # limit for p99; above it, the generator distorts latencies in the tens of ms
+SEND_LAG_LIMIT_MS = 20.0  # maximum p99 send lag; more would distort latencies in the tens of ms
 RUN_DELAY_LIMIT = 200.0  # limit on the time spent waiting for a CPU, in ms per second
 PRESSURE_LIMIT = 75.0  # limit on the percentage of time in which some task on the host waited for a CPU
 RUN_DELAY_HIGH = 50.0  # ms per second; above this, CPU wait is reported as a likely cause of send lag
 PRESSURE_HIGH = 25.0
-STEAL_HIGH = 2.0  # steal time (percent of CPU taken by the hypervisor) above which it is reported as a cause of delay
+STEAL_HIGH = 2.0  # CPU steal time above this percentage is reported as a likely cause of delay
 STALL_PERIOD = 0.005  # seconds between checks that the event loop is responsive
-SHORTEST_STALL = 0.001  # seconds; shorter delays are normal event loop work
+SHORTEST_STALL = 0.001  # minimum event loop delay that counts as a stall, in seconds; shorter delays are normal
 
 
 class Stalls:
-    """The periods in which the event loop ran late because it was paused, busy or waiting for a CPU, in loop time."""
+    """The periods in which the event loop was paused, busy or waiting for a CPU. Times are on the loop's clock."""
 
     def __init__(self) -> None:
         self._begins: list[float] = []
@@ -60,8 +60,8 @@ class Stalls:
     def within(self, begin: float, end: float) -> float:
         """Return how many seconds the generator was stalled between two times.
 
-        This is the most delay that the generator can have added to a call that was in flight then. It may have added
-        less, because a server on the same host may have been waiting for a CPU during the same stalls.
+        This is an upper bound on the delay that the generator added to a call in that period. The real delay may be
+        smaller, because a server on the same host may have been stalled at the same time.
         """
         first, last = bisect.bisect_right(self._ends, begin), bisect.bisect_left(self._begins, end)
         if first >= last:
@@ -93,7 +93,10 @@ def run_delay(proc: Path) -> int | None:
 
 
 def pressure(proc: Path) -> dict[str, float]:
-    """Parse the "some" line of /proc/pressure/cpu: avg10, avg60, avg300 (percent) and total (µs). Empty if missing."""
+    """Return CPU pressure from the "some" line of /proc/pressure/cpu, or {} if it is unavailable.
+
+    The keys are avg10, avg60 and avg300 (in percent) and total (in µs).
+    """
     try:
         line = (proc / "pressure/cpu").read_text(encoding="ascii").splitlines()[0]
         return {key: float(value) for key, _equals, value in (word.partition("=") for word in line.split()[1:])}
@@ -121,10 +124,10 @@ def _difference(after: int | None, before: int | None) -> int | None:
 
 
 class Share:
-    """Measures the percentage of a block's time in which the generator used a CPU, or waited for one.
+    """A context manager that measures the load generator's CPU use and CPU wait, in percent of elapsed time.
 
-    Use it as ``with Share() as share: …``. ``waited`` is None if the kernel does not report CPU wait. A generator uses
-    at most one CPU, so it was saturated if ``used`` and ``waited`` add up to nearly 100.
+    The results are in ``used`` and ``waited``. ``waited`` is None if the kernel does not report it. A generator uses at
+    most one CPU, so it was saturated if the two add up to nearly 100.
     """
 
     def __init__(self, proc: str | Path = "/proc") -> None:
@@ -187,10 +190,10 @@ class Audit:
     def report(
         self, send_lag_ms: Sequence[float], shares_host_with: Iterable[str] = (), shortfall: str = ""
     ) -> dict[str, t.Any]:
-        """Return the generator's own delay and CPU figures, whether it was fit to measure, and if not, why.
+        """Return the generator's send lag and CPU metrics, whether its measurements are reliable, and if not, why.
 
         ``send_lag_ms`` is the lag of every scheduled call, and is empty for a closed loop, which has no schedule.
-        ``shortfall`` is a message if less load was offered than planned.
+        ``shortfall`` is the message to report if less load was sent than planned.
         """
         before, after = self._before, self._after or _read_counters(self._proc)
         if before is None:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The journal of a run: one JSON line for each write before it is sent, and one for each acknowledgement."""
+"""A run's journal, in JSON Lines. Each write request to Warren is logged before sending and when acknowledged."""
 
 from __future__ import annotations
 
@@ -72,7 +72,10 @@ class Journal:
 
 
 def read(path: str | os.PathLike[str], unreadable: t.Callable[[str], None] | None = None) -> Iterator[dict[str, t.Any]]:
-    """Yield a journal's events in order, passing corrupt lines to ``unreadable``. A missing file yields nothing."""
+    """Yield a journal's events in order. A missing file yields nothing.
+
+    Corrupt lines are skipped and passed to the ``unreadable`` callback, if given.
+    """
     if not Path(path).exists():
         return
     decode = json.JSONDecoder(parse_int=_parse_int).decode

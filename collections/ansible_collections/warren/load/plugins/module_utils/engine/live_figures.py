@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Running p50, p99 and error count for the progress line while calls are being sent. PRIVATE to the collection."""
+"""Compute the live p50, p99 and error count that are shown on the progress line. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ class LiveFigures:
         self._text, self._expires = "", 0.0
 
     def watching(self, keep: Callable[[Recording], None] | None = None) -> Callable[[Recording], None]:
-        """Return a callback that adds a recording's new calls to the live figures, and then calls ``keep``."""
+        """Return a callback that updates the live metrics from a recording, then passes the recording to ``keep``."""
         seen = failed = 0
 
         def watch(recording: Recording) -> None:
@@ -85,5 +85,5 @@ def final_text(recording: Recording) -> str:
 
 
 def _supported(samples: int) -> dict[str, float]:
-    """Return the latency statistics to show. A percentile with too few samples is replaced by the maximum."""
+    """Return the percentiles to display, by label. If there are too few samples for one, use the maximum instead."""
     return dict(pair if supports(samples, pair[1]) else ("max", 1.0) for pair in SHARES.items()) if samples else {}

@@ -69,7 +69,7 @@ def new_loop() -> asyncio.AbstractEventLoop:
 
 @contextlib.contextmanager
 def collected() -> Iterator[None]:
-    """Collect garbage, then freeze the surviving objects, so that GC pauses are shorter while calls are timed."""
+    """Keep GC pauses short in a ``with`` block, by collecting garbage first and freezing the surviving objects."""
     gc.collect()
     gc.freeze()
     try:

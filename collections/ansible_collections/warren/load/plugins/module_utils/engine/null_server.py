@@ -86,7 +86,10 @@ def serve(listener: socket.socket, reply_bytes: int) -> None:
 
 @contextlib.contextmanager
 def running(source: str, reply_bytes: int) -> Iterator[str]:
-    """Start a null server from ``source``, this module's source text, and yield its address. Raises OSError."""
+    """Run a null server during the ``with`` block, and yield its address. Raises OSError if it cannot start.
+
+    ``source`` is the source code of this module, which the server process executes.
+    """
     with socket.create_server(("127.0.0.1", 0)) as listener:
         number = listener.fileno()
         with subprocess.Popen(  # pylint: disable=ansible-bad-function

@@ -18,8 +18,8 @@ if t.TYPE_CHECKING:
 
     Call = Callable[[int], Awaitable[object]]
 
-BATCH = 512  # calls that flush() converts at a time; larger batches would allocate new memory each time
-EDGE = 0.1  # seconds that the generator needs to send a request or read a whole reply, if it is not paused
+BATCH = 512  # calls to buffer before a flush(); a larger buffer would cause a memory allocation each time
+EDGE = 0.1  # seconds of stall-free time that the generator is assumed to need to send a request or read a reply
 CUT_OFF = "cut off: the phase ended before the reply came"
 WRONG = "wrong reply"  # the prefix of the message for a call that was answered with a wrong reply
 
@@ -33,20 +33,20 @@ class Recording:
         self.ready = array.array("d")
         self.sent = array.array("d")
         self.done = array.array("d")
-        self.outcome = array.array("l")  # 0 if answered, otherwise the index of the error message in `texts`
+        self.outcome = array.array("l")  # 0 on success, otherwise an index into self.texts (error messages)
         self.texts = [""]
         self.failed = 0
-        # The number and planned time of each call that was skipped because the server left earlier calls unanswered.
+        # (call number, planned time) of each call that was skipped because the server had stopped responding.
         self.unanswered: list[tuple[int, float]] = []
-        self.refused = 0  # calls not sent because of the generator's own limit on outstanding calls
-        self.left_out = 0  # calls not sent because the phase was stopped
+        self.refused = 0  # the number of calls skipped because the generator had too many calls in flight
+        self.left_out = 0  # the number of calls not sent because the phase was stopped
         self.gave_up = False  # whether sending stopped early because the `hopeless` callback returned true
         self.began = 0.0  # the zero point of all timestamps, in event loop time
         self.origin = 0.0  # the zero point of all timestamps, in Unix time
         self.clock_error = 0.0  # maximum error of `origin` relative to the journal's clock, in seconds
         self.sending = 0.0  # seconds from the start until the last call was sent
         self.duration = 0.0
-        # A flat buffer of answered closed-loop calls (index, sent, done, index, ...), which flush() stores in bulk.
+        # Buffers successful closed-loop calls as flat (index, sent, done) triples until flush() stores them in bulk.
         self.queued: list[float] = []
         self.replies = Replies()  # replies to answered LeanClient calls, kept for validation
         self._text_indexes: dict[str, int] = {}
@@ -60,7 +60,11 @@ class Recording:
         failure: str | None = None,
         ready: float | None = None,
     ) -> None:
-        """Record call number ``index``. ``failure`` is None if answered; ``ready`` is None if sent without waiting."""
+        """Record call number ``index`` with its timestamps.
+
+        ``failure`` is the error message, or None on success. ``ready`` is when the generator started the call, if that
+        was earlier than ``sent``.
+        """
         if self.queued:
             self.flush()
         position = 0 if failure is None else self._count_failure(failure)
@@ -108,9 +112,9 @@ class Recording:
         return self.failed + len(self.unanswered)
 
     def only(self, wanted: Callable[[int], bool]) -> Recording:
-        """Return a new recording with the calls whose number passes ``wanted``.
+        """Return a new recording of the calls for which ``wanted(call number)`` is true.
 
-        Unsent calls are dropped, except those in ``unanswered``, which were skipped because the server was silent.
+        Calls that were never sent are omitted, unless they were skipped because the server had stopped responding.
         """
         part = Recording()
         part.texts = self.texts
@@ -126,7 +130,7 @@ class Recording:
         return part
 
     def answered(self) -> Recording:
-        """Return a recording of only the calls that got a reply, right or wrong, all marked as successful."""
+        """Return a recording of only the calls that got a reply. Calls with an incorrect reply count as successful."""
         if not self.unserved:
             return self
         part = Recording()
@@ -172,13 +176,14 @@ class Recording:
         return [(ready - intended) * 1e3 for intended, ready in zip(self.intended, self.ready, strict=True)]
 
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
-        """Return how long a user waited for each planned call, in ms, ordered by due time.
+        """Return the latency that a user would have seen for each planned call, in ms, ordered by planned time.
 
-        A call that failed, or was not sent because the server was silent, counts as at least ``timeout`` seconds.
+        A call that failed, or was skipped because the server was not responding, counts as at least ``timeout``
+        seconds.
 
-        Pass ``stalled`` to subtract the generator's own delay: its send lag and its stalls during the call.
-        ``stalled(begin, end)`` must return the seconds that the generator was stalled in that period.
-        A failed call is not blamed on the server if the generator was stalled for half the timeout or more.
+        To exclude the generator's own send lag and stalls, pass ``stalled``: a function that returns how many seconds
+        the generator was stalled between two times. The ``timeout`` penalty is then waived for a failed call if the
+        generator was stalled for at least half the timeout.
         """
         waits = [(intended, timeout) for _index, intended in self.unanswered]
         columns = zip(self.intended, self.ready, self.done, self.outcome, strict=True)
@@ -216,7 +221,7 @@ def stalled_midway(stalled: Callable[[float, float], float], ready: float, done:
 def merged(parts: Sequence[Recording], each: int, duration: float) -> Recording:
     """Merge the recordings of concurrent callers into one, in order of completion.
 
-    The calls of part i are renumbered to start at ``i * each``.
+    ``each`` is the number of calls per caller. Calls are renumbered so that their numbers stay unique.
     """
     whole = Recording()
     whole.sending = whole.duration = duration

@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 MAX_BYTES = 16 << 20
 MAX_REPLIES = 4000  # maximum distinct replies to store, which bounds the time to decode them
 RECENT = 3  # a new reply is compared with this many stored replies of the same length
-# This factor makes sampling 100 times likelier to keep a reply of a new length, such as an unusually short list.
+# Scales the random rank of a reply with a previously unseen length, making it 100 times likelier to be kept.
 NEW_LENGTH = 0.01
 FRAME = 5  # size of the prefix before a gRPC message, in bytes
 
@@ -39,9 +39,10 @@ class Reply:
 
 
 class Replies:
-    """A store of replies. Identical replies are stored once, so a steady server is fully checked at any call rate.
+    """Stores replies for later validation.
 
-    If the distinct replies are too many or too large, only a random sample of them is kept.
+    Identical replies are stored only once, so all replies can be checked at any call rate if they rarely change. If the
+    distinct replies are too many or too large, only a random sample of them is kept.
     """
 
     def __init__(self) -> None:
@@ -52,7 +53,7 @@ class Replies:
         self._random = random.Random(0).random
 
     def keep(self, index: int, call: Call) -> None:
-        """Record the reply to call number ``index``. This runs for every call, so the common case is one comparison."""
+        """Record the reply to call number ``index``. This is a hot path, so a repeated reply costs one comparison."""
         data, request = call.reply, call.request
         key = (request.method, request.message, len(data))
         recent = self._recent.get(key, ())

@@ -27,14 +27,14 @@ CAPTURE_LEAD = 4.0  # seconds that a request for profiles may take to reach the 
 
 
 class Reporter:
-    """Manages one phase's files in ``work_dir``. Use it as ``with Reporter(…) as reporter``.
+    """Writes one phase's progress, journal events and samples. Use it as ``with Reporter(…) as reporter``.
 
-    Besides its measurements, a phase may set a generator ``audit`` and add messages to ``problems``. ``ended_early``
-    says why the phase did not finish, or that some of its data could not be saved. ``retries`` counts retried calls by
-    error message. ``returned`` holds extra return values of the phase's module, for other tasks.
+    Progress goes to ``work_dir``. Samples and the journal go to ``run_dir``, which concurrent steps share, so sample
+    file names start with ``step``. After ``deadline`` seconds, if given, the phase stops with partial results.
 
-    ``deadline`` is the number of seconds after which the phase stops with partial results, or None for no deadline.
-    ``step`` names the sample files. Samples and the journal go to ``run_dir``, which concurrent steps share.
+    A phase adds to its result through these attributes: ``audit`` (the generator's health report), ``problems``
+    (messages), ``ended_early`` (why the phase or its data is incomplete), ``retries`` (counts by error message) and
+    ``returned`` (extra module return values).
     """
 
     def __init__(
@@ -56,7 +56,7 @@ class Reporter:
         self.audit: dict[str, t.Any] = {}
         self.returned: dict[str, t.Any] = {}
         self.ended_early: str | None = None
-        self.limits: dict[str, float] = {}  # limits by objective; exceeding one triggers profiling of the managers
+        self.limits: dict[str, float] = {}  # each objective's limit; exceeding one triggers profiling of the managers
         self._requested: dict[str, float] = {}  # when profiles were last requested for each group of related objectives
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
@@ -75,9 +75,9 @@ class Reporter:
             self._record_write_error(f"{self.journal.error}; {self.journal.lost} events are missing from it")
 
     def part(self, step: str, label: str = "", seconds: float = math.inf) -> Reporter:
-        """Return a reporter for a nested phase, with separate samples, audit, problems and time limit.
+        """Return a reporter for a nested phase, with its own samples, audit, problems and time limit.
 
-        Its progress text starts with ``label`` and has no percentage, which would cover only the nested phase.
+        Its progress text starts with ``label``. No percentage is shown, because it would not reflect the whole phase.
         """
         part = copy.copy(self)
         part.step, part.problems, part.audit, part.returned = step, [], {}, {}
@@ -86,12 +86,12 @@ class Reporter:
         return part
 
     def stopped(self) -> str | None:
-        """Return the reason why the phase must stop now, as a clause for a message, or None to continue."""
+        """Return the reason why the phase must stop now, or None if it may continue."""
         over = "the time for this part has passed" if time.monotonic() >= self._part_ends else None
         return self._stop.reason or self._lease.ended() or over
 
     def end_early(self, reason: str = "it was stopped") -> None:
-        """Record why the phase is ending with work left: the reason from stopped(), or else ``reason``."""
+        """Record why the phase is ending early. ``reason`` is used only if stopped() does not give one."""
         self.ended_early = self.stopped() or reason
 
     def time_left(self) -> float:
@@ -122,9 +122,10 @@ class Reporter:
             self._status.asks = {}
 
     def request_capture(self, *families: str, seconds: float = CAPTURE_SECONDS) -> None:
-        """Ask the controller to profile the managers, to help explain missed objectives.
+        """Ask the controller to profile the managers, to help explain why objectives are failing.
 
-        ``families`` names the groups of related objectives that were missed. Profiling starts after a short delay.
+        ``families`` are the names of the groups that the failing objectives belong to. Profiling starts after a short
+        delay.
         """
         if not self.limits:
             return
