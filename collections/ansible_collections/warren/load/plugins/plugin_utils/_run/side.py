@@ -4,7 +4,7 @@
 
 """Run one side of a side-by-side comparison: all stages of a load test, in one task. PRIVATE to the collection.
 
-The task runs in namespaces of its own, and begins each step together with the other side.
+The task runs in its own Linux namespaces, and starts each step at the same time as the other side.
 """
 
 from __future__ import annotations
@@ -33,7 +33,10 @@ _START_ERRORS = (programs.ProgramError, supervision.SupervisionError, state_fold
 
 
 def run_side(given: Run, task_host: Host) -> None:
-    """Start a cluster, load it in turns with the other side, and write the results. Raises StageError unless green."""
+    """Start a cluster, run the load test in alternation with the other side, and write the results.
+
+    Raises StageError if the run does not pass.
+    """
     host = DirectHost(task_host, given.settings["python"])
     turns = Turns(**given.variables.get("load_turns"), pid_file=side_nodes.manager_pid_file(given.settings))
     check.check(given, host)
@@ -60,15 +63,18 @@ def run_side(given: Run, task_host: Host) -> None:
 
 
 def _refreshed(run: Run, **changes: object) -> Run:
-    """Return the run as a new task would see it, because a Run caches what cannot change during one stage."""
+    """Return a new Run with recomputed settings, because a Run caches its values for the duration of a stage."""
     raw, templar, loader = run.variables.context
-    # Calibrating one generator would disturb the other side, and both have the same overhead.
+    # Skip latency calibration: it would disturb the other side, and both generators have the same overhead anyway.
     settings = {**cluster_lookup.derive(raw, templar, loader), "latency_calibration": 0.0}
     return Run(Variables({**raw, "load_cluster": settings, **changes}, templar, loader), run.state)
 
 
 def _start_nodes(run: Run, host: Host) -> Run:
-    """Start the cluster, and return the run that knows it. An error is left for the stage `prepare` to record."""
+    """Start the cluster's nodes, and return a Run whose settings include them.
+
+    A startup error is not raised. It is stored in the Run, and the `prepare` stage reports it.
+    """
     try:
         side_nodes.start_manager(run.settings)
         run = _refreshed(run)
@@ -103,7 +109,10 @@ def _start_cpu_profile(run: Run, host: Host, step: Step) -> None:
 
 
 def _meet(turns: Turns, host: Host, point: str) -> None:
-    """Wait for the other side. Its steps have deadlines, so it either arrives or ends."""
+    """Wait until the other side reaches the synchronization point ``point``, or exits.
+
+    No timeout is needed, because each step of the other side has a deadline.
+    """
     turns.arrive(point)
     while turns.awaits(point):
         host.sleep(5 * POLL)

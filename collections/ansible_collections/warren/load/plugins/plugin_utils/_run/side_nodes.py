@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start the sandbox of one side of a side-by-side comparison. PRIVATE to the collection.
+"""Start the sandbox cluster for one side of a side-by-side comparison. PRIVATE to the collection.
 
-These are the commands of the roles `manager` and `hollow_workers`, whose tasks would take too long in each round.
-Nothing stops the nodes, because they end with the side's namespaces.
+This runs the same commands as the `manager` and `hollow_workers` roles, which are too slow to run in every round. The
+nodes are never stopped explicitly: they exit when the side's Linux namespaces are destroyed.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulato
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-# Warren creates its join tokens without waiting to become leader, and occasionally exits as a result.
+# Startup is retried because Warren occasionally exits when it creates its join tokens before it has become leader.
 ATTEMPTS = 3
 READY_TIMEOUT = 60.0
 
@@ -43,7 +43,10 @@ def start_manager(settings: Settings) -> None:
 
 
 def start_workers(settings: Settings) -> None:
-    """Start the hollow workers. ``settings`` must know the running manager. Raises SupervisionError or OSError."""
+    """Start the hollow workers. Raises SupervisionError or OSError.
+
+    ``settings`` must contain the address of the running manager.
+    """
     name = settings["fleet"]["name"]
     folder = f"{settings['dir']}/{name}"
     argv = [settings["python"], settings["simulator"], "hollow-workers", "start"]

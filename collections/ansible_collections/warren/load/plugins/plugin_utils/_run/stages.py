@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stages of a run by name, in the order in which the `load` role calls them."""
+"""Map stage names to their functions, in the order in which the `load` role calls them."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from .host import Host
 from .run import Run
 from .state import Result
 
-START_SLACK = 10.0  # seconds added to a task's timeout to get the maximum age of the processes that it left
+START_SLACK = 10.0  # margin in seconds, added to a task's timeout when looking for its leftover processes
 
 
 def record_error(run: Run, _host: Host) -> Result | None:
@@ -42,7 +42,10 @@ def record_error(run: Run, _host: Host) -> Result | None:
 
 
 def _timed_out(run: Run, step: Step, result: Result, task: Result) -> Result | None:
-    """If a user's task timed out, return the hosts on which it may have left processes, and their maximum age."""
+    """Return where and how to search for the leftover processes of a user's task, or None if it did not time out.
+
+    The result has the hosts to search, the maximum process age in seconds, and the task's ``become`` flag.
+    """
     items = [one for one in result.get("results") or [result] if isinstance(one, dict)]
     if not (task["no_log"] or any("timedout" in one or "expected time frame" in str(one.get("msg")) for one in items)):
         return None
@@ -92,7 +95,7 @@ OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
     "record_error": record_error,
     "run_side": side.run_side,
 }
-# The stage functions in OF_STEP get the current step (the variable load_step) as their third argument.
+# These stage functions take the current step (the variable load_step) as their third argument.
 OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "start_step": steps.start,
     "choose_fault_target": faults.choose_target,
@@ -100,7 +103,7 @@ OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "finish_task_file": steps.finish_task_file,
     "join_step": steps.join,
 }
-# The stage functions in OF_HOST get the name of the task's delegate_to host as their third argument.
+# These stage functions take the name of the task's delegate_to host as their third argument.
 OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,
@@ -111,7 +114,7 @@ OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
 
 
 def perform(stage: str, run: Run, host: Host, name: str = "") -> Result:
-    """Run a stage, and return what its task returns. Raises StageError."""
+    """Run the named stage, and return the result for its Ansible task. Raises StageError."""
     if stage in OF_HOST:
         OF_HOST[stage](run, host, name)
         return {}

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What a run has done so far.
+"""The state of a run, shared between Ansible tasks.
 
-Ansible runs every task in a process of its own, and steps run side by side. So the state is a folder of JSON files on
-the controller, with one file for each value that a task writes. Ansible removes the folder when the playbook ends.
+Ansible runs every task in a separate process, and steps can run in parallel. The state is therefore a folder of JSON
+files on the controller, with one file per value. Ansible removes the folder when the playbook ends.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ Result = dict[str, t.Any]
 
 
 class Error(t.TypedDict):
-    """Something that went wrong. ``phase`` is the id of a step, or a part of every run such as preflight."""
+    """An error recorded during a run. ``phase`` is a step id, or the name of a fixed stage such as preflight."""
 
     phase: str
     message: str
@@ -37,7 +37,7 @@ class Error(t.TypedDict):
 
 
 class PhaseLog(t.TypedDict):
-    """How a phase ended, for the JUnit callback."""
+    """The duration and error of a phase, for the JUnit callback."""
 
     seconds: float
     error: str | None
@@ -61,9 +61,9 @@ class Identity(t.TypedDict):
 
 
 class Watch(t.TypedDict):
-    """The image pulls, samplers and profilers that were started on a host before the load.
+    """The results of the image pulls, samplers and profilers that were started on a host before the load.
 
-    Each result has its loop item under "item".
+    In each result, the key "item" identifies the image, sampler or profiler.
     """
 
     by: str  # the host whose task started the pulls, samplers and profilers
@@ -73,7 +73,7 @@ class Watch(t.TypedDict):
 
 
 class Collection(t.TypedDict):
-    """What was collected from a host after the load."""
+    """The results of removing a host's leftover containers and stopping its samplers and profilers."""
 
     removals: list[Result]
     samplers: list[Result]
@@ -86,12 +86,12 @@ class Fault(t.TypedDict):
     target: str
     notes: list[str]
     since: float  # when the fault was injected, by the controller's monotonic clock
-    rows: list[Result]  # the description of the fault that module `fault` returned
-    announced: bool  # whether the user and phase `recovery` have been told of it
+    rows: list[Result]  # the fault's details, as returned by the `fault` module
+    announced: bool  # whether the fault has been reported to the user and to the `recovery` phase
 
 
 class Job(t.TypedDict):
-    """The job id of a module that runs in the background, and the module's last forwarded profiling request."""
+    """A module that runs in the background: its async job id, and the last profiling request forwarded for it."""
 
     job: str
     capture: Result | None
@@ -140,7 +140,7 @@ class Lifetime:
 
 
 class Value(t.Generic[T]):
-    """An attribute of State that is stored in one file."""
+    """A descriptor that stores one attribute of State in its own file."""
 
     def __init__(self, lifetime: str, default: T) -> None:
         self._lifetime, self._default = lifetime, default
@@ -171,11 +171,11 @@ class State:
     plan_lines = Value[list[str]](Lifetime.LOAD, [])
     objectives = Value[list[Result]](Lifetime.LOAD, [])  # the objectives, with the user's changes applied
     identity = Value[Identity | None](Lifetime.LOAD, None)
-    dropped = Value[list[str]](Lifetime.LOAD, [])  # the hosts that Ansible dropped during the steps
+    dropped = Value[list[str]](Lifetime.LOAD, [])  # hosts that Ansible removed from the play during the steps
     cleanup = Value[Result](Lifetime.LOAD, {})
-    # The result of the module call that unlocked the cluster, if the cleanup did not unlock it.
+    # The result of the separate module call that unlocks the cluster when the cleanup has not done so.
     release = Value[Result](Lifetime.LOAD, {})
-    restores = Value(Lifetime.LOAD, False)  # whether the nodes that a fault hit are started again
+    restores = Value(Lifetime.LOAD, False)  # whether the nodes stopped by a fault will be restarted
     steady = Value(Lifetime.LOAD, False)  # whether the profilers have been told that the load is steady
     profiles = Value[Result](Lifetime.LOAD, {})
     judgement = Value[Result](Lifetime.LOAD, {})
@@ -189,24 +189,24 @@ class State:
         self.phases = Folder[PhaseLog](self.folder / Lifetime.CHECK / "phases")
 
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
-        # What is known from inspecting a host outlives a run, because a playbook may inspect hosts before the run.
+        # Inspection results are kept for the whole playbook, because hosts may be inspected before a run starts.
         self.inspected = Folder[Result](self.folder / Lifetime.PLAYBOOK / "inspected")
         # For each host, whether each of its nodes can be the target of the fault.
         self.fault_support = Folder[dict[str, Result]](self.folder / Lifetime.PLAYBOOK / "fault-support")
         run = self.folder / Lifetime.RUN
-        self.generators = Folder[str](run / "generators")  # the other generators, each with its error or ""
+        self.generators = Folder[str](run / "generators")  # error message (or "") by additional generator host
         self.watched = Folder[Watch](run / "watched")
         self.collected = Folder[Collection](run / "collected")
 
         # The folders `began`, `jobs` and `records` have one entry for each step.
         load = self.folder / Lifetime.LOAD
         self.began = Folder[float](load / "began")  # start times, by the controller's monotonic clock
-        self.jobs = Folder[Job](load / "jobs")  # the modules that keep running during other tasks
+        self.jobs = Folder[Job](load / "jobs")  # background jobs of the modules that are still running
         self.records = Folder[Result](load / "records")
 
         self.faults = Folder[Fault](load / "faults")
         self.errors = Folder[Error](load / "errors")
-        self.capture_errors = Folder[str](load / "capture-errors")  # why requests for profiles were not delivered
+        self.capture_errors = Folder[str](load / "capture-errors")  # errors from forwarding profiling requests
 
     def reset(self, *lifetimes: str) -> None:
         for lifetime in lifetimes:

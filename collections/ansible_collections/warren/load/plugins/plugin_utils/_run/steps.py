@@ -44,7 +44,7 @@ def lanes_of(run: Run, sleep: Callable[[float], None]) -> Lanes:
 
 
 def lane(run: Run) -> list[Step]:
-    """Return the steps that this host has to run."""
+    """Return the steps that this host has to run, in order."""
     own = run.host if run.host in run.variables.group(COMPANIONS) else ""
     if run.check_mode or (not own and run.errors):
         return []
@@ -53,15 +53,15 @@ def lane(run: Run) -> list[Step]:
 
 
 def companions(run: Run) -> dict[str, str]:
-    """Return the extra inventory hosts that run steps beside other steps, each with the phase that it runs."""
+    """Return the companion hosts (extra inventory hosts that run parallel steps), each mapped to its phase."""
     return {} if run.check_mode or run.errors else run.schedule.companions
 
 
 def helpers(run: Run) -> list[dict[str, str]]:
     """Return the hosts to add to the play that runs the steps: any additional generators, and an idle local host.
 
-    The idle host, called the bystander, brings the generator back into the play if Ansible drops the generator during
-    the user's tasks.
+    The idle host is called the bystander. If Ansible removes the generator from the play during the user's tasks, the
+    bystander adds it back.
     """
     if run.check_mode or run.errors:
         return []
@@ -86,7 +86,10 @@ def arguments(run: Run, step: Step) -> dict[str, object]:
 
 
 def start(run: Run, host: Host, step: Step) -> Result:
-    """Begin a step, and run its module if it has one. "next" in the result names the task file to continue with."""
+    """Begin a step, and run its module if it has one.
+
+    If the result has the key "next", its value is the task file that the role must include next.
+    """
     job = run.state.jobs.pop(step["key"], None)
     if not job and (request := captures.before_steady_load(run, step)):
         return request
@@ -132,7 +135,7 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
 
 
 def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Result:
-    # "job" means that the module is already running and all generators have sent their calls, so only poll the module.
+    # If "job" is given, the module is already running and all generators have sent their calls, so just poll it.
     if not run.is_shared(step) or "job" in given:
         return host.run_phase(phase_of(step).module, given, step["id"], lambda _status: None)
 
@@ -145,13 +148,13 @@ def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Resul
 
 
 def ask_worker(run: Run, host: Host, name: str) -> None:
-    """Show what containerd is doing on a worker's host, while the step's module waits for containers."""
+    """Print what containerd is doing on the worker host ``name``, while a step waits for containers to start."""
     if doing := host.call("containers", {"doing": True}).get("doing"):
         host.say(f"{run.variables.get('load_step')['id']:<10} on {name}: {doing}")
 
 
 def finish_task_file(run: Run, host: Host, step: Step) -> None:
-    """Record what the step's task file returned in load_step_measurements."""
+    """Record the measurements that the step's task file set in load_step_measurements."""
     if run.host in run.state.dropped:
         raise StageError(f"A task of {step['tasks']} could not reach a host, see above.")
     for found in run.playbook_errors:  # copy the errors to the shared state, where other hosts can see them
@@ -170,7 +173,7 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
 
 
 def join(run: Run, host: Host, step: Step) -> None:
-    """Tell the other hosts that the step has ended, and wait for the steps that run beside it."""
+    """Signal to the other hosts that the step has ended, and wait for its parallel steps to end."""
     lanes, ran = lanes_of(run, host.sleep), step["key"] in run.state.began
     for name in step["touches"] if ran else ():
         host.append(f"{run.work_dir}/{name}", "")
@@ -194,7 +197,7 @@ def record_dropped_hosts(run: Run, _host: Host) -> None:
 
 
 def find_lost_step(run: Run, _host: Host) -> None:
-    """Record an error if a step did not finish although no error was recorded, as when Ansible drops its host."""
+    """Record an error for a step that neither finished nor failed, for example because its host was unreachable."""
     lost = next((step for step in run.scenario["steps"] if step["key"] not in run.state.records), None)
     if lost and not (run.errors or run.check_mode):
         reason = "one of its tasks could not reach a host, or ended the play"
@@ -210,7 +213,7 @@ def _journal(run: Run, host: Host, step: Step, **event: object) -> None:
 def _numbers(given: object) -> dict[str, object]:
     """Validate the measurements that a user's task file returned, and convert them to numbers.
 
-    Raises ValueError, whose message the caller prefixes with "load_step_measurements".
+    Raises ValueError. The message has no subject, because the caller prepends "load_step_measurements".
     """
     if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
         raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Clock and file access to a task's host, for relay.py. PRIVATE to the collection."""
+"""Read the clock and transfer files on a task's host, on behalf of relay.py. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ READ_CLOCK = "import time; print('clock=%.6f' % time.time())"
 
 
 class TaskHost:
-    """Implements relay.Host over the action's connection. ``python`` is an interpreter on the host."""
+    """Implements relay.Host over an action plugin's connection. ``python`` is the host's Python interpreter."""
 
     def __init__(self, action: ActionBase, python: str) -> None:
         self._action = action

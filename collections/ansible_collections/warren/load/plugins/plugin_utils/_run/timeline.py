@@ -23,10 +23,9 @@ CLEANUP = {"cleanup": ("first_delete", "last_gone")}
 
 
 def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
-    """Return the results' ``timeline``. Events that were not measured are left out.
+    """Build the timeline of a run's faults, phases and outages. Events that were not measured are omitted.
 
-    ``zero`` is the run's start in Unix seconds, ``faults`` are the faults with their times on the generator's clock,
-    and ``measured`` is the run's measurements.
+    ``zero`` is the Unix time at which the run started. The times in ``faults`` must be on the generator's clock.
     """
     bounds = {name: phase.on_timeline for name, phase in PHASES.items() if phase.on_timeline} | CLEANUP
     intervals = [_interval(zero, "fault", text_at(fault, "kind"), text_at(fault, "target"), fault) for fault in faults]
@@ -52,7 +51,10 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
 
 
 def _down(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
-    """Yield each period in which a node was down, in order of recovery. ``end`` is None if the node stayed down."""
+    """Yield (node name, period) for each time a node was down, in order of recovery.
+
+    A period's ``end`` is None if the node never recovered.
+    """
     since: dict[str, float] = {}
     for change in changes:
         name = str(change["node"])

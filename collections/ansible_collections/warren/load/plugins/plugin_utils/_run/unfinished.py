@@ -4,8 +4,8 @@
 
 """Reconstruct the results of a run that was killed before it could write them.
 
-Every run writes begun.json to its results folder when it starts, and removes the file once the results are written. The
-records of finished steps are in the journal on the generator, and the calls of the interrupted step are in its samples.
+Every run writes begun.json to its results folder when it starts, and removes the file once the results are written.
+Finished steps are recovered from the journal on the generator, and the interrupted step from its sample files.
 """
 
 from __future__ import annotations
@@ -44,7 +44,7 @@ Document = dict[str, object]
 
 
 class Owner(t.TypedDict):
-    """The ansible-playbook process of a run."""
+    """The ansible-playbook process that owns a run."""
 
     machine: str
     pid: int
@@ -63,9 +63,10 @@ class Begun(t.TypedDict):
 
 
 def begin(folder: Path, told: t.Mapping[str, object]) -> None:
-    """Write begun.json, which marks a run as unfinished and holds the data needed to report it if it is killed.
+    """Write begun.json, which marks a run as unfinished. Raises ResultsError.
 
-    ``told`` has the keys ``run``, ``marks``, ``plan``, ``steps`` and ``work_dir``. Raises ResultsError.
+    ``told`` is the data needed to report on the run if it gets killed. Its keys are ``run``, ``marks``, ``plan``,
+    ``steps`` and ``work_dir``.
     """
     pid = playbook_pid()
     owner = {"machine": process_table.machine(), "pid": pid, "start": process_table.start_time(pid)}
@@ -84,9 +85,9 @@ def end(folder: Path) -> None:
 
 
 def find(home: Path, wanted: str) -> Path | None:
-    """Return the folder of the killed run that ``wanted`` names, or None if it does not name a killed run.
+    """Return the folder of a killed run, or None if ``wanted`` (a run id, a path or "latest") is not a killed run.
 
-    ``latest`` names a killed run only if no later run has results. Raises ResultsError if the run is still active.
+    "latest" selects a killed run only if no later run has results. Raises ResultsError if the run is still active.
     """
     if wanted == "latest" and not (home / "latest").exists():
         begun = sorted(path.parent for path in home.glob(f"*/{BEGUN}") if state_folder.NAME.fullmatch(path.parent.name))
@@ -154,7 +155,7 @@ def options(folder: Path) -> ReportOptions:
 
 
 def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
-    """Return the run's steps, each step's last record, and the journal position at which each step last started."""
+    """Replay the journal. Return (steps, last record by step, journal index of the last start by step)."""
     marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
     # Older releases journaled only phase names, not steps. For their runs, count each create phase as a new round.
     creating = [name for name, phase in PHASES.items() if phase.creates_services]
@@ -176,7 +177,7 @@ def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutlin
 
 
 def _interrupted(steps: t.Sequence[StepOutline], began: t.Container[str], ended: t.Container[str]) -> StepOutline:
-    """Return the step that was running when the run was killed. ``ended`` has the steps that ran to their end."""
+    """Return the step that was running when the run was killed. ``began`` and ``ended`` contain step keys."""
     if "cleanup" in began:
         return _stage("judge" if "cleanup" in ended else "cleanup")
     last = max((place for place, step in enumerate(steps) if step["key"] in began and not step["beside"]), default=0)

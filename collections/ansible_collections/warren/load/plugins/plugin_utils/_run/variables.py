@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""A task's Ansible variables, as a run reads them."""
+"""Access to a task's Ansible variables."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ import typing as t
 from collections.abc import Callable, Mapping
 
 T = t.TypeVar("T")
-# In the `load` role, the default of each variable from an earlier release calls the lookup named below.
-# A variable whose untemplated value lacks the name warren.load._released has been overridden by a playbook.
+# In the `load` role, every variable kept from an earlier release defaults to a call of this lookup.
+# If a variable's untemplated value does not contain the lookup's name, a playbook has overridden the variable.
 RELEASED_DEFAULT = "warren.load._released"
 
 
@@ -57,7 +57,10 @@ Owner = t.TypeVar("Owner", bound=HasVariables)
 
 
 def overridable(variable: str) -> Callable[[Callable[[Owner], T]], functools.cached_property[T]]:
-    """Make a cached property whose value a playbook can override by setting ``variable`` of the `load` role."""
+    """Return a decorator like cached_property, except that a playbook can override the value.
+
+    To override it, the playbook sets ``variable``, a variable of the `load` role.
+    """
 
     def decorate(compute: Callable[[Owner], T]) -> functools.cached_property[T]:
         @functools.wraps(compute)

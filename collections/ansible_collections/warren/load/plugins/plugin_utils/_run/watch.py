@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The stages that run on every host: inspect it, start its sampler and profiler, and collect their data.
 
-If one of these stages fails on a host, that host's figures are missing, but the run goes on.
+If one of these stages fails on a host, that host's metrics are missing, but the run continues.
 """
 
 from __future__ import annotations
@@ -16,11 +16,11 @@ from .host import Host
 from .run import Run
 from .state import Collection, Result, Watch
 
-MOST_SIGNALLED = 10  # with more profiled hosts than this, only managers are told that the load begins
+MOST_SIGNALLED = 10  # above this many profiled hosts, only managers get the load-start signal
 
 
 def inspect(run: Run, host: Host) -> None:
-    """Record the host's system, its free resources and its Warren program, for the preflight checks."""
+    """Record the host's system information, free resources and Warren binary, for the preflight checks."""
     if run.host in run.hosts_to_inspect and not run.check_mode:
         arguments = {"name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
         run.state.inspected[run.host] = host.call(
@@ -77,10 +77,10 @@ def _profiler_arguments(run: Run, profiler: Profiler) -> dict[str, object]:
 
 
 def profilers_to_signal(run: Run) -> list[Profiler]:
-    """Return the profilers to notify that the load begins, in the order in which to notify them.
+    """Return the profilers to notify when the load starts, in notification order.
 
-    Managers come last, so that their CPU profile begins with the load. If there are too many hosts to notify in time,
-    the workers are left out, and their profilers keep to their own schedule.
+    Managers come last, so that their CPU profile starts together with the load. If there are too many hosts to notify
+    in time, the workers are skipped, and their profilers follow their own schedule.
     """
     if run.check_mode or run.errors or not run.settings["profile"]:
         return []
@@ -89,14 +89,14 @@ def profilers_to_signal(run: Run) -> list[Profiler]:
 
 
 def uncollected(run: Run) -> dict[str, str]:
-    """Return the hosts whose data has not been collected, each with the host whose task started its sampler."""
+    """Map each host whose data has not been collected yet to the host whose task started its sampler."""
     return {name: run.state.watched[name]["by"] for name in run.state.watched if name not in run.state.collected}
 
 
 def collect(run: Run, host: Host, name: str) -> None:
     """Remove the containers that Warren left on host ``name``, then stop the host's sampler and profiler."""
     watched, found = run.state.watched[name], Collection(removals=[], samplers=[], profilers=[])
-    planned = run.state.plan is not None  # a run that was refused has no plan, and its data is not fetched
+    planned = run.state.plan is not None  # a run that was rejected has no plan, and its data is not fetched
     with run.phase("resources"):
         for item in (one["item"] for one in watched["samplers"] if "pid" in one):
             found["removals"].append(_remove_containers(run, host, name) | {"item": item})
@@ -129,12 +129,12 @@ def _remove_containers(run: Run, host: Host, name: str) -> Result:
         return {"skipped": True}
     ids = [one for service in cleanup["containers"]["services"] for one in service["ids"]]
     arguments = {"ids": ids, "patience": run.variables.get("load_stop_time")}
-    # If the setting keep_left is on, run the module in check mode, which counts the containers but removes none.
+    # With keep_left enabled, run the module in check mode, which counts the containers but removes none.
     return host.call("containers", arguments, check_mode=run.settings["keep_left"])
 
 
 def steady_from(run: Run) -> float | None:
-    """Return the Unix time since which the load has not changed."""
+    """Return the Unix time at which the load became steady, or None if it is unknown."""
     changing = [step for step in run.schedule.steps if phase_of(step).changes_load]
     if not changing:
         return None

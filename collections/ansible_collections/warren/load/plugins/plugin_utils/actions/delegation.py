@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Name the host of a task result, for callbacks."""
+"""Format the host name of a task result, for callback plugins."""
 
 from __future__ import annotations
 

@@ -26,7 +26,9 @@ def fetch(action: ActionBase, source: str, dest: Path, limit: int = LARGEST, tas
     """Copy a file of at most ``limit`` bytes from the host to ``dest``. Raises AnsibleError or OSError.
 
     Ansible's own transfer reads as the login user, who may be unable to read a file that a task wrote as root.
-    ``task_vars`` is deprecated and ignored, even if passed positionally as ``limit``.
+
+    ``task_vars`` is deprecated and ignored. If an older caller passes it in the position of ``limit``, the default
+    limit applies.
     """
     limit = limit if isinstance(limit, int) else LARGEST
     connection = action._connection

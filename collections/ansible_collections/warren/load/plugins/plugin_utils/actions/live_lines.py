@@ -3,9 +3,9 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Progress lines that update in place on a terminal. PRIVATE to the collection.
 
-Ansible's workers have no terminal: what they display is written by the main process. So a worker sends a Row through
-Display, and the quiet callback, which sees every write, hands it to the one Board. Under any other callback there is no
-Board, and steps print plain lines.
+Ansible's worker processes have no terminal: the main process writes their output. A worker therefore sends each Row
+through Display. The `quiet` callback intercepts it and passes it to the Board, which draws it. With any other callback
+there is no Board, and steps print plain lines.
 """
 
 from __future__ import annotations
@@ -23,14 +23,14 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
 MARK = "\0row\0"
-NAME = 10  # columns for the name of a step
+NAME = 10  # width of the step name, in columns
 BAR = (8, 24)  # minimum and maximum width of the progress bar
 TEXT = 56  # columns reserved for the text, so that the bar keeps its length as the numbers change
 ERASE = "\r\x1b[J"
 
 
 class Row(t.NamedTuple):
-    """The state of a step. ``percent`` is None where the total is unknown. An empty text removes the row."""
+    """The progress row of one step. ``percent`` is None if the total is unknown. An empty text removes the row."""
 
     step: str
     text: str = ""
@@ -41,7 +41,7 @@ class Row(t.NamedTuple):
         return MARK + "\0".join((self.step, self.text, "" if self.percent is None else str(self.percent), self.time))
 
     def fit(self, columns: int, blocks: str = "█░") -> str:
-        """Render the row in at most ``columns`` columns. The latency figures are dropped last."""
+        """Render the row in at most ``columns`` columns. If the text is too long, drop other parts before latencies."""
         head = f"{self.step:<{NAME}} "
         room = columns - width(head) - len(self.time) - 2
         gauge = ""
@@ -84,7 +84,7 @@ class Board:
         self._unicode = encoding.lower().startswith("utf")
         self._pid = os.getpid()
         self._rows: dict[str, Row] = {}
-        self._lock = threading.RLock()  # reentrant, as a signal handler writes too
+        self._lock = threading.RLock()  # reentrant, because a signal handler may also write output
         self._writers = 0
         self._drawn = self._mid_line = False
 

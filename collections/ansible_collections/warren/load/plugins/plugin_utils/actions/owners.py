@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
 
 
 class Owner(t.TypedDict):
-    """The ansible-playbook process that owns a run. The fields are described in the class Claim."""
+    """The ansible-playbook process that owns a run. See the class Claim for the meaning of the fields."""
 
     owner: str
     machine: str
@@ -37,7 +37,7 @@ class _ClaimFields(Owner):
 
 
 def owner(pid: int) -> Owner:
-    """Return the identity by which other users of the cluster know the ansible-playbook process ``pid``."""
+    """Return the Owner record that identifies the ansible-playbook process ``pid`` to other users of the cluster."""
     return {
         "owner": owner_name(pid),
         "machine": process_table.machine(),
@@ -47,12 +47,12 @@ def owner(pid: int) -> Owner:
 
 
 def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) -> tuple[dict[str, t.Any], set[str]]:
-    """Find the runs that still hold a claim (a reservation of the cluster) although they have ended.
+    """Find the runs that have ended but still hold a claim (a reservation of the cluster).
 
-    ``look()`` returns a module result that lists the claims. Return that result and the ids of the ended runs.
+    ``look()`` must return a module result that lists the claims. Return (that result, ids of the ended runs).
 
     A run from this machine has ended if its process is gone. A run from another machine has ended if its claim has
-    expired and is not renewed within SILENCE seconds. If ``patient`` is false, expiry alone is enough.
+    expired and is not renewed within SILENCE seconds. If ``patient`` is false, do not wait for a renewal.
     """
     result = look()
     over = {

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Detect in a worker that its ansible-playbook has ended. PRIVATE to the collection."""
+"""Detect from an Ansible worker process that ansible-playbook has exited. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -34,9 +34,9 @@ def playbook_pid() -> int:
 
 @contextlib.contextmanager
 def signals_raise() -> Iterator[None]:
-    """Raise Ended on SIGINT and SIGTERM, which Ansible forwards to its workers.
+    """Within this context, raise Ended on SIGINT and SIGTERM, which Ansible forwards to its workers.
 
-    Ansible sends both after Ctrl-C, so a signal is ignored while the cleanup for an earlier Ended is running.
+    Ctrl-C results in both signals, so further signals are ignored while an Ended exception is being handled.
     """
 
     def end(_number: int, _frame: object) -> None:

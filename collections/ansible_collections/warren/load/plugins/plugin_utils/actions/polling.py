@@ -18,9 +18,9 @@ if t.TYPE_CHECKING:
 
 FIRST_POLL = 0.2  # seconds until the first poll, kept short so that a quick phase returns at once
 POLL = 1.0  # seconds between polls
-POLL_HERE = 0.25  # initial seconds between polls on the controller, where a poll costs only 4 to 10 ms of CPU
-POLL_SHARE = 1 / 20  # on the controller, the poll interval grows to this fraction of the phase's elapsed time
-STATUS = 65536  # maximum bytes to read of status.json
+POLL_HERE = 0.25  # initial poll interval in seconds for a local module, where a poll costs only 4 to 10 ms of CPU
+POLL_SHARE = 1 / 20  # a local module's poll interval grows to this fraction of the phase's elapsed time
+STATUS = 65536  # maximum number of bytes to read from status.json
 MARK = "--warren.load--"
 
 

@@ -97,7 +97,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     """Whether the deadline restarts whenever the phase makes progress."""
 
     def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
-        """Run the task's module, show its progress, and return its result. Any failure is one sentence in ``msg``."""
+        """Run the task's module, show its progress, and return its result. On failure, ``msg`` has the error."""
         return self.follow(self._task.action, self._task.args, task_vars)
 
     def follow(self, module: str, arguments: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, t.Any]:
@@ -149,7 +149,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             return self._failure(
                 f"the folder {work_dir} cannot be written ({reason[-1] if reason else 'no reason given'})"
             )
-        if MARK not in str(prepared.get("stdout")):  # Ansible's async folder is not writable, as in a read-only home
+        if MARK not in str(prepared.get("stdout")):  # Ansible's async folder is not writable (e.g. a read-only home)
             self._connection._shell.set_option("async_dir", work_dir)
         self._task.async_val = int(LONGEST if self.deadline_moves else limit)
         try:
@@ -162,7 +162,10 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return self._end(work_dir, str(results_file), limit, playbook)
 
     def _end(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, object]:
-        """Wait for a running module. Return its result, or its ``job`` id if it continues in the background."""
+        """Wait for a running module and return its result.
+
+        If the module keeps running in the background, the result contains its job id under "job".
+        """
         with contextlib.closing(StepProgress(self.phase)) as progress:
             result = self._wait(work_dir, results_file, limit, playbook, progress)
         if "job" in result:
@@ -255,7 +258,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         return parse_poll(str(done.get("stdout") or ""))
 
     def _result(self, poll: Poll) -> dict[str, object]:
-        """Return the module's result as if it had run synchronously, or a one-sentence failure if it was killed."""
+        """Return the module's result as if it had run synchronously, or a failed result if the module was killed."""
         found = poll.result or {}
         if found.get("failed") and "data" in found and "Traceback" in str(found.get("msg")):
             # The async wrapper could not parse the output: the module was killed, or crashed without a result.

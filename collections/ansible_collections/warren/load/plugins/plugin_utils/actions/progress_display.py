@@ -23,7 +23,7 @@ LINE = 15.0  # seconds between two progress lines in a log
 
 
 class Lines:
-    """Prints a step's progress lines at a limited rate. ``clock`` returns seconds."""
+    """A rate-limited printer for a step's progress lines. ``clock`` returns the current time in seconds."""
 
     def __init__(self, phase: str, show: Callable[[str], None], clock: Callable[[], float] = time.monotonic) -> None:
         self._phase = phase
@@ -37,7 +37,7 @@ class Lines:
     def update(self, text: str, *, last: bool = False, left: str = "") -> None:
         """Print ``text`` and the remaining time (``left``), unless a line was printed too recently.
 
-        If ``last`` is true, this is the step's final line, which is printed regardless of the time.
+        Set ``last`` for the step's final line, which bypasses the rate limit.
         """
         now = self._clock()
         if text != self._text:

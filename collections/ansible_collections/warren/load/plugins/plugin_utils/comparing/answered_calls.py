@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read from a run's samples when its calls were answered. PRIVATE to the collection."""
+"""Read the completion times of a run's API calls from its sample files. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ _MOST_WARM_UP_CALLS = 1_000_000
 
 
 def answered_calls(folder: Path, measurements: Measurements) -> dict[str, list[float]]:
-    """Return the Unix times of the answered calls, by API method. Raises ValueError if the samples are damaged."""
+    """Return the Unix times of the completed calls, by API method. Raises ValueError if a sample file is damaged."""
     times: dict[str, list[float]] = {}
     for path in sorted(folder.glob("samples/*-samples.csv.gz")):
         try:
@@ -52,7 +52,11 @@ def _sampled(path: Path) -> Iterator[tuple[str, float]]:
 
 
 def _warm_up(step: object) -> Iterator[tuple[str, float]]:
-    """Estimate the times of warm-up calls, which have no samples. They precede their step and use its method mix."""
+    """Yield (method, estimated Unix time) for each warm-up call of a step.
+
+    Warm-up calls are not sampled. They are assumed to be evenly spaced just before the step, with the same mix of
+    methods.
+    """
     try:
         calls, seconds = min(int(require(step, "warm_up.calls")), _MOST_WARM_UP_CALLS), require(step, "warm_up.seconds")
         started, mix = require(step, "started"), {name: require(one) for name, one in tree_at(step, "mix").items()}

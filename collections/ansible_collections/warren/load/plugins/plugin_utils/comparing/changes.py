@@ -4,9 +4,8 @@
 
 """Test how each measurement changed between two sets of runs. PRIVATE to the collection.
 
-Each run is one observation. The tests use logarithms, so a change is a ratio. Values that can be zero or negative are
-compared by their difference. If the runs were made side by side, each round is one observation. docs/compare.md has
-the method.
+Each run is one observation; for side-by-side runs, each round is. The tests use logarithms, so a change is a ratio.
+Values that can be zero or negative are compared by their difference instead. See docs/compare.md for the method.
 """
 
 from __future__ import annotations
@@ -26,11 +25,11 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
-FALSE_ALARMS = 0.04  # false alarm rate for all measurements together
+FALSE_ALARMS = 0.04  # false alarm rate across all measurements combined
 PRIMARY_SHARE = 0.75  # the fraction of FALSE_ALARMS that is allotted to the primary measures
 LEAST_SPREAD = 0.002  # minimum spread between runs, because rounded values can be equal by chance
 FEWEST = 2  # minimum runs per side
-MOST = 200  # the most runs per side that a report suggests
+MOST = 200  # the maximum number of runs per side that a report recommends
 
 
 @dataclasses.dataclass(frozen=True)
@@ -47,18 +46,18 @@ class Change:
     percent: float | None = None
     low: float | None = None
     high: float | None = None
-    more_runs: int | None = None  # extra runs needed per side; None if unknown or if the total exceeds MOST
-    scale: float | None = None  # set if the change is a difference: the value that counts as 100 %
-    paired: bool = False  # whether ``base`` and ``new`` have one value each for the same rounds
+    more_runs: int | None = None  # extra runs needed per side; None if unknown or too many to recommend
+    scale: float | None = None  # the value that counts as 100 %; None if the change is a ratio
+    paired: bool = False  # whether ``base`` and ``new`` are paired by round
 
     @property
     def difference(self) -> float | None:
-        """The change in the measure's unit, if it is not a ratio."""
+        """The absolute change in the measure's unit, or None if the measure is compared by ratio."""
         return None if self.scale is None else (self.percent or 0.0) * self.scale / 100
 
     @property
     def worst_loss(self) -> float:
-        """The largest loss, in percent, that the runs do not rule out."""
+        """The largest regression within the confidence interval, in percent."""
         if self.low is None or self.high is None:
             return math.inf
         return -self.low if self.measure.higher_is_better else self.high
@@ -70,7 +69,7 @@ class Change:
 
     @property
     def bound(self) -> float:
-        """The largest change, in percent, that the runs do not rule out."""
+        """The largest change in either direction within the confidence interval, in percent."""
         return math.inf if self.low is None or self.high is None else max(-self.low, self.high)
 
 
@@ -80,9 +79,9 @@ def changes(
     threshold: float,
     paired: Collection[Measure] = (),
 ) -> list[Change]:
-    """Return a Change for each measure that either side has. ``threshold`` is in percent.
+    """Return a Change for each measure in ``base`` or ``new``. ``threshold`` is in percent.
 
-    The measures in ``paired`` have one value for each round on both sides, in the same order.
+    ``paired`` lists the measures whose base and new values are paired by round, in the same order.
     """
     measures = [one for one in {**base, **new} if one != GAUGE]
     testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= FEWEST]
@@ -104,7 +103,7 @@ def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
 
 
 def has_ratios(measure: Measure, *sides: Sequence[float]) -> bool:
-    """Return whether these values can be compared by their ratios."""
+    """Return whether the values can be compared as ratios: the measure is unsigned, and all values are positive."""
     return not measure.signed and all(value > 0 for side in sides for value in side)
 
 
@@ -131,17 +130,20 @@ def _test_change(
 
 
 def on_scale(values: Sequence[float], scale: float | None) -> list[float]:
-    """Return the values as they are tested: as fractions of ``scale``, or else as logarithms."""
+    """Transform values for the significance test: divide them by ``scale`` if it is set, or else take logarithms."""
     return [value / scale if scale else math.log(value) for value in values]
 
 
 def differences(base: Sequence[float], new: Sequence[float], scale: float | None) -> list[float]:
-    """Return the change in each round, on the scale of on_scale()."""
+    """Return new minus base for each round, after transforming the values with on_scale()."""
     return [after - before for before, after in zip(on_scale(base, scale), on_scale(new, scale), strict=True)]
 
 
 def _more_runs(shift: Shift, have: int, alpha: float, threshold: float, *, paired: bool) -> int | None:
-    """Estimate, with a margin, how many more runs per side would give a verdict if the measured change holds."""
+    """Estimate how many more runs per side are needed for a verdict, assuming that the measured change is real.
+
+    The estimate includes a safety margin. Return None if the total would exceed MOST.
+    """
     size = abs(shift.estimate)
     wanted = 0.8 * max(size, math.log1p(threshold / 50) - size)
     variance = shift.error**2 * have

@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 
-# For each condition: its name, its path in results.json (the same in all releases), and the setting that controls it.
+# Each entry is (condition name, path in results.json, controlling setting). The paths are the same in all releases.
 _RECORDED = (
     ("scenario", "run.scenario", ""),
     ("scale", "run.scale", "scale"),
@@ -73,7 +73,7 @@ def conditions(document: Results) -> dict[str, str]:
 
 
 def differences(base: Results, new: Results) -> list[str]:
-    """Return a sentence for each condition in which two runs differ."""
+    """Return a message for each test condition that differs between two runs."""
     before, after = _recorded(base), _recorded(new)
     differing = [name for name in before if before[name] != after.get(name, before[name])]
     return [
@@ -151,21 +151,24 @@ def _limit_differences(base: Results, new: Results) -> Iterator[str]:
         for document in (base, new)
     ]
     changed = [name for name in limits[0] if name in limits[1] and limits[0][name] != limits[1][name]]
-    # Limits are compared only at the same scale, because different scales always have different limits.
-    # The limit of an "equal" objective is left out: it is a measured value, which the table already shows.
+    # Limits are compared only between runs of the same scale, because each scale has its own limits.
+    # The limit of an "equal" objective is ignored, because it is a measured value that the table already shows.
     if changed and base["run"].get("scale") == new["run"].get("scale"):
         yield f"Not the same limits of {', '.join(changed[:3])}{' and more' if len(changed) > 3 else ''}."
 
 
 class Machine(t.NamedTuple):
-    """What decides a host's speed. ``kind`` leaves out the patch levels of the system and the kernel."""
+    """The properties of a host that affect its performance.
+
+    ``kind`` is (role, OS, kernel, cores, CPU model), with the OS and kernel versions truncated to major.minor.
+    """
 
     kind: tuple[str, ...]
     memory: float
     text: str
 
     def like(self, other: Machine) -> bool:
-        """Return whether the hosts are interchangeable. Machines of one type report slightly different memory."""
+        """Return whether two hosts are equivalent. Memory may differ by 5 %, as it varies within a machine type."""
         return self.kind == other.kind and math.isclose(self.memory, other.memory, rel_tol=0.05)
 
 

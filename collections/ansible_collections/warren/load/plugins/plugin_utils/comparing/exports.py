@@ -24,16 +24,17 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
-_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"'})  # for OpenMetrics; a record's texts have no line breaks
-# Each entry has our unit, the factor that converts it to the format's unit, and the name of the format's unit.
+_ESCAPES = str.maketrans({"\\": "\\\\", '"': '\\"'})  # OpenMetrics escapes; records never contain line breaks
+# Each entry is (our unit, conversion factor, unit in the export format).
 _GO_UNITS = (("s", 1e9, "ns/op"), ("B", 1.0, "B"), ("1/s", 1.0, "ops/s"))
 _BASE_UNITS = (("s", 1.0, "seconds"), ("B", 1.0, "bytes"), ("1/s", 1.0, "per_second"), ("%", 0.01, "ratio"))
 
 
 def write_exports(folder: Path, documents: Sequence[Results]) -> list[Path]:
-    """Write the exports of the runs in a comparison. Raises ResultsError.
+    """Export the runs of a comparison in every format. Raises ResultsError.
 
-    All runs get the first run's group, so that benchstat shows one table, with the first run's program as the base.
+    All runs are assigned to the first run's group, so that benchstat shows a single table with the first run's program
+    as the baseline.
     """
     records = [record(document) for document in documents]
     return write_records(folder, [dataclasses.replace(one, group=records[0].group) for one in records])

@@ -25,16 +25,17 @@ if t.TYPE_CHECKING:
 
 BROKEN, ERROR = "fails", "error"
 THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
-# An undecided primary measurement passes only if a loss of this many times the threshold is ruled out.
+# An inconclusive primary measurement passes only if a regression above this multiple of the threshold is ruled out.
 _OPEN_LOSS = 4
-# Any undecided measurement blocks if it is worse by the first factor and the base's spread does not explain that, or by
-# the second factor. Tail latencies differ by 30 % between runs of one program, so less would block by chance.
+# An inconclusive measurement blocks the comparison if it is _HUGE times worse than the base.
+# Being _LARGE times worse is enough if the variation between the base runs does not explain it.
+# Lower factors would cause false alarms, because tail latencies vary by 30 % between runs of the same program.
 _LARGE, _HUGE = 1.5, 2.0
 
 
 @dataclasses.dataclass(frozen=True)
 class Gate:
-    """The outcome of a comparison. ``failures`` describes each way in which only the new side fails."""
+    """The outcome of a comparison. ``failures`` has a message for each failure attributed to the new program."""
 
     verdict: str
     green: bool
@@ -79,12 +80,12 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
 
 
 def fails(change: Change, threshold: float) -> bool:
-    """Return whether a measurement is significantly worse, and by at least the threshold."""
+    """Return whether a change is a statistically significant regression of at least ``threshold`` percent."""
     return change.verdict == SLOWER and change.loss >= threshold
 
 
 def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]:
-    """Return the verdict on the changes, whether that verdict passes, and its reason."""
+    """Return (verdict, whether the comparison passes, reason) for the given changes."""
     limit = f"the threshold of {number(threshold)} %"
     if failing := [one for one in found if fails(one, threshold)]:
         return SLOWER, False, f"{_listed(failing)}: beyond {limit}."
@@ -100,7 +101,7 @@ def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]
         return SLOWER, True, f"{_listed(slower)}: below {limit}, so the comparison passes. {open_text}".strip()
     faster = [one for one in found if one.verdict == FASTER]
     gains = f"{_listed(faster)}. " if faster else ""
-    # A small gain does not make a program faster while a larger loss is possible.
+    # Report "faster" only if the best improvement exceeds the largest regression that is still possible.
     if faster and not unknown and max(-one.loss for one in faster) > max(one.worst_loss for one in deciding):
         return FASTER, True, gains.strip()
     bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding if one.verdict == NO_CHANGE]
@@ -109,10 +110,10 @@ def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]
 
 
 def _large_loss(change: Change, threshold: float) -> bool:
-    """Return whether an undecided measurement is estimated to be far worse.
+    """Return whether an inconclusive measurement shows a regression large enough to block the comparison.
 
-    A regression that hits only some runs, such as a stall, widens its own interval. So the loss is compared with the
-    spread of the base runs alone.
+    A regression that affects only some runs, such as a stall, widens the confidence interval and so hides itself. The
+    regression is therefore compared with the variation between the base runs only.
     """
     if change.loss <= 2 * threshold:
         return False
@@ -129,10 +130,11 @@ def _large_loss(change: Change, threshold: float) -> bool:
 
 
 def _doubled_in_rounds(change: Change) -> bool:
-    """Return whether a measurement is worse in every round, and twice as bad in two or more and in all but one.
+    """Return whether a measurement is consistently at least twice as bad in side-by-side rounds.
 
-    Tails and the times of a few writes often differ by a factor of two in a single round, so their mean would block by
-    chance. Stalls in some rounds have a rule of their own, in rounds.py.
+    It must be worse in every round, and twice as bad in at least two rounds, with at most one round below that factor.
+    The mean would cause false alarms, because tail latencies and timings of a few writes often double in a single
+    round. Occasional stalls are checked separately, in rounds.py.
     """
     sign = -1 if change.measure.higher_is_better else 1
     losses = sorted(sign * one for one in differences(change.base, change.new, change.scale))
@@ -153,7 +155,7 @@ def percent_text(value: float) -> str:
 
 
 def bound_text(change: Change) -> str:
-    """Format the largest change that the runs do not rule out, such as ``±4.2 %``."""
+    """Format the largest change within the confidence interval, such as ``±4.2 %``."""
     if change.scale:
         return f"±{quantity(change.bound * change.scale / 100, change.measure.unit)}"
     return f"±{percent_text(change.bound)[1:]} %"

@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 
-# The generator's delay shows how busy the host was. Histories and exports have it; comparisons do not.
+# The generator's send lag shows how busy the host was. It appears in histories and exports, but not in comparisons.
 GAUGE = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
 # The measures that belong to no particular phase.
 _COMMON_MEASURES = (
@@ -43,8 +43,8 @@ CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES
 
 # Built-in objectives whose verdicts are compared, but not their values.
 _NOT_COMPARED = (
-    *("scheduler-latency", "schedule-p95", "start-p99"),  # mostly the time that happened to remain until the next pass
-    *("cluster-size", "services-per-cluster", "containers-per-cluster"),  # the size of the load, which is a condition
+    *("scheduler-latency", "schedule-p95", "start-p99"),  # these mostly measure the wait for the next scheduler tick
+    *("cluster-size", "services-per-cluster", "containers-per-cluster"),  # the load size is a test condition
     *("capacity-nodes", "capacity-services", "capacity-containers"),  # multiples of capacity-found
 )
 
@@ -67,7 +67,10 @@ def readings(document: Results) -> dict[Measure, float]:
 
 
 def misses(document: Results) -> Iterator[tuple[Measure, float]]:
-    """Yield by how much a run missed each objective that requires an exact value, such as its wrong replies."""
+    """Yield (measure, absolute deviation from the target) for each objective that requires an exact value.
+
+    An example is the objective of zero wrong replies.
+    """
     for entry in document["judgement"]["objectives"]:
         value, target = value_of(entry), value_of(entry.get("limit"))
         if entry["direction"] == "equal" and entry["verdict"] in ("pass", "fail") and value is not None:
@@ -76,7 +79,7 @@ def misses(document: Results) -> Iterator[tuple[Measure, float]]:
 
 
 def derives_from(name: str, ids: t.Iterable[str]) -> bool:
-    """Return whether an objective's id is one of ``ids``, or that of its copy for one step or RPC."""
+    """Return whether the objective id ``name`` is one of ``ids``, optionally with a suffix for a step or an RPC."""
     return any(name == one or name.startswith(f"{one}-") for one in ids)
 
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The report on repeated runs: each measurement with its run-to-run interval. PRIVATE to the collection."""
+"""The report on repeated runs: each measurement with its confidence interval. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ _WORST_FIRST = ("error", "fail", "invalid", "inconclusive", "not judged", "pass"
 
 
 class _Row(t.TypedDict):
-    """An entry of ``measurements`` in summary.json."""
+    """The statistics of one measure across repeated runs, as listed under ``measurements`` in summary.json."""
 
     id: str
     label: str
@@ -110,7 +110,10 @@ def _cells(row: _Row) -> tuple[str, ...]:
 
 
 def _objective_cases(runs: RunSet) -> Iterator[Case]:
-    """Yield each objective's JUnit case from its worst run. The case has the same name as in a single run."""
+    """Yield a JUnit test case for each objective, taken from the run in which its verdict was worst.
+
+    The test cases have the same names as in the report of a single run.
+    """
     entries = collections.defaultdict(list)
     for document in runs.documents:
         for entry in document["judgement"]["objectives"]:

@@ -27,13 +27,13 @@ if t.TYPE_CHECKING:
 
 # With three runs per side, this p-value is reached only if all new runs fail and no base run does.
 _SIGNIFICANCE = 0.05
-_SUSPICION = 0.1  # reached by 3 of 8 new runs against 0 of 8
+_SUSPICION = 0.1  # p-value that casts doubt on the new program, e.g. 3 of 8 new runs fail and 0 of 8 base runs
 # Crashes and lost writes fail a comparison even if the base has them too.
 _NEVER_ACCEPTED = ("process-stability", "writes-applied", "lost-writes")
 
 
 class Objective(t.NamedTuple):
-    """An objective. ``exact`` says that it requires an exact value, such as no wrong reply."""
+    """An objective's id and label. ``exact`` is true if it requires an exact value, such as zero wrong replies."""
 
     id: str
     label: str
@@ -41,7 +41,7 @@ class Objective(t.NamedTuple):
 
 
 def failures(base: RunSet, new: RunSet) -> Iterator[str]:
-    """Yield a sentence for each way in which the new program fails."""
+    """Yield a message for each error or failed objective that makes the new program fail the comparison."""
     if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _SIGNIFICANCE:
         yield _errors_text(base, new)
     before, after = failed_objectives(base), failed_objectives(new)
@@ -53,7 +53,7 @@ def failures(base: RunSet, new: RunSet) -> Iterator[str]:
 
 
 def doubts(base: RunSet, new: RunSet) -> Iterator[str]:
-    """Yield a sentence for each reason why the new program cannot pass, although it is not shown to fail."""
+    """Yield a message for each problem that prevents a pass, but does not prove that the new program is worse."""
     if new.errors:
         yield _errors_text(base, new)
 
@@ -77,7 +77,7 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[str]:
 
 
 def missing_measures(base: RunSet, new: RunSet) -> Iterator[Measure]:
-    """Yield the measures that the new runs lack more often than chance explains."""
+    """Yield the measures that are missing significantly more often from the new runs than from the base runs."""
     after, runs = new.values(), (len(base.documents), len(new.documents))
     for measure, values in base.values().items() if min(runs) >= FEWEST else ():
         have = len(after.get(measure, ()))
@@ -87,7 +87,10 @@ def missing_measures(base: RunSet, new: RunSet) -> Iterator[Measure]:
 
 
 def compared_values(base: RunSet, new: RunSet) -> list[dict[Measure, list[float]]]:
-    """Return the values of both sides, with the size of the misses of each exact objective that a base run missed."""
+    """Return the values to compare, by measure, for the base runs and for the new runs.
+
+    If a base run failed an objective that requires an exact value, the deviation from that value is compared too.
+    """
     sides: list[dict[Measure, list[float]]] = [collections.defaultdict(list), collections.defaultdict(list)]
     for side, runs in zip(sides, (base, new), strict=True):
         for measure, value in (pair for document in runs.documents for pair in misses(document)):
@@ -97,7 +100,7 @@ def compared_values(base: RunSet, new: RunSet) -> list[dict[Measure, list[float]
 
 
 def failed_objectives(runs: RunSet) -> collections.Counter[Objective]:
-    """Count the runs in which each objective failed, including the runs that broke off."""
+    """Count the runs in which each objective failed, including aborted runs."""
     return _count(runs, lambda entry: entry["verdict"] == "fail")
 
 
@@ -127,6 +130,6 @@ def _errors_text(base: RunSet, new: RunSet) -> str:
 
 
 def _label(entry: Judgement) -> str:
-    """Return an objective's label with its own percentile, even if a run with few samples judged the maximum."""
+    """Return an objective's label, restoring the percentile that a run with too few samples replaced with "max"."""
     percentile = re.search(r"-(p\d+)\b", entry["id"])
     return re.sub(r"\bmax\b", percentile[1], entry["label"]) if percentile else entry["label"]

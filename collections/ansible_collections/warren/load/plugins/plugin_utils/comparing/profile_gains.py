@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The functions that use more CPU or allocate more in one set of runs than in another. PRIVATE to the collection.
+"""Find the functions whose CPU use or allocations increased between two sets of runs. PRIVATE to the collection.
 
-Each function has one value for each run. Welch's test compares the runs, with Bonferroni's correction for all
-functions of all profiles.
+Such an increase is called a gain. Each run contributes one value per function. The runs are compared with Welch's
+t-test, with a Bonferroni correction across all functions of all profiles.
 """
 
 from __future__ import annotations
@@ -32,9 +32,9 @@ if t.TYPE_CHECKING:
 
     from .profile_owners import Owner
 
-ALPHA = 0.05  # two-sided; only gains are reported, so the false alarm rate is at most half of this
-LEAST_RISE = 0.05  # minimum gain, as a fraction of the function's usage in the base
-LEAST_SHARE = 0.01  # minimum gain, as a fraction of the processes' total usage
+ALPHA = 0.05  # two-sided significance level; only increases are reported, so at most half of this are false alarms
+LEAST_RISE = 0.05  # minimum increase to report, as a fraction of the function's usage in the base runs
+LEAST_SHARE = 0.01  # minimum increase to report, as a fraction of the processes' total usage
 FEW_RUNS = 4
 CALL_SITE = 0.2  # a line counts as a call site if it has at least this fraction of the callee's usage
 VALUES = {CPU: ValueType("CPU", "nanoseconds"), ALLOCATIONS: ValueType("allocated", "bytes")}
@@ -44,7 +44,10 @@ Subject = tuple[str, str]  # (kind of profile, kind of process), such as ("CPU",
 
 @dataclass(frozen=True)
 class Gain:
-    """A function that uses more CPU or memory in the new runs. Amounts are in ``unit`` per second or call (``per``)."""
+    """An increase in a function's CPU use or allocations in the new runs.
+
+    ``base``, ``new``, ``low`` and ``high`` are rates, in ``unit`` per second or per call, as specified by ``per``.
+    """
 
     kind: str  # "CPU" or "allocations"
     process: str  # "managers" or "workers"
@@ -58,12 +61,16 @@ class Gain:
     # low and high are the confidence interval of new - base, corrected for the number of functions tested.
     low: float
     high: float
-    share: float  # the gain as a fraction of the processes' total usage
+    share: float  # the increase as a fraction of the processes' total usage
 
 
 @dataclass(frozen=True)
 class Gains:
-    """All gains, CPU first and then by size, and the differential flame graphs (``pages``) by file name."""
+    """The result of comparing profiles.
+
+    ``gains`` lists the increases, CPU before allocations and largest first. ``pages`` maps file names to differential
+    flame graphs.
+    """
 
     gains: list[Gain]
     pages: dict[str, str]
@@ -74,13 +81,14 @@ class _Candidate(t.NamedTuple):
     subject: Subject
     share: Share
     total: float
-    replaced: float  # usage rate of the top-level Warren functions that exist only in the base
+    replaced: float  # base usage rate of the removed Warren functions that this new function may have replaced
 
 
 def profile_gains(base: Sequence[Path], new: Sequence[Path], risen: Collection[str] = ()) -> Gains:
     """Compare the profiles in two sets of run folders. Each unusable profile is reported in a note.
 
-    ``risen`` has the kinds of profile in which calls are known to cost more, from runs that were made side by side.
+    ``risen`` lists the profile kinds (CPU, allocations) for which side-by-side runs have
+    already shown a higher cost per call.
     """
     notes: list[str] = []
     old, now = _read(base, "base", notes), _read(new, "new", notes)
@@ -126,7 +134,10 @@ def _read(folders: Sequence[Path], side: str, notes: list[str]) -> dict[Subject,
 def _comparable(
     subject: Subject, base: list[Usage], new: list[Usage], notes: list[str]
 ) -> tuple[list[Usage], list[Usage]]:
-    """Return the base and new runs that have profiles of all processes, and add notes on weak evidence."""
+    """Return (base runs, new runs), keeping only the runs in which all processes were profiled.
+
+    Append a warning to ``notes`` if runs were skipped or there is too little data.
+    """
     kind, process = subject
     runs = [*base, *new]
     most = max(run.processes for run in runs)
@@ -159,9 +170,9 @@ def _page(subject: Subject, shares: Shares) -> str:
 
 
 def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[str]) -> Iterator[_Candidate]:
-    """Yield the functions whose usage is large enough to test for a gain.
+    """Yield the functions whose usage is large enough to test for an increase.
 
-    The usage is averaged over the base and the new runs, so that the selection favors neither.
+    The usage is averaged over both the base and the new runs, to avoid selection bias.
     """
     if min(map(len, shares.sides)) < 2:
         return
@@ -186,9 +197,10 @@ def _rate(parts: Sequence[Part]) -> float:
 
 
 def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0, *, pooled: bool = False) -> Shift:
-    """Run Welch's test on the runs' usage rates, assuming a spread of at least the profiler's sampling error.
+    """Run Welch's t-test on a function's usage rates, with the profiler's sampling error as the minimum spread.
 
-    With ``pooled``, assume only that error. The machine's changes between rounds affect both sides alike.
+    If ``pooled`` is true, the sampling error is the only noise assumed. That suits side-by-side runs, where changes in
+    the machine's speed affect both sides equally.
     """
     parts = [*share.base, *share.new]
     sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
@@ -198,9 +210,10 @@ def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0, *, 
 
 
 def _likeliest(candidates: Sequence[_Candidate]) -> list[Gain]:
-    """Return the largest gain that sampling alone does not explain, if there is one.
+    """Return the largest increase that exceeds the sampling error, as a list of at most one item.
 
-    The calls are known to cost more, so this only ranks the functions, and needs no correction for their number.
+    No correction for multiple comparisons is needed: the calls are already known to cost more, and this only picks the
+    most likely cause.
     """
     gains = [gain for each in candidates if (gain := _gain(each, 2 * ALPHA, pooled=True)) and gain.function]
     largest = sorted(gains, key=lambda gain: -gain.share)[:1]
@@ -218,7 +231,7 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
     if shift.p > alpha and not (pooled and _callee_gained(share, callee, alpha)):
         return None
     if not share.method:
-        # The same work in a shorter run would look like a gain per second, so the total usage must have risen too.
+        # A shorter run with the same work has a higher usage per second, so require the total to have risen too.
         whole = _shift(share, lambda _part: 1.0)
         if whole.estimate < LEAST_SHARE * total or whole.p > ALPHA:
             return None
@@ -242,14 +255,17 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
 
 
 def _callee_gained(share: Share, callee: str, alpha: float) -> bool:
-    """Test one callee's part of a function alone. It has fewer samples than the whole function, and so less noise."""
+    """Return whether a function's usage in ``callee`` increased significantly.
+
+    Testing the callee separately excludes the sampling noise of the rest of the function.
+    """
     base, new = ([part.spent_in(callee) for part in side] for side in (share.base, share.new))
     shift = _shift(share._replace(base=base, new=new), lambda part: part.work, pooled=True)
     return shift.estimate > 0 and shift.p <= alpha / len(rates(share.new, lambda owner: owner.callee))
 
 
 def _main_contributor(share: Share, key: Callable[[Owner], str]) -> str:
-    """Return the caller or callee that accounts for more than half of the gain, or ""."""
+    """Return the caller or callee that accounts for more than half of the increase, or "" if there is none."""
     base, new = rates(share.base, key), rates(share.new, key)
     gained = {name: rate - base.get(name, 0) for name, rate in new.items()}
     name = max(gained, key=gained.__getitem__)
@@ -257,7 +273,7 @@ def _main_contributor(share: Share, key: Callable[[Owner], str]) -> str:
 
 
 def _lines(parts: Sequence[Part], callee: str) -> dict[str, float]:
-    """Return the usage by file:line of the lines that call ``callee``, or of all lines if ``callee`` is empty."""
+    """Return a function's usage by source location (file:line). If ``callee`` is set, include only calls to it."""
     lines = rates(parts, lambda owner: owner.location if callee in ("", owner.callee) else "")
     return {location: rate for location, rate in lines.items() if location}
 

@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
 _WARREN_LOGIC = re.compile(WARREN)
 _HANDLER = re.compile(r"/api/proto\._[A-Za-z0-9]+_(\w+)_Handler$|/pkg/api\.\(\*Server\)\.([A-Z]\w*)$")
 _WRAPPER = re.compile(r"Interceptor|/api/proto\.")
-# Name parts that the Go compiler adds: type arguments, closure numbers, and the method that a closure was inlined from.
+# Matches the suffixes that the Go compiler adds to function names, such as type arguments and closure numbers.
 _GENERATED = re.compile(r"\[.*\]|(?<=\w)(\.(func|gowrap|deferwrap)\d+|-range\d+|-fm$).*")
 _INLINED_CLOSURE = re.compile(r"^(.*/[^./]+\.(?:\(\*\w+\)\.)?\w+)\.\(\*.*")
 
@@ -51,9 +51,9 @@ def functions(usages: Iterable[Usage]) -> set[str]:
 def owner(stack: Stack, shared: Collection[str]) -> Owner:
     """Return the Warren function that a stack's usage is attributed to.
 
-    As in the report of a single run, that is the innermost Warren function other than a plain storage accessor.
-    ``shared`` names the functions that both builds have. The usage of any other function goes to its caller, so that
-    renaming or extracting a function does not look like a change.
+    This is the innermost Warren function that is not a simple storage accessor, as in the report of a single run.
+    ``shared`` lists the functions that exist in both builds. Any other function's usage is attributed to its caller, so
+    that renaming or extracting a function does not appear as a change.
     """
     names = [stable_name(frame.function) for frame in stack]
     ours = [index for index, name in enumerate(names) if _is_ours(name)]

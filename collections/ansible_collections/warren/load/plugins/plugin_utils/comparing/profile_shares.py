@@ -18,7 +18,7 @@ if t.TYPE_CHECKING:
     from .profile_usage import Stack, Usage
 
 FEWEST_CALLS = 10
-# To count for an API method, a profile needs this fraction of the calls that the busiest profile covers.
+# Use a profile for an API method only if it has at least this fraction of the highest call count of any profile.
 # A profile that covers fewer calls must have been taken during another part of the load.
 LEAST_COVERAGE = 0.25
 
@@ -36,12 +36,15 @@ class Part(t.NamedTuple):
         return sum(self.amounts.values())
 
     def spent_in(self, callee: str) -> Part:
-        """Return only the usage in ``callee``, or in the function itself if that is empty."""
+        """Return a copy with only the usage in ``callee``. An empty ``callee`` selects the function's own code."""
         return self._replace(amounts={each: amount for each, amount in self.amounts.items() if each.callee == callee})
 
 
 class Share(t.NamedTuple):
-    """One function's usage in each run of both sides, per call of ``method``, or per second if that is empty."""
+    """One function's usage in each of the base runs and new runs.
+
+    The usage is measured per call of the API method ``method``, or per second if ``method`` is empty.
+    """
 
     function: str
     method: str
@@ -50,7 +53,10 @@ class Share(t.NamedTuple):
 
 
 class Shares:
-    """The CPU or allocation profiles of both sides' runs. ``shared`` lists the functions that both builds have."""
+    """Splits the CPU or allocation profiles of the base and new runs by function or by stack.
+
+    ``shared`` lists the functions that exist in both builds.
+    """
 
     def __init__(self, base: Sequence[Usage], new: Sequence[Usage], shared: Collection[str]) -> None:
         self.sides = (base, new)
@@ -75,9 +81,9 @@ class Shares:
         return statistics.fmean(sum(run.stacks.values()) for run in self._runs)
 
     def by_function(self) -> list[Share]:
-        """Return a Share for each function and API method that it serves.
+        """Return a Share for each combination of function and API method.
 
-        A run is left out of a Share if its profile covers too few calls of that method.
+        A run is omitted from a Share if its profile covers too few calls of that method.
         """
         split = [[(run, self._split(run)) for run in side] for side in self.sides]
         shares = []
@@ -94,7 +100,7 @@ class Shares:
         return shares
 
     def by_stack(self) -> list[list[dict[tuple[str, ...], float]]]:
-        """Return the usage by stack for each side and run, scaled as if every run had done the average work."""
+        """Return the usage by stack for each run of each side, normalized to the mean call count or duration."""
         sides = [[run for run in side if self._work(run, self._busiest)] or side for side in self.sides]
         usual = {
             method: statistics.fmean([work for side in sides for run in side if (work := self._work(run, method))])

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read a run's profiles as usage by stack, with the work done while profiling. PRIVATE to the collection."""
+"""Read a run's profiles: the usage by stack, and the calls served while profiling. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ if t.TYPE_CHECKING:
 
 CPU, ALLOCATIONS = "CPU", "allocations"
 PROCESSES = {"manager": "managers", "worker": "workers"}
-ENOUGH_SECONDS = 10.0  # a CPU profile must overlap the latency step by this long, or by half of a shorter step
+ENOUGH_SECONDS = 10.0  # required overlap of a CPU profile with the latency step; at most half of the step
 
 Stack = tuple["Frame", ...]  # the outermost call first
 
@@ -44,7 +44,10 @@ _DAMAGE = (ValueError, LookupError, TypeError, AttributeError, ArithmeticError)
 
 @dataclass(frozen=True)
 class Usage:
-    """The nanoseconds or bytes used by all managers or all workers in one run. ``period`` is the amount per sample."""
+    """The CPU time (ns) or allocations (bytes) of all managers or all workers in one run.
+
+    ``period`` is the number of nanoseconds or bytes that one sample represents.
+    """
 
     stacks: dict[Stack, float]
     period: float
@@ -64,7 +67,7 @@ class _ProcessUsage(t.NamedTuple):
 
 
 def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
-    """Return a run's usage, keyed like ("CPU", "managers"), and a clause describing each missing profile."""
+    """Read a run's profiles. Return (usage by key such as ("CPU", "managers"), reasons for missing profiles)."""
     try:
         document = load(folder / "results.json", masked=False)
         if lookup(document, "environment.program.simulator"):
@@ -98,7 +101,7 @@ def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
 
 
 class _UnusableError(Exception):
-    """A process's profiles cannot be used. The message is a clause that gives the reason."""
+    """Raised if a process's profiles cannot be used. The message gives the reason, for use inside a sentence."""
 
 
 def _cpu(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
@@ -126,7 +129,10 @@ def _row(rows: Sequence[Capture], moment: str, profile: str) -> Capture:
 
 
 def _stacks(folder: Path, row: Capture, sample_type: str) -> tuple[dict[Stack, float], float]:
-    """Return a profile's values by stack, without the cost of profiling and scraping, and its sampling period."""
+    """Return (values by stack, sampling period) of a profile.
+
+    The overhead of profiling and of scraping metrics is excluded.
+    """
     try:
         profile = reading.read(folder / row["file"])
         column = profile.column(sample_type)

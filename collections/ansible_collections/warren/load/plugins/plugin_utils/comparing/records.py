@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The data that histories and exports keep for a run, masked and on single lines. PRIVATE to the collection."""
+"""The summary of a run that histories and exports use. PRIVATE to the collection.
+
+All text in a summary has its secrets masked and its line breaks removed.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,7 @@ from .conditions import Machine, conditions, machines
 from .measures import readings
 from .sets import broke_off, why_broken
 
-_MAX_VALUE = 1e30  # no measurement is that large, and changing its unit could overflow
+_MAX_VALUE = 1e30  # larger values are rejected: they are implausible, and a unit conversion could overflow
 
 
 class Program(t.NamedTuple):
@@ -92,7 +95,10 @@ def record(document: Results) -> Record:
 
 
 def on_like_hosts(records: t.Iterable[Record]) -> t.Iterator[Record]:
-    """Yield the records, each with the hosts of the first run on interchangeable hosts, so that they share a group."""
+    """Yield the records, adjusted so that runs on equivalent hosts fall into the same group.
+
+    Each record takes its "hosts" condition from the first run that had equivalent hosts.
+    """
     firsts: list[Record] = []
     for one in records:
         alike = (

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Pair the runs that were made side by side, and check what only a pair can show. PRIVATE to the collection."""
+"""Pair up side-by-side runs, and check the pairs for stalls and interference. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -22,10 +22,11 @@ if t.TYPE_CHECKING:
 
     from .sets import RunSet
 
-# A side has stalled if its slowest call took this many times as long as the other side's, and at least STALL ms.
+# A stall is a call that takes at least STALL, and STALL_FACTOR times the other side's slowest call.
 STALL_FACTOR, STALL = 5, 100.0
-LONG_STALL = 500.0  # ms; a single stall counts only if it is this long
-MOST_OVERLAP = 100 / 3  # percent of calls; the median shows a program's own speed only if most calls run alone
+LONG_STALL = 500.0  # minimum duration in ms at which even a single stall is reported
+# Maximum percentage of calls that may overlap the other side's turn; more would distort the median.
+MOST_OVERLAP = 100 / 3
 
 
 class Round(t.NamedTuple):
@@ -34,7 +35,10 @@ class Round(t.NamedTuple):
 
 
 def rounds_of(base: RunSet, new: RunSet) -> list[Round]:
-    """Return the rounds in which both runs finished, or [] unless the sets are the two sides of the same rounds."""
+    """Pair the base and new runs by round, omitting the rounds in which either run did not finish.
+
+    Return [] if the two sets were not run side by side with each other.
+    """
     before, after = (
         {text_at(one, "measurements.latency.turns.round"): one for one in runs.documents} for runs in (base, new)
     )
@@ -55,13 +59,13 @@ def paired_values(rounds: Sequence[Round]) -> dict[Measure, tuple[list[float], l
 
 
 def failures(rounds: Sequence[Round]) -> Iterator[str]:
-    """Yield a sentence if the new program stalls again and again."""
+    """Yield a failure message if the new program stalled in several rounds, and more often than the base."""
     if len(stalls := _extra_stalls(rounds)) > 1:
         yield _stall_text(stalls, rounds)
 
 
 def doubts(rounds: Sequence[Round]) -> Iterator[str]:
-    """Yield a sentence for one long stall of the new program, and one if the two sides may have slowed each other."""
+    """Yield warnings if the new program had a single long stall, or if the two sides may have slowed each other."""
     if len(stalls := _extra_stalls(rounds)) == 1 and stalls[0] >= LONG_STALL:
         yield _stall_text(stalls, rounds)
     overlaps = [max(value_at(side, "measurements.latency.turns.overlap") or 0 for side in one) for one in rounds]
@@ -73,14 +77,17 @@ def doubts(rounds: Sequence[Round]) -> Iterator[str]:
 
 
 def _extra_stalls(rounds: Sequence[Round]) -> list[float]:
-    """Return the new program's stalls in ms, if it stalled in more rounds than the base did."""
+    """Return the durations in ms of the new program's stalls, or [] unless it stalled more often than the base."""
     before = [pause for base, new in rounds if (pause := _stall(base, new))]
     after = [pause for base, new in rounds if (pause := _stall(new, base))]
     return after if len(after) > len(before) else []
 
 
 def _stall(suspect: Results, witness: Results) -> float:
-    """Return the ms for which one side stalled in a round, or 0. A stall of the machine would delay both sides."""
+    """Return the duration in ms of a stall in the run ``suspect``, or 0 if there was none.
+
+    A delay that also affected the other side's run, ``witness``, is attributed to the machine and does not count.
+    """
     pause = value_at(suspect, "measurements.latency.server_time.max") or 0.0
     other = value_at(witness, "measurements.latency.response_time.max")
     return pause if other is not None and pause >= max(STALL, STALL_FACTOR * other) else 0.0

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The parts that the reports on one set and on two sets of runs share. PRIVATE to the collection."""
+"""Code shared by the reports on one set of runs and on two sets of runs. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -53,7 +53,10 @@ def set_report(
     data: Mapping[str, object],
     pages: Mapping[str, str] | None = None,
 ) -> SetReport:
-    """Return a report with ``sections``, the runs and the notes. ``outcome`` is (verdict, green, sentence)."""
+    """Build a report from ``sections``, and append sections for the runs and the notes.
+
+    ``outcome`` is (verdict, whether it passes, summary).
+    """
     verdict, green, sentence = outcome
     doubtful = verdict in ("slower", "not enough runs", "inconclusive")
     style = "fail" if not green else "inconclusive" if doubtful else "pass"
@@ -116,12 +119,12 @@ def _describe(runs: RunSet) -> str:
 
 
 def unlike(documents: Sequence[Results]) -> list[str]:
-    """Return a sentence for each condition in which any run differs from the first run."""
+    """Return a message for each test condition in which any run differs from the first run."""
     return list(dict.fromkeys(text for other in documents[1:] for text in differences(documents[0], other)))
 
 
 def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
-    """Yield notes on broken runs, on failed or unjudged objectives, and on simulated parts of the cluster."""
+    """Yield notes on aborted runs, on objectives that failed or were not judged, and on simulated components."""
     for side, runs in sides.items():
         kind = f"{side} run".strip()
         if runs.errors:

@@ -29,14 +29,15 @@ from .measures import readings
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-_LONGEST_ERROR = 600  # characters
+_LONGEST_ERROR = 600  # maximum length of a phase's error message, in characters
 
 
 @dataclasses.dataclass
 class RunSet:
-    """The runs that reached a verdict, and their folders. ``errors`` has a sentence for each other run.
+    """A set of runs to compare.
 
-    ``broken`` has the results of those other runs, if they left any. Their verdicts count, but not their values.
+    ``documents`` and ``folders`` describe the completed runs. ``errors`` has a message for each aborted run, and
+    ``broken`` has any results that the aborted runs left. Only the verdicts in ``broken`` are compared, not the values.
     """
 
     documents: list[Results] = dataclasses.field(default_factory=list)
@@ -80,14 +81,14 @@ def _runs(results_dir: str, name: str) -> list[Path]:
 
 
 def broke_off(document: Results) -> bool:
-    """Return whether a run ended before finishing its steps. Such a run can still have the verdict "fail"."""
+    """Return whether a run ended before finishing its steps. Its verdict may be "fail" rather than "error"."""
     run = document["run"]
     failed = any(phase["status"] == "failed" for phase in run.get("phases") or ())
     return failed or bool(run.get("incomplete")) or document["judgement"]["verdict"] == "error"
 
 
 def why_broken(document: Results) -> str:
-    """Return why a run broke off: the error of its first failed phase, and any objectives that it missed."""
+    """Return why a run was aborted: the error of its first failed phase, and any objectives that failed."""
     run, judgement = document["run"], document["judgement"]
     failed = next((phase for phase in run.get("phases") or () if phase["status"] == "failed"), None)
     if not (failed and failed.get("error")):
@@ -97,10 +98,10 @@ def why_broken(document: Results) -> str:
 
 
 def with_broken(runs: RunSet, folders: Iterable[Path]) -> RunSet:
-    """Return the set with the results of the runs that broke off, which are in ``folders``."""
+    """Return a copy of the set that includes the results of the aborted runs in ``folders``."""
     broken: list[Results] = []
     for folder in folders:
-        with contextlib.suppress(ResultsError):  # the run is in ``errors`` anyway
+        with contextlib.suppress(ResultsError):  # the run is already listed in ``errors``
             broken += read_set([folder / "results.json"]).broken
     return dataclasses.replace(runs, broken=broken)
 

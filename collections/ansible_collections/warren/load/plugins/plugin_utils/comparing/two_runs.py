@@ -40,7 +40,7 @@ CHANCE = (
 )
 UNLIKE = "These runs had different test conditions, so their values cannot be compared"
 LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
-_ABSENT = "·"  # the sign for an objective that one of the runs does not have
+_ABSENT = "·"  # the symbol shown for an objective that one of the runs does not have
 
 # Extra rows after the objectives, as (label, path in the measurements).
 _FIGURES = (
@@ -56,7 +56,7 @@ _FIGURES = (
 
 @dataclasses.dataclass(frozen=True)
 class Row:
-    """One formatted table row: both runs' values, the change, and both verdict signs if the row is an objective."""
+    """One formatted table row: both runs' values and the change. An objective's row also has both verdict symbols."""
 
     label: str
     base: str
@@ -69,10 +69,10 @@ class Row:
 
 @dataclasses.dataclass(frozen=True)
 class Comparison:
-    """Two runs side by side.
+    """The comparison of two single runs.
 
-    ``program`` says whether both tested the same program. ``differences`` lists the reasons why the values cannot be
-    compared, and ``remarks`` has notes on individual values.
+    ``program`` is a message that says whether both runs tested the same program. ``differences`` lists the reasons why
+    the values cannot be compared, and ``remarks`` has notes on individual values.
     """
 
     base: Results
@@ -156,7 +156,7 @@ def _figures(base: Results, new: Results) -> Iterator[Row]:
 
 
 def _within_intervals(base: object, new: object) -> bool:
-    """Return whether two measured values differ, but each lies within the other's interval."""
+    """Return whether two measured values differ, but each lies within the other's confidence interval."""
     first, second = read(base), read(new)
     if not isinstance(first, Value) or not isinstance(second, Value) or first.value == second.value:
         return False
@@ -181,7 +181,7 @@ def _percent(base: float | None, new: float | None) -> str:
 
 
 def _program(base: Results, new: Results) -> str:
-    """Return a sentence on whether both runs tested the same program."""
+    """Return a message that says whether both runs tested the same program."""
     programs = [document["environment"].get("program") for document in (base, new)]
     hashes = [program.get("sha256") if isinstance(program, dict) else None for program in programs]
     if None in hashes or "" in hashes:
@@ -198,7 +198,7 @@ def _audits(base: Results, new: Results) -> Iterator[str]:
 
 
 def _remarks(base: Results, new: Results) -> Iterator[str]:
-    """Yield caveats for two throughput tests, each of which measured latency at its own rate."""
+    """Yield caveats for comparing two throughput tests: different call rates, or a bottleneck outside the server."""
     runs = [("base", base["measurements"]), ("new run", new["measurements"])]
     rates = [value_of(lookup(measured, "throughput.planned.rate_planned")) for _name, measured in runs]
     if rates[0] and rates[1]:

@@ -60,9 +60,9 @@ def report(
 ) -> SetReport:
     """Return the report that compares two sets of runs.
 
-    ``same_settings`` says that one command made all runs, so only the tested programs can explain a difference in their
-    conditions. ``series`` is the id of the series that can be resumed to add runs. ``method`` is a phrase that says how
-    that series ran the programs, and why.
+    Set ``same_settings`` if a single command made all runs. Differences in test conditions are then attributed to the
+    tested programs, and are not an error. ``series`` is the id under which the comparison can be resumed to add runs.
+    ``method`` describes how and why the programs were run that way, for display in the report.
     """
     documents = [*base.documents, *new.documents]
     differing = unlike(documents)
@@ -121,7 +121,7 @@ def _functions(gains: Gains) -> Section:
 
 
 def verdict_text(change: Change) -> str:
-    """Return a change's verdict. Units other than times and rates get "worse" or "better" instead of a speed."""
+    """Format a change's verdict. Only times and rates are "slower" or "faster"; the rest are "worse" or "better"."""
     if change.verdict in (SLOWER, FASTER) and change.measure.unit not in _SPEED_UNITS:
         return "worse" if change.verdict == SLOWER else "better"
     if change.verdict == NO_CHANGE:

@@ -1,4 +1,4 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What is copied to hosts: the Warren program, the simulator and Python libraries."""
+"""Prepare the files that are copied to hosts: the Warren binary, the simulator and Python libraries."""

@@ -80,9 +80,10 @@ def find(
 
 
 def dialect_of(source: str, digests: object = None, folder: Path | None = None) -> str:
-    """Return the dialect of the program that ``source`` names, or "" if it is unknown. Downloads and runs nothing.
+    """Return the API dialect ("containers" or "tasks") of the Warren binary at ``source``, or "" if it is unknown.
 
-    For a URL, the dialect comes from the downloaded copy in ``folder``, or else from the version in a release URL.
+    Nothing is downloaded or executed. For a URL, the dialect is read from an already downloaded copy in ``folder``, or
+    else derived from the version in the URL.
     """
     with contextlib.suppress(SourceError, OSError):  # find() reports these errors
         if not is_url(source):

@@ -55,7 +55,10 @@ def _package_name(requirement: str) -> str:
 
 
 def _meets_requirements(versions: t.Callable[[str], str], requirements: t.Iterable[str]) -> bool:
-    """Return whether all requirements are met. ``versions`` returns a package's version, or "" if it is missing."""
+    """Return whether all requirements are met.
+
+    ``versions`` is a function that returns a package's version, or "" if the package is missing.
+    """
     for wanted in requirements:
         name, _separator, oldest = wanted.partition(">=")  # requirements.txt has only lower bounds
         version = versions(name)

@@ -42,7 +42,7 @@ TIMERS = (
     (METRICS_TICK, "the metrics collector"),
     (HEALTH_CHECK, "container health checks"),
 )
-# A read during writes is slow if it takes over SLOW_READ ms and over TIMES_SLOWER times its idle latency.
+# A read during writes counts as slow if it exceeds both SLOW_READ ms and TIMES_SLOWER times its idle latency.
 SLOW_READ, TIMES_SLOWER = 50.0, 5.0
 _OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 
@@ -141,7 +141,7 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
 
 
 def floor(evidence: Evidence) -> Iterator[Finding]:
-    """Warn if most of the measured latency is overhead of the load generator's host, and not Warren's time."""
+    """Warn if most of the measured latency is overhead on the load generator's host rather than time in Warren."""
     for name in (tail_of(evidence.get("latency.response_time")), "p50"):
         alone = evidence.value(f"latency.calibration.response_time.{name}")
         response = evidence.value(f"latency.response_time.{name}")
@@ -209,7 +209,7 @@ def throughput(evidence: Evidence) -> Iterator[Finding]:
 
 
 def retried(evidence: Evidence) -> Iterator[Finding]:
-    """Report calls that failed and were retried. This is only a note if the run injected a fault."""
+    """Report calls that failed and were retried: as a warning, or as a note if the run injected a fault."""
     phases = {str(phase.get("name")): counts_at(phase, "retries") for phase in evidence.phases}
     counts = {name: sum(texts.values()) for name, texts in phases.items() if texts}
     if scrapes := sum(count_at(row, "scrapes_failed") or 0 for row in evidence.table("resources.sampler")):

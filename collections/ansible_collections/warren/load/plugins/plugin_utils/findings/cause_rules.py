@@ -23,9 +23,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 
 from .evidence import Evidence, Finding
 
-SLOW_SYNC = 10.0  # ms; the longest acceptable disk sync, taken from etcd, which also uses Raft and bbolt
+SLOW_SYNC = 10.0  # the longest acceptable disk sync in ms; the limit is from etcd, which also uses Raft and bbolt
 SLOW_APPLY = 30.0  # ms; the longest acceptable time to apply a Raft entry, which takes two disk syncs
-SLOW_ROUND_TRIP = 10.0  # ms between managers; each Raft commit takes a round trip, and Warren commits serially
+# The longest acceptable round trip between managers, in ms; each Raft commit needs one, and commits are serial.
+SLOW_ROUND_TRIP = 10.0
 FULL = 64.0  # a disk with fewer free MB than this is reported as nearly full
 BUSY = 0.5  # a process that uses less CPU than this, in cores, is not blamed for a missed objective
 OUTLIER = 4  # a wait for the scheduler is an outlier if it is this many times the median
@@ -78,11 +79,11 @@ def _commit_time(manager: Measurements) -> str:
 
 
 def sites(evidence: Evidence) -> Iterator[Finding]:
-    """Report the functions in Warren's code that explain a missed objective, strongest evidence first.
+    """Report the functions in Warren's code that explain a failed objective, strongest evidence first.
 
-    A finding's id is ``cause-<families>-<kind>-<state>``. ``families`` names the affected groups of objectives, joined
-    by ``+``. ``state`` is a goroutine state, so only findings from goroutine dumps have it. If the goroutines waited
-    for another goroutine, such as a lock's holder, that goroutine's state is used.
+    A finding's id is ``cause-<families>-<kind>-<state>``, where ``families`` are the affected groups of objectives,
+    joined by ``+``. Only findings from goroutine dumps have a ``state``, which is the goroutines' state. If they were
+    blocked by another goroutine, such as a lock holder, it is the state of the blocking goroutine.
     """
     missed = {causes.family({"id": name}) for name in evidence.missed}
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
@@ -117,7 +118,10 @@ def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _rare_waits(evidence: Evidence) -> tuple[float, float] | None:
-    """Return the probes' median and longest wait, if the longest is an outlier. A timer makes it twice the median."""
+    """Return the (median, maximum) scheduling latency if the maximum is an outlier, or else None.
+
+    A periodic scheduler alone causes no outlier, because its maximum latency is only about twice the median.
+    """
     median, longest = (evidence.value(f"latency.probes.scheduling_latency.{name}") for name in ("p50", "max"))
     return (median, longest) if median is not None and longest is not None and longest > OUTLIER * median else None
 
@@ -131,7 +135,7 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
     share, total = (value_at(site, "share") or 0.0) / 100, value_at(site, "total") or 0.0
     kind, state = site["kind"], site.get("state")
     if family == "memory" and (manager := evidence.mostly_mapped()) and manager["name"] == site["process"]:
-        # Mapped files grow with Raft commits. The heap matters only if another memory objective was missed too.
+        # Memory-mapped files grow with Raft commits, so blame the heap only if a memory growth objective failed too.
         if kind != "heap":
             return share * min(1.0, total) if state == "raft" else 0.0
         if not {"memory-bounded", "memory-plateau"} & set(evidence.missed):

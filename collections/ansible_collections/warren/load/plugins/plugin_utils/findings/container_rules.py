@@ -53,7 +53,7 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _may_be_pulling(evidence: Evidence) -> bool:
-    """Return whether real workers were ready, and had to pull the image themselves."""
+    """Return whether containers may be waiting for an image pull: real workers are ready, but it was not pre-pulled."""
     return bool(evidence.get("containers.hosts") and evidence.count("await.nodes_ready")) and not evidence.pulled_before
 
 
@@ -164,7 +164,7 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
 
 
 def burst(evidence: Evidence) -> Iterator[Finding]:
-    """Report how the scheduler handled a burst of creates."""
+    """Report how the scheduler handled a burst of newly created services."""
     rows = evidence.table("await.scheduler.rows")
     if not only_scheduler(evidence.phases) or not rows:
         return

@@ -22,7 +22,7 @@ DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
 MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical memory limits, in bytes
 HEARTBEAT = 30.0  # seconds without a heartbeat after which Warren marks a node down
 SKEW = 5.0  # seconds that a heartbeat's timestamp may lie in the future
-LOOP = 60.0  # seconds; if several containers younger than this have already ended, report a crash loop
+LOOP = 60.0  # containers that end before this age in seconds count towards a crash loop
 MANY_ENDS = 3
 PILE = 10  # report a host with at least this many stopped containers
 FEW = 5  # the maximum number of names in a message
@@ -30,7 +30,7 @@ FEW = 5  # the maximum number of names in a message
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """A problem that ``check`` found: ``what`` is wrong, ``how`` that is known, and the ``remedy``."""
+    """A problem found by a diagnostic check. ``what`` describes the problem, and ``how`` gives the evidence."""
 
     check: str
     what: str
@@ -72,10 +72,11 @@ def _names(names: t.Iterable[str]) -> str:
 def _grouped_finding(
     check: str, known: t.Mapping[str, str], one: str, several: str, remedy: str
 ) -> t.Iterator[Finding]:
-    """Yield one finding for all subjects with the same problem. ``known`` maps each subject's name to the evidence.
+    """Yield a single finding for all hosts or processes that have the same problem.
 
-    ``one`` and ``several`` are message templates, in which ``{who}`` stands for the names and ``{count}`` for their
-    number.
+    ``known`` maps their names to the evidence.
+    ``one`` and ``several`` are message templates, in which ``{who}`` stands for the names
+    and ``{count}`` for their number.
     """
     if not known:
         return
@@ -110,7 +111,7 @@ def _is_are(names: t.Sequence[str]) -> str:
 
 
 def hosts_answer(picture: Picture) -> t.Iterator[Finding]:
-    """Check that all hosts can be reached (the guide's "Manager VM not running")."""
+    """Check that all hosts are reachable. Covers "Manager VM not running" in Warren's guide."""
     silent = {host: seen["error"] for host, seen in picture.hosts.items() if seen.get("error")}
     if silent:
         first, reason = min(silent.items())
@@ -128,7 +129,10 @@ def hosts_answer(picture: Picture) -> t.Iterator[Finding]:
 
 
 def managers_run(picture: Picture) -> t.Iterator[Finding]:
-    """Check that the managers run (the guide's "Warren manager process not running"). Their logs give the cause."""
+    """Check that the managers are running, and search their logs for the cause if not.
+
+    Covers "Warren manager process not running" in Warren's guide.
+    """
     stopped: dict[str, dict[str, str]] = {}
     for host, row in picture.rows("manager"):
         if row["pid"]:
@@ -156,7 +160,7 @@ def managers_run(picture: Picture) -> t.Iterator[Finding]:
 
 
 def workers_run(picture: Picture) -> t.Iterator[Finding]:
-    """Check that the workers run and are registered (the guide's "No workers registered")."""
+    """Check that the workers are running and registered. Covers "No workers registered" in Warren's guide."""
     dead = [host for host in picture.workers for _h, row in picture.rows() if _h == host and not row["pid"]]
     stopped: dict[str, dict[str, str]] = {}
     for name, row in ((host, row) for host, row in picture.rows() if host in dead and row["name"] in dead):
@@ -196,7 +200,7 @@ def workers_run(picture: Picture) -> t.Iterator[Finding]:
 
 
 def leader_there(picture: Picture) -> t.Iterator[Finding]:
-    """Check that the cluster has a stable leader (the guide's "hangs during service creation")."""
+    """Check that the cluster has a stable leader. Covers "hangs during service creation" in Warren's guide."""
     if picture.cluster.get("msg"):
         yield Finding(
             "leader",
@@ -239,7 +243,10 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
 
 
 def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
-    """Check the managers' CPU use and the hosts' disk space (the guide's "hangs during service creation")."""
+    """Check the managers' CPU use and the hosts' disk space.
+
+    Covers "hangs during service creation" in Warren's guide.
+    """
     busy = {row["name"]: share for _host, row in picture.rows("manager") if (share := row.get("cpu_share"))}
     yield from _grouped_finding(
         "load",
@@ -269,7 +276,7 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
 
 
 def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
-    """Check each process's memory against the guide's limits ("High memory usage during test")."""
+    """Check each process's memory use against the limits under "High memory usage during test" in Warren's guide."""
     for kind, limit in MEMORY.items():
         yield from _grouped_finding(
             "memory",
@@ -285,7 +292,10 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
 
 
 def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
-    """Check that containers are placed and keep running (the guide's "Services created but tasks not scheduled")."""
+    """Check that containers are scheduled and keep running.
+
+    Covers "Services created but tasks not scheduled" in Warren's guide.
+    """
     cluster = picture.cluster
     if "node_list" not in cluster:
         return
@@ -384,7 +394,7 @@ def _many(ended: dict[str, float]) -> str:
 
 
 def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
-    """Check that the containers that containerd runs on the workers' hosts match Warren's records."""
+    """Check that containerd on each worker host reports the same containers as Warren's records."""
     nodes = {node["name"]: node for node in picture.cluster.get("node_list", [])}
     seen = {host: one["containers"] for host, one in picture.hosts.items() if one.get("containers")}
     yield from _grouped_finding(
@@ -445,8 +455,9 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
 
 
 def pages_there(picture: Picture) -> t.Iterator[Finding]:
-    """Check the profiling and metrics ports (the guide's "Failed to capture profiles"), and that workers have
-    containerd.
+    """Check that the profiling and metrics ports respond, and that the workers have containerd.
+
+    Covers "Failed to capture profiles" in Warren's guide.
     """
     for kind, port in (("manager", 9090), ("worker", 6060)):
         yield from _grouped_finding(
@@ -504,7 +515,7 @@ def diagnose(picture: Picture) -> dict[str, list[Finding]]:
 
 
 def unseen(picture: Picture) -> dict[str, str]:
-    """Return the reason for each kind of data (``hosts``, ``processes``, ``cluster``) that could not be collected."""
+    """Map each kind of data that could not be collected ("hosts", "processes" or "cluster") to the reason."""
     silent = [host for host, seen in picture.hosts.items() if seen.get("error")]
     ended = [row["name"] for _host, row in picture.rows() if not row["pid"]]
     found = {
@@ -530,7 +541,7 @@ def text(found: dict[str, list[Finding]], hidden: dict[str, str]) -> str:
 
 
 def journals(picture: Picture) -> list[str]:
-    """Return a line for each systemd service whose log was read from the journal."""
+    """Return a report line for each systemd service whose log was read from journald."""
     readers: dict[str, list[str]] = {}
     for _host, row in picture.rows():
         if (log_file := row.get("log_file") or "").startswith(journald.PREFIX):

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types of what the ``evidence`` and ``cluster_info`` modules report. PRIVATE to the collection."""
+"""Types for the results of the ``evidence`` and ``cluster_info`` modules. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class Sign(t.TypedDict):
 
 
 class Process(t.TypedDict, total=False):
-    """A Warren process that was looked for on a host."""
+    """The status of a Warren process that is expected to run on a host."""
 
     name: str
     kind: str
@@ -32,7 +32,7 @@ class Process(t.TypedDict, total=False):
 
 
 class Containers(t.TypedDict, total=False):
-    """What containerd reports on a host, or why it reports nothing."""
+    """The containers that containerd reports on a host, or the error if it could not be queried."""
 
     running: int
     stopped: int
@@ -41,7 +41,7 @@ class Containers(t.TypedDict, total=False):
 
 
 class HostEvidence(t.TypedDict, total=False):
-    """The state of a host. It has only ``error`` if the host could not be reached."""
+    """The state of a host. If the host was unreachable, ``error`` is the only key."""
 
     error: str
     processes: list[Process]
@@ -66,7 +66,7 @@ class Manager(t.TypedDict):
 
 
 class ClusterInfo(t.TypedDict, total=False):
-    """The state of the cluster. It has only ``msg`` if the cluster did not answer."""
+    """The state of the cluster. If the cluster did not respond, ``msg`` is the only key."""
 
     msg: str
     leader: str | None

@@ -71,7 +71,7 @@ class Evidence:
         return lookup(self.measurements, path)
 
     def read(self, path: str) -> Measurement:
-        """Return the measurement at a path. In a sentence, a missing one appears as ``?``."""
+        """Return the measurement at a path. A missing measurement is formatted as ``?``."""
         return read(self.measurements, path)
 
     def value(self, path: str) -> float | None:
@@ -81,7 +81,7 @@ class Evidence:
     def count(self, path: str) -> int:
         """Return the count at a path, or 0 if it is missing.
 
-        Use this in a rule's condition. In a sentence use read(), which shows a missing number as ``?`` and not as 0.
+        Use this in conditions. In messages use read(), which shows a missing number as ``?`` rather than 0.
         """
         return count_at(self.measurements, path) or 0
 
@@ -113,7 +113,7 @@ class Evidence:
         return [row for kind in kinds or ("managers", "workers", "others") for row in self.table(f"resources.{kind}")]
 
     def mostly_mapped(self) -> Measurements | None:
-        """Return the manager that exceeded the memory limit, if mapped files were most of its peak."""
+        """Return the manager that exceeded the memory limit, but only if its peak was mostly memory-mapped files."""
         row = max(self.processes("managers"), key=lambda one: value_at(one, "rss_peak") or 0.0, default={})
         peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
         return row if "manager-memory" in self.missed and peak and mapped and mapped > peak / 2 else None
@@ -123,7 +123,7 @@ class Evidence:
         return {*tree_at(self.measurements, "latency.mix"), *tree_at(self.measurements, "throughput.mix")}
 
     def counts(self, path: str) -> dict[str, int]:
-        """Return the non-zero entries of the ``{text: count}`` at a path, largest first."""
+        """Return the non-zero entries of the ``{text: count}`` dictionary at a path, largest count first."""
         pairs = counts_at(self.measurements, path).items()
         return dict(sorted((pair for pair in pairs if pair[1]), key=lambda pair: (-pair[1], pair[0])))
 

@@ -77,7 +77,7 @@ def _slowness(row: Measurements, *, tail: bool) -> str:
 
 
 def leaks(evidence: Evidence) -> Iterator[Finding]:
-    """Report the resources of a manager that kept rising while it answered calls."""
+    """Report each manager resource whose usage kept growing under load, which suggests a leak."""
     calls = Counter[str]()
     for row in evidence.table("rpcs.rows"):
         calls[text_at(row, "method")] += count_at(row, "calls") or 0

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Findings about what churn, deleted services and the cleanup leave behind."""
+"""Findings about what is left behind after churn, service deletion and the cleanup."""
 
 from __future__ import annotations
 

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 
 from .evidence import Evidence, Finding
 
-# Warn of memory growth above BOUNDED MB/min in a normal run, or above PLATEAU in a soak test, as the objectives do.
+# Memory growth limits in MB/min, the same as in the objectives: BOUNDED for a normal run, PLATEAU for a soak test.
 BOUNDED, PLATEAU = 4.0, 1.0
 
 

@@ -26,7 +26,7 @@ LEGEND = (
     "line marks a change point, and the shading shows its uncertainty."
 )
 _TICKS = 4
-_MOST_PROGRAMS = 20  # a chart marks the changes of Warren's build only if there are at most this many, to stay readable
+_MOST_PROGRAMS = 20  # a chart marks changes of the Warren build only up to this many, to stay readable
 _LOG_AXIS_RATIO = 20  # use a logarithmic axis if the largest value exceeds the smallest by this factor
 
 

@@ -19,7 +19,7 @@ from .folder import Runs
 from .groups import Change, Group, ranked
 from .newest import state
 
-MOST = 5  # the short report shows at most this many groups, change points per group, and skipped files
+MOST = 5  # limit on the groups, change points per group, and skipped files in the short report
 MOST_CHARTED = 8  # the maximum number of groups with charts, so that the page loads quickly
 MOST_LISTED = 50  # the maximum number of runs in a group's table
 _MOST_PROGRAMS = 8  # the maximum number of Warren builds to name as possible causes of a change in the results

@@ -26,11 +26,14 @@ _SIDES = ("base", "new")  # the folders of an A/B test
 
 @dataclasses.dataclass
 class Runs:
-    """The runs in a results folder. ``records`` are oldest first, and ``folders`` maps each run id to its folder.
+    """The runs in a results folder.
 
-    ``unfinished`` names the runs that errored, were killed or are still running. ``skipped`` has a sentence for each
-    file that could not be used. ``broken`` has the unfinished runs that left results, and ``lost`` the ids of the runs
-    that left none, or none that can be read.
+    ``records``: the finished runs, oldest first.
+    ``folders``: the folder of each run, by run id.
+    ``unfinished``: the names of the runs that ended with an error, were killed or are still running.
+    ``skipped``: a message for each unusable file.
+    ``broken``: the unfinished runs that wrote results.
+    ``lost``: the ids of the runs that have no readable results.
     """
 
     records: list[Record] = dataclasses.field(default_factory=list)
@@ -75,7 +78,7 @@ def _folders(home: Path) -> list[Path]:
 def _run_folders(home: Path, found: Runs) -> Iterator[Path]:
     """Yield the run folders in the results folder ``home``, including the runs that repeat.yml made.
 
-    The runs of an A/B test are of unreleased code, so they are included only if ``home`` is that test's own folder.
+    A/B tests run unreleased code, so their runs are included only if ``home`` is the A/B test's own folder.
     """
     for folder in _folders(home):
         repeated = folder.name.startswith("repeat-") or (

@@ -26,17 +26,17 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 FALSE_ALARMS = 0.05  # the accepted chance of a false change point in a group of runs, split among its measures
-# Before seeing data, assume a correlation of 0.3 between consecutive runs, weighted as if measured over 60 runs.
+# The prior for the correlation between consecutive runs is 0.3, with the same weight as 60 observed runs.
 _USUAL_CORRELATION, _USUAL_WEIGHT = 0.3, 60
 _MOST_CORRELATION = 0.8  # a cap on the estimated correlation between runs; a higher value would hide real drifts
 
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """A change point: a lasting shift in the median of a measure, which starts at ``run``.
+    """A change point: a lasting shift in the median of a measure, starting at ``run``.
 
-    ``previous`` is the last earlier run that has the measure. ``possible`` has all runs at which the shift may have
-    started.
+    ``previous`` is the last run before the shift that has a value for the measure. ``possible`` lists all runs at which
+    the shift may have started.
     """
 
     measure: Measure
@@ -68,9 +68,9 @@ class Change:
 
 @dataclasses.dataclass(frozen=True)
 class Group:
-    """A group of comparable runs, oldest first, and its change points, newest first.
+    """A group of comparable runs (oldest first) and its change points (newest first).
 
-    ``needed`` is the number of runs that it takes to detect a change.
+    ``needed`` is the minimum number of runs required to detect a change point.
     """
 
     runs: list[Record]

@@ -38,7 +38,7 @@ _ALWAYS_UNUSUAL = 3
 
 @dataclasses.dataclass(frozen=True)
 class State:
-    """The verdict on the newest runs. ``problems`` has a sentence for each failure, and ``sentence`` is a summary."""
+    """The verdict on the newest runs. ``problems`` has a message for each failure, and ``sentence`` is the summary."""
 
     problems: list[str]
     sentence: str
@@ -66,7 +66,7 @@ def state(runs: Runs, groups: Sequence[Group]) -> State:
 
 
 def _unfinished(runs: Runs, newest: Record) -> Iterator[str]:
-    """Yield a sentence for each recent run that did not finish, unless the same load test has finished since."""
+    """Yield a message for each recent run that did not finish, unless a later run of the same load test did."""
     finished = {(one.scenario, one.scale): one.started for one in runs.records}
     for one in sorted(runs.broken, key=lambda run: run.started, reverse=True):
         last = finished.get((one.scenario, one.scale))
@@ -117,7 +117,7 @@ def _vanished(measure: Measure, runs: Sequence[Record]) -> bool:
 
 
 def _persists(change: Change, runs: Sequence[Record]) -> bool:
-    """Return whether a change point is a recent regression that is still at least half as large in the last 3 runs."""
+    """Return whether a change point is a recent regression, at least half of which remains in the last 3 runs."""
     recent = runs[-ACCEPTED_AFTER:]
     if not change.worse or all(run is not change.run for run in recent):
         return False

@@ -47,7 +47,7 @@ def title(group: Group) -> str:
 
 
 def outcome(group: Group) -> str:
-    """Return the sentence for a group that has no change point."""
+    """Return the summary message for a group that has no change point."""
     return (
         "No change point."
         if group.searched

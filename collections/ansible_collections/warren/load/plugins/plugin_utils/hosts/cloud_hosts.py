@@ -71,9 +71,10 @@ class Around:
 
 
 def derive(public: Public, around: Around) -> Facts:
-    """Return the settings that the cloud roles read. `errors` has one message per invalid setting.
+    """Derive the values that the cloud roles use from the user's settings.
 
-    `access_errors` has the errors that also prevent listing and removing hosts.
+    In the result, `errors` has one message per invalid setting, and `access_errors` has the errors that also prevent
+    listing and removing hosts.
     """
     hosts = host_facts.derive(public, around.sources)
     cloud = CLOUDS.get(hosts["provider"], CLOUDS["aws"])

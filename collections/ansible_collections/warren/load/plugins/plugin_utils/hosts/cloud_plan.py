@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Plan which cloud hosts hosts-up creates, and what they cost. PRIVATE to the collection."""
+"""Plan which cloud hosts the hosts-up playbook creates, and what they cost. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ CREATION_ORDER = ("manager", "generator", "worker")
 
 
 def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
-    """Plan which cloud hosts the playbook hosts-up must create, given the existing hosts, ``there``.
+    """Plan which cloud hosts the hosts-up playbook must create, given the existing hosts (``there``).
 
     ``facts`` is the result of cloud_hosts.derive(), plus the prices, image, network and limits read from the cloud.
     """

@@ -14,12 +14,12 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 
 from .provider import ROLES, TAG, moment
 
-# The seconds that a host must outlive the run, to collect results. Logins are blocked for 5 minutes before a shutdown.
+# Seconds that a host must outlive the run, to collect results. Logins are blocked in the 5 minutes before a shutdown.
 MARGIN = 900
 
 
 def hours_needed(seconds: float) -> int:
-    """Return the warren_load_expires_after that a run of ``seconds`` needs, with half an hour for the setup."""
+    """Return the host lifetime in hours (warren_load_expires_after) for a run of ``seconds``, plus 30 min of setup."""
     return math.ceil((seconds + MARGIN + 1800) / 3600)
 
 

@@ -91,9 +91,9 @@ class Removal(t.TypedDict):
 
 
 def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row] | None) -> str:
-    """Explain a cloud's error message ``words``.
+    """Turn a cloud API's error message (``words``) into an explanation with a remedy.
 
-    ``there`` lists the hosts that exist despite the error, or is None if listing the hosts is what failed.
+    ``there`` lists the hosts that exist despite the error. It is None if the error came from listing the hosts.
     """
     message = _one_line(words)
     code = re.search(r"An error occurred \((\w+)\)", message) or re.search(r"\b([a-z]+_[a-z_]+)\b", message)

@@ -21,7 +21,7 @@ PROVIDERS = ("lima", "netns", "aws", "hetzner")
 
 
 class HostFacts(t.TypedDict):
-    """The result of lookup `hosts`."""
+    """The result of the `warren.load.hosts` lookup: the hosts to create or remove, and their settings."""
 
     provider: str
     managers: list[str]
@@ -45,9 +45,10 @@ def defaults_to_one_manager(public: Public) -> bool:
 
 
 def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
-    """Return the hosts' provider, names and owner (`mark`). `errors` has one message per invalid setting.
+    """Derive the provider, names and owner of the hosts from the settings.
 
-    ``sources`` lists the absolute paths of the inventories that Ansible was given.
+    In the result, `mark` identifies the owner, and `errors` has one message per invalid setting. ``sources`` lists the
+    absolute paths of the inventories that Ansible was given.
     """
     provider = public.get("provider")
     if provider not in PROVIDERS:
@@ -64,7 +65,7 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
         "provider": provider,
         "managers": [f"manager-{number}" for number in range(1, managers + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
-        # Separate generator hosts (network namespaces) are needed only for two or more; the controller serves as one.
+        # A single generator runs on the controller, so generator hosts (network namespaces) are for two or more.
         "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],
         # "mark" identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
         "mark": public.get("cluster") or (sources[0] if sources else ""),

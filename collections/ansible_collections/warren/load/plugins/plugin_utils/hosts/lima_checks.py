@@ -72,7 +72,7 @@ def owner_of(instance: records.Instance) -> str:
 def foreign(
     wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance], mark: str, half: t.Collection[str]
 ) -> str:
-    """Return an error message if a wanted name belongs to a VM that this inventory does not own, or else "".
+    """Return an error message if a requested VM name is taken by a VM that this inventory does not own, or else "".
 
     ``half`` lists the names of the VMs whose creation was interrupted.
     """

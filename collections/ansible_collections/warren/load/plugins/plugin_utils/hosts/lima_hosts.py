@@ -141,8 +141,8 @@ class Maker:
     def up(self, wanted: list[Wanted], before: t.Callable[[list[Wanted], list[Wanted]], list[str]]) -> Change:
         """Create and start the ``wanted`` VMs.
 
-        ``before`` is called with the VMs to create and the VMs to start, and returns a message for each missing
-        resource.
+        ``before`` is a preflight check. It receives the VMs to create and the VMs to start, and returns an error
+        message for each missing resource.
         """
         change = Change()
         existing = self._instances_by_name()

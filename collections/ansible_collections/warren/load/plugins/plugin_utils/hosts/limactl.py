@@ -38,7 +38,7 @@ _LOG_TAIL_BYTES = 1 << 20  # bytes to read from the end of a host agent's log to
 
 
 class LimactlError(Exception):
-    """A limactl error with a message for the user. ``everywhere`` means that it would occur with any LIMA_HOME."""
+    """A limactl error with a message for the user. ``everywhere`` is true if the error is independent of LIMA_HOME."""
 
     def __init__(self, message: str, everywhere: bool = False) -> None:
         super().__init__(message)
