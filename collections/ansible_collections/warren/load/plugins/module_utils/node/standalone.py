@@ -18,7 +18,10 @@ from typing import Any
 
 
 def write(path: str, main: ModuleType) -> str:
-    """Write a zip archive that runs ``main.main(arguments)``, with the modules that it imports. Returns ``path``."""
+    """Write an executable zip archive of the module ``main`` and the modules that it imports. Returns ``path``.
+
+    Running the archive calls the module's main() function with the command-line arguments.
+    """
     modules = [main]
     for module in modules:  # the list grows during the loop, so indirect imports are included
         modules += [each for each in dict.fromkeys(_imported_modules(module)) if each not in modules]

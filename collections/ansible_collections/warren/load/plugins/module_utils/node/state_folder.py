@@ -33,7 +33,7 @@ if TYPE_CHECKING:
 MARKER = ".warren-load"
 MARKER_TEXT = "warren.load made this folder, and removes it with all that is in it.\n"
 OF_ROOT = "/var/lib/warren-load"
-# The state folder of a host made of Linux namespaces. Each such host mounts a private copy of this folder.
+# The state folder of a virtual host built from Linux namespaces. Each virtual host mounts its own copy at this path.
 OF_NAMESPACES = f"{OF_ROOT}/host"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,99}")
 NAME_RULE = "use at most 100 letters, digits, dots, colons, dashes and underscores, and do not start with a dot or dash"
@@ -42,11 +42,12 @@ MOST_LINKS = 40  # maximum symlinks to follow in one path, the same limit as the
 OTHERS_WRITE = stat.S_IWGRP | stat.S_IWOTH
 # Flags for opening a folder. O_PATH needs no permission to list the folder, but macOS lacks it.
 LOOK = os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC | getattr(os, "O_PATH", os.O_RDONLY)
-PIN = "pin"  # name of the file of pinned certificates; the API client writes it without creating a marker
+# The name of the file that stores pinned certificate fingerprints. The API client writes it even in an unmarked folder.
+PIN = "pin"
 
 
 class StateFolderError(Exception):
-    """A state folder is unsafe or not ours. The message is one sentence with the path, owner and remedy."""
+    """A state folder is unsafe, or this collection did not create it. The message gives the path, owner and fix."""
 
 
 def is_root() -> bool:
@@ -55,14 +56,14 @@ def is_root() -> bool:
 
 
 def not_written(what: str, place: str, error: Exception) -> str:
-    """Return the error message for a failure to write ``what`` to the path ``place`` in a state folder."""
+    """Return the error message for a failed write to a state folder. ``what`` describes the data being written."""
     reason = getattr(error, "strerror", None) or str(error)
     free = "free up space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
     return f"{what} cannot be written to {place} ({reason}): {free}set warren_load_state_dir to another folder."
 
 
 def name_error(variable: str, name: str) -> str:
-    """Return an error message if ``name``, the value of ``variable``, is not a valid folder name; otherwise ""."""
+    """Return an error message if the Ansible variable's value ``name`` is not a valid folder name, else ""."""
     return "" if NAME.fullmatch(name) else f"{variable} is {name!r}, which names a folder: {NAME_RULE}."
 
 
@@ -76,9 +77,10 @@ def check(path: str) -> bool:
 
 
 def has(path: str) -> bool:
-    """Return whether the file exists in a safe folder. Raises StateFolderError like check().
+    """Return whether the file exists. Raises StateFolderError if another user could have tampered with its folder.
 
-    If the folder is missing, the file is not looked up: another user could create both just after the check.
+    If the folder is missing, return False without looking for the file, because another user could create both just
+    after the folder was checked.
     """
     return check(os.path.dirname(path)) and os.path.isfile(path)
 
@@ -86,10 +88,11 @@ def has(path: str) -> bool:
 def make(path: str, marked: bool = True) -> None:
     """Create a private folder, or check that an existing one is safe. Raises StateFolderError or OSError.
 
-    With ``marked``, also write the marker file, unless the folder contains files that we did not create.
+    If ``marked`` is true, also write the marker file that identifies the folder as ours, unless the folder contains
+    files that we did not create.
     """
     if marked and os.path.isabs(path):
-        # Mark a state folder from an old release as ours first: with a new subfolder, it may no longer be recognised.
+        # Add the marker to an old release's state folder first, because a new subfolder could make it unrecognisable.
         _migrate(path)
     os.close(_open_folder(path, make=True))
     if marked and not _is_marked(path) and _holds_only_ours(path):
@@ -111,7 +114,10 @@ def made_here(path: str) -> bool:
 
 
 def check_removal(path: str) -> None:
-    """Raise StateFolderError if remove() would refuse ``path``: a folder, or a link to one, that we did not create."""
+    """Raise StateFolderError if ``path`` is unsafe to remove.
+
+    A folder, or a link to a folder, is unsafe to remove if it has contents and this collection did not create it.
+    """
     if os.path.isdir(path) and not (os.path.islink(path) and made_here(os.path.dirname(path))):
         check(path)
         if os.listdir(path) and not made_here(path):
@@ -124,7 +130,7 @@ def remove(path: str) -> None:
     """Remove a file, a link, or a folder that we created, if it exists. Raises StateFolderError or OSError."""
     check_removal(path)
     if os.path.lexists(path):
-        # Mark a state folder from an old release as ours first, because the removal may destroy the only evidence.
+        # Add the marker to an old release's state folder first, because this path may be the only proof of ownership.
         _migrate(os.path.dirname(path))
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path, ignore_errors=True)
@@ -143,9 +149,10 @@ def write(path: str, content: str | bytes) -> None:
 
 @contextmanager
 def reading(path: str) -> Iterator[IO[str]]:
-    """Open a file whose content must be trustworthy: not a link, in a safe folder, and not writable by other users.
+    """Open a file for reading, after checking that no other user could have tampered with it.
 
-    Raises StateFolderError or OSError.
+    The file must be in a safe folder, and must not be a symlink or be writable by other users. Raises StateFolderError
+    or OSError.
     """
     folder = _open_folder(os.path.dirname(path), make=False)
     try:
@@ -217,9 +224,10 @@ def _components(path: str) -> list[str]:
 
 
 def _check_permissions(path: str, status: os.stat_result, last: bool) -> bool:
-    """Raise StateFolderError if the owner or mode of a path is unsafe. Return whether other users cannot write to it.
+    """Raise StateFolderError if a path's owner or mode is unsafe. Return True if no other user can write to it.
 
-    A writable parent with the sticky bit, such as /tmp, is allowed: others can add entries, but cannot replace ours.
+    A shared parent folder with the sticky bit, such as /tmp, is accepted: other users can add entries to it, but cannot
+    replace ours.
     """
     danger = f"who could use it to run code as {user_name(os.geteuid())}"
     instead = "set warren_load_state_dir to a folder of your own"
@@ -239,9 +247,10 @@ def _check_permissions(path: str, status: os.stat_result, last: bool) -> bool:
 
 
 def _trusted_uids() -> set[int]:
-    """Return the uids that already have full control: ours, root's, the sudo caller's, and that of the owner of /.
+    """Return the uids that are trusted because they already have full control over this process.
 
-    In a container that does not map the real root to uid 0, the owner of / is the real root.
+    These are the current user, root, the user who ran sudo, and the owner of /. In a container that does not map the
+    real root to uid 0, the owner of / is the real root.
     """
     sudo_uid = os.environ.get("SUDO_UID", "") if os.geteuid() == 0 else ""
     return {0, os.geteuid(), os.stat("/").st_uid} | ({int(sudo_uid)} if sudo_uid.isdigit() else set())
@@ -286,9 +295,9 @@ def _in_marked(path: str) -> bool:
 
 
 def _unmarked_state_folder(path: str) -> str:
-    """Return the old state folder that is or contains ``path``; "" if there is none.
+    """Return the state folder from an old release that is or contains ``path``, or "" if there is none.
 
-    An old state folder is one that was created before this collection wrote marker files.
+    Old releases of this collection did not write marker files into their state folders.
     """
     return next((place for place in _path_and_parents(path) if unmarked_state.recognised(place, _is_ours)), "")
 
@@ -305,16 +314,19 @@ def _migrate(path: str) -> None:
 
 
 def _is_ours(entry: os.DirEntry[str]) -> bool:
-    """Return whether the entry is a marked folder, a marker or our certificate pins. Raises OSError or ValueError."""
+    """Return whether this collection created the directory entry. Raises OSError or ValueError.
+
+    The recognised entries are a folder with a marker file, a marker file itself, and the file of pinned certificates.
+    """
     if entry.is_dir(follow_symlinks=False):
         return _is_marked(entry.path)
     return entry.name.startswith(MARKER) or (entry.name == PIN and _holds_pins(entry.path))
 
 
 def _holds_only_ours(path: str, depth: int = 2) -> bool:
-    """Return whether a folder contains only our own entries, directly or in subfolders up to ``depth`` levels down.
+    """Return whether this collection created everything in a folder, searching up to ``depth`` levels of subfolders.
 
-    If so, we created the folder only to hold those entries.
+    Such a folder is assumed to have been created by this collection too.
     """
     try:
         with os.scandir(path) as entries:

@@ -16,13 +16,13 @@ import signal
 from . import commands, process_table
 
 VARIABLE = "WARREN_LOAD_STEP"
-PASSES = 5  # times to list and kill the processes, because one may fork just before it is killed
+PASSES = 5  # killing is repeated up to this many times, because a process may fork just before it dies
 
 
 def kill(step: str, seconds: float) -> int:
     """Kill the processes of ``step`` that started in the last ``seconds``, and return how many there were.
 
-    Older ones belong to earlier tasks of the step, which may have started a daemon on purpose.
+    Older processes belong to earlier tasks of the step, which may have started a daemon on purpose.
     """
     killed: set[int] = set()
     for _pass in range(PASSES):
@@ -37,7 +37,7 @@ def kill(step: str, seconds: float) -> int:
 
 
 def _marked(entry: str) -> list[int]:
-    """Return the visible processes whose environment has this entry."""
+    """Return the pids of the visible processes whose environment contains ``entry``, a NAME=value string."""
     if not process_table.has_proc():
         rows = (row.split() for row in commands.output(["ps", "-axwwE", "-o", "pid=,command="]).splitlines())
         return [int(row[0]) for row in rows if entry in row]

@@ -35,8 +35,10 @@ __all__ = ["Program", "Record", "SupervisionError", "read_record", "running_reco
 
 POLL = 0.05
 MOST = 10  # maximum number of processes that stop() terminates for one program
-COMPUTING = 0.1  # a starting program that uses at least this share of a core is making progress
-MOST_WAITS = 10  # a starting program that keeps using CPU gets up to this multiple of ready_timeout to become ready
+# A program that is starting up counts as making progress if it uses at least this fraction of a core.
+COMPUTING = 0.1
+# If a program keeps using CPU while it starts up, its ready_timeout is extended by up to this factor.
+MOST_WAITS = 10
 KEPT_LOGS = 9  # the number of rotated logs kept from earlier starts
 TAIL_LINES = 20
 # Matches the usage text that Warren prints after any error.
@@ -57,7 +59,8 @@ class SupervisionError(Exception):
 class Program:
     """A program to start. Paths are absolute.
 
-    ``identity`` is extra text, such as a checksum. Changing it counts as a change of the program, like changing argv.
+    ``identity`` is extra text, such as a checksum of the binary, that is used along with argv to detect whether the
+    program has changed.
     """
 
     name: str
@@ -91,8 +94,8 @@ class Program:
 def start(program: Program) -> tuple[Record, float]:
     """Start the program, wait until it is ready, and leave it running in the background.
 
-    Returns its record and the seconds until it was ready. Raises SupervisionError, with nothing left running,
-    if it does not start, exits, or is not ready in time.
+    Returns (process record, startup time in seconds). Raises SupervisionError if the program fails to start, exits, or
+    is not ready in time. In that case, nothing is left running.
     """
     check_wipe(program.pid_file, program.wipe, [*program.unused, *program.files])
     check_ready(program)
@@ -140,12 +143,14 @@ def start(program: Program) -> tuple[Record, float]:
 
 
 def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Sequence[str] = ()) -> tuple[bool, bool]:
-    """Send SIGTERM to the process in the pid file, and SIGKILL to its process group after `timeout` seconds.
+    """Stop the program in the pid file, then remove the pid file and the paths in ``wipe``.
 
-    Returns whether a process was stopped, and whether SIGKILL was needed. Removes the paths in ``wipe`` and the pid
-    file. Also stops the program's processes that the pid file does not name, as found by identity.lost_record().
-    Processes that are not provably ours are left alone.
-    Raises SupervisionError, and keeps the pid file, if a process survives SIGKILL.
+    The process gets SIGTERM. If it still runs after ``timeout`` seconds, its process group gets SIGKILL. Other
+    processes of the program, found by identity.lost_record(), are stopped too. A process is never signalled without
+    proof that this collection started it.
+
+    Returns (whether a process was stopped, whether SIGKILL was needed). If a process survives SIGKILL, raises
+    SupervisionError and keeps the pid file.
     """
     record = running_record(pid_file) or lost_record(pid_file, addresses)
     stopped = killed = False
@@ -207,9 +212,9 @@ def check_ready(program: Program) -> None:
 
 
 def check_rights(program: Program) -> None:
-    """Raise SupervisionError if we lack a permission that the program needs.
+    """Raise SupervisionError if the current user may not write to the program's files or listen on its ports.
 
-    The program itself would at best log the error.
+    Without this check, the program would at best log the error.
     """
     refused = next((f"write to {path}" for path in program.writes if not _writable(path)), "")
     addresses = [*program.ready_ports, *program.free_ports]
@@ -241,7 +246,7 @@ def remove(paths: Sequence[str]) -> None:
 
 
 def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
-    """Return the log's last lines, without secrets, control characters and the program's usage."""
+    """Return the log's last lines, with secrets masked and with control characters and usage text removed."""
     try:
         with open(path, "rb") as stream:
             stream.seek(0, os.SEEK_END)
@@ -249,7 +254,7 @@ def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
             text = stream.read(TAIL).decode("utf-8", "replace")
     except OSError:
         return []
-    # Mask before cutting lines, because a secret may span several.
+    # Mask secrets before selecting the last lines, because a secret may span several lines.
     return USAGE.sub("", masked(untrusted.lines(text))).splitlines()[-lines:]
 
 
@@ -290,11 +295,11 @@ class _Child:
         return self._process.poll()
 
     def forget(self) -> None:
-        """Reap the process after it was terminated."""
+        """Reap the terminated child process."""
         self._process.wait()
 
     def leave(self) -> None:
-        """Detach from the running process, so that Popen does not warn about it."""
+        """Leave the process running, and suppress Popen's warning that it is still running."""
         self._process.returncode = 0
 
 
@@ -328,7 +333,7 @@ class _Unit:
             raise SupervisionError(f"Unit {self.unit}: {error}.") from error
 
     def forget(self) -> None:
-        """Remove the unit after its process was terminated."""
+        """Remove the systemd unit of the terminated process."""
         with contextlib.suppress(systemd.SystemdError):
             systemd.forget(self.unit)
 
@@ -362,7 +367,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
     matched = pattern is None
     waits, cpu = 1, 0.0
     while True:
-        # Check for an exit first: a Warren that cannot bind its port logs that it is ready, then exits with 0.
+        # Check for an exit first: if Warren cannot bind its port, it logs that it is ready and then exits with 0.
         code = child.ended()
         if code is not None:
             raise SupervisionError(
@@ -391,7 +396,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
 
 
 def _end(record: Record, timeout: float) -> bool:
-    """Send SIGTERM, then SIGKILL to the process group after the timeout. Return True if SIGKILL was needed."""
+    """Stop a process with SIGTERM, and SIGKILL its group if it outlives the timeout. Return True if it was killed."""
     if not record.running:
         return False
     _signal(record.pid, signal.SIGTERM, group=False)

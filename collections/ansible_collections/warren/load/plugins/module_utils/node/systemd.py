@@ -22,7 +22,7 @@ PROPERTIES = ("Restart=no", "KillMode=control-group", f"LimitNOFILE={NOFILE}", "
 
 
 class SystemdError(Exception):
-    """systemd failed to start or manage the program. The message is a clause to embed in a sentence."""
+    """systemd failed to start or manage the program. Callers embed the message in a longer error message."""
 
     def __init__(self, message: str, returncode: int | None = None) -> None:
         super().__init__(message)

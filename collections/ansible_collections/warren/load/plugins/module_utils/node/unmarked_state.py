@@ -44,7 +44,7 @@ def recognised(path: str, is_ours: Callable[[os.DirEntry[str]], bool]) -> bool:
         entries = [entry for entry in _entries(path) if not is_ours(entry)]
         if any(entry.name == "network.json" for entry in entries):
             return _is_network(path, entries)
-        # A list, not a generator: every entry must be checked, since any may raise _Foreign.
+        # Use a list, not a generator, so that every entry is checked: any of them may raise _Foreign.
         proofs = [_proves(entry, os.path.basename(path)) for entry in entries]
     except (_Foreign, OSError, ValueError):
         return False
@@ -57,7 +57,10 @@ def _is_network(path: str, entries: list[os.DirEntry[str]]) -> bool:
 
 
 def _proves(entry: os.DirEntry[str], cluster: str) -> bool:
-    """Return whether an entry proves that we created the cluster's folder. Raises _Foreign, OSError or ValueError."""
+    """Return whether a directory entry proves that this collection created the cluster's state folder.
+
+    Raises _Foreign if the old release cannot have written the entry. May also raise OSError or ValueError.
+    """
     if _fits(entry, files=r"warren-simulator\.pyz"):
         return _require(_is_simulator(entry.path))
     if _fits(entry, files=r"ca\.crt"):
@@ -81,7 +84,10 @@ def _proves(entry: os.DirEntry[str], cluster: str) -> bool:
 
 
 def _proves_node(path: str, inside: list[os.DirEntry[str]]) -> bool:
-    """Return whether a node's folder has our pid file or, for a stopped node, a log with the node's startup banner."""
+    """Return whether a node's folder proves that this collection created it.
+
+    The proof is a pid file in our format or, for a stopped node, a log that contains the node's startup banner.
+    """
     _require(all(_fits(each, files=NODE_FILE, folders=NODE_FOLDER) for each in inside))
     if _has_pid_file(path):
         return True

@@ -41,7 +41,10 @@ def family(entry: t.Mapping[str, object]) -> str:
 
 
 def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
-    """Group missed objectives by cause. Each group starts with its cause, and the most basic cause comes first."""
+    """Group missed objectives by their likely cause.
+
+    In each group, the first objective is the cause and the rest are its symptoms. Root causes are listed first.
+    """
     prefixes = [prefix for known in FAMILIES.values() for prefix in known]
     if _overloaded(missed):
         prefixes.insert(prefixes.index(FAMILIES["calls"][0]), "containers-running")
@@ -56,12 +59,12 @@ def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
 
 
 def is_root(entry: t.Mapping[str, object]) -> bool:
-    """Return whether missing this objective makes other objectives fail too."""
+    """Return whether this objective is a root cause: if it fails, other objectives fail as a result."""
     return family(entry) in ("crash", "replies", "writes")
 
 
 def breaks_off(entry: t.Mapping[str, object]) -> bool:
-    """Return whether missing this objective keeps the later steps of a run from finishing."""
+    """Return whether a failure of this objective prevents the later steps of a run from finishing."""
     return family(entry) in ("crash", "writes")
 
 
@@ -88,7 +91,7 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
         return "DeleteService" in str(cause["note"]) and (other == "cleanup" or entry["id"] == "leaked-services")
     unanswered = sum(_unanswered_calls(one) for one in missed)
     if kind == "replies":
-        # Results of release 0.2 and older count each wrong reply as a timed-out call too, so group the two.
+        # Up to release 0.2, a wrong reply was also counted as a timeout, so both failures have the same cause.
         failed_calls = bool(entry.get("at_least") or _unanswered_calls(entry))
         return other in ("calls", "reads") and failed_calls and 2 * (cause["value"] or 0) >= unanswered
     if kind == "calls":

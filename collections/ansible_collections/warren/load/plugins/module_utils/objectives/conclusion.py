@@ -32,11 +32,12 @@ def conclude(
 ) -> Conclusion:
     """Combine the judgements into the run's verdict, and return ``{verdict, green, counts, summary}``.
 
-    ``broken`` maps each failed phase to its error message. ``unjudged`` explains why there are no judgements.
+    ``broken`` maps each failed phase to its error message. ``unjudged`` is the reason to report if there are no
+    judgements.
 
-    The order of precedence is ``fail``, ``error``, ``invalid``, ``inconclusive``, ``pass``. ``green`` decides the exit
-    code. It is true if no phase or row failed, no row is invalid, at least one row passed, and the measured value of
-    every inconclusive row is within its limit.
+    The order of precedence is ``fail``, ``error``, ``invalid``, ``inconclusive``, ``pass``. ``green`` means that the
+    playbook exits with 0. It is true if no phase or objective failed, no objective is invalid, at least one passed, and
+    the measured value of every inconclusive objective is within its limit.
     """
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
     verdict = next((entry for entry in ("fail", "invalid", "inconclusive", "pass") if counts[entry]), "not judged")
@@ -75,7 +76,7 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
         return f"pass: {counts['pass']} of {counts['pass'] + len(left)} objectives passed{rest}"
     if verdict == "not judged":
         return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
-    if verdict == "fail":  # name each cause, but not its consequences
+    if verdict == "fail":  # list only the root causes, not the failures that follow from them
         worst = [group[0] for group in causes.grouped(worst)]
     shown = some([_format_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":

@@ -4,12 +4,13 @@
 
 """Judge measurements against objectives. Pure functions.
 
-``judge`` gives each row (objective) a verdict, and ``conclude`` combines these into the run's verdict.
+``judge`` gives each objective a verdict, and ``conclude`` combines these into the run's verdict.
 
 The *level* depends only on the measured value: ``target``, ``acceptable`` or ``critical`` as in the table of Warren's
 load testing guide, or ``missed`` for the gap that the table leaves between acceptable and critical.
 
-The *verdict* uses the 95 % confidence interval. ``fail_at``, the mildest level that fails, selects the limit:
+The *verdict* uses the 95 % confidence interval. ``fail_at`` is the least severe level that counts as a failure. It
+selects the limit to compare with:
 
 ==========  =================  =====================================
 fail_at     deciding limit     passes, for an objective ``below``
@@ -19,36 +20,39 @@ missed      limits.acceptable  upper bound < acceptable
 critical    limits.critical    upper bound <= critical
 ==========  =================  =====================================
 
-If a row has no critical limit, its worst level is missed, so ``fail_at=critical`` acts like ``missed``.
+If an objective has no critical limit, its worst level is ``missed``, so ``fail_at=critical`` acts like ``missed``.
 
 The verdict is ``pass`` if the whole interval is on the good side of the limit, ``fail`` if it is all on the bad side,
-and otherwise ``inconclusive``. An unknown bound counts as bad. That includes a value that is only a lower bound
-(``at_least``) because the run stopped waiting.
+and otherwise ``inconclusive``. An unknown bound is assumed to be on the bad side. For example, if the run stopped
+waiting, the value is only a lower bound (``at_least``), and its upper bound is unknown.
 
-A tail percentile with too few samples for an upper bound is replaced by the largest sample, and the row says ``max``.
-If that sample misses the limit, the percentile decides between ``fail`` and ``inconclusive``.
+If a tail percentile has too few samples for an upper bound, the largest sample is judged instead and is labelled
+``max``. If that sample exceeds the limit, the verdict is ``fail`` or ``inconclusive``, depending on the percentile.
 
-A latency is that of the answered calls. It is ``not judged``, and the run is not green, if the ``missing`` calls could
-move it beyond the limit.
+Latency is computed from the answered calls only. If the unanswered calls could push it over the limit, it is
+``not judged``, and the run is not green (the playbook fails).
 
-The generator's own delay can only make a value worse. A row's ``best`` is the value without any delay that the
-generator may have added. If ``best`` also misses the limit, the row fails, however busy the generator was. The row is
-``invalid`` only if the delay could have changed the verdict, or if it passed under less load than planned.
+The load generator's own delay can only make a value worse. An objective's ``best`` is its value without that delay. If
+``best`` also violates the limit, the objective fails, however busy the generator was. The objective is ``invalid`` only
+if the delay could have changed the verdict, or if it passed under less load than planned.
 
 Managers, too, can be delayed: by other programs on their host, and by CPU steal time. A manager that waited for a CPU
-for a third of the time could have answered in two thirds of the time. If the corrected value would not fail, the row is
-``invalid``. The correction uses the wait during the measurement (``starved``) if known, else the run's average. It
-never excuses a refused call or a wrong reply. A row about work that a phase left unfinished is ``invalid`` if managers
-or hollow workers were starved of CPU during that phase (``cpu_shortage``).
+for a third of the time could have answered in two thirds of the time. If the corrected value would not fail, the
+objective is ``invalid``. The correction uses the CPU wait during the measurement (``starved``) if known, else the run's
+average. It does not apply to refused calls or wrong replies. If managers or hollow workers were starved of CPU during a
+phase (``cpu_shortage``), objectives about work that the phase left unfinished are ``invalid``.
 
-A measurement can describe its ``coverage`` and be marked ``complete: false``, in which case it can fail but not pass. A
-row is also ``not judged`` if its value is missing or impossible, or if the measurement says why no limit applies
-(``unjudged``). Except in that last case, a ``required`` or ``promised`` row then keeps the run from being green.
+A measurement marked ``complete: false`` can fail but not pass; its ``coverage`` says what was measured. An objective is
+``not judged`` if its value is missing or impossible. If it is ``required`` or ``promised``, the run is then not green.
+An objective is also ``not judged`` if its measurement says why no limit applies (``unjudged``). That keeps the run from
+being green only if the objective is ``required``.
 
-A row with ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow write.
+An objective with the key ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow
+write.
 
-A row with ``size`` (nodes, services, containers) gives a lower bound on the cluster's capacity. It is not judged if any
-other row was missed or undecided, or if the size is below the limit, because larger sizes were not tested.
+An objective with the key ``size`` gives a lower bound on the cluster's capacity in nodes, services or containers. It is
+not judged if any other objective was missed or undecided. Nor is it judged if the tested size is below the limit,
+because larger sizes were not tested.
 """
 
 from __future__ import annotations
@@ -111,7 +115,7 @@ def judge(
     marks: t.Sequence[str] = (),
     steps: t.Sequence[Mapping[str, object]] = (),
 ) -> Judged:
-    """Judge every objective that applies to the scenario, separately for each of the ``steps`` that it reads.
+    """Judge every objective that applies to the scenario, once for each step whose measurements it uses.
 
     Return ``{judgements, verdict, green, counts, summary}``, as documented in the ``judge`` module.
     """
@@ -140,8 +144,8 @@ def judge(
 def _split_by_method(row: Row, measurements: Tree) -> t.Iterator[tuple[Row, Tree]]:
     """Yield the (objective, measurements) pairs to judge.
 
-    An objective with the key ``each`` is yielded once per matching RPC, with measurements that look as if only that RPC
-    was called.
+    A per-RPC objective (one that sets ``each``) is yielded once for each matching RPC, with the latency measurements of
+    that RPC alone.
     """
     latency = as_tree(as_tree(measurements).get("latency"))
     methods = latency.get("methods")
@@ -236,7 +240,7 @@ def _judge_value(
     audit: object,
     undecided: str,
 ) -> Judgement:
-    """Complete a judgement with its value and verdict. ``undecided`` is why the objective cannot pass, if set."""
+    """Fill in a judgement's value and verdict. A non-empty ``undecided`` is a reason to make it inconclusive."""
     judgement |= {"value": measured.value, "low": measured.low, "high": measured.high, "at_least": measured.at_least}
     judgement |= {"n": measured.n, "effective": measured.effective}
     judgement["shown"] = format_value(row, measured)
@@ -245,7 +249,7 @@ def _judge_value(
     verdict, judgement["by"] = check.verdict(measured)
     verdict = "inconclusive" if undecided else verdict
     if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
-        # A rate that the user capped cannot be judged, so it must not keep the run from being green.
+        # A rate that the user capped says nothing about Warren's maximum, so it is not judged and cannot fail the run.
         judgement.pop("required", None)
         judgement |= {"level": None, "failing": False}
         judgement["note"] = f"Warren kept up with {quantity(measured.value, row.unit)}, as capped by {measured.capped}"
@@ -268,7 +272,7 @@ def _judge_value(
 
 
 def _is_required(row: Row, measurements: Tree, marks: t.Sequence[str]) -> bool:
-    """Return whether the run cannot be green if this objective has no measurement."""
+    """Return whether the objective must have a measurement for the run to succeed."""
     if any(mark in row.not_judged_with for mark in marks):
         return False
     if row.required:
@@ -291,10 +295,10 @@ def _make_advisory(judgement: Judgement) -> None:
 
 
 def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
-    """Change the verdict on a cluster-size objective to ``not judged`` unless it passed and no other was missed.
+    """Mark a cluster-size objective as ``not judged`` if the run cannot confirm it.
 
-    ``others`` are the judgements of the other objectives. An undecided one among them counts like a missed one. A run
-    shows only that the cluster can handle at least the tested size, so a size below the limit is not a failure.
+    The size is confirmed only if it reaches the limit and none of the other objectives (``others``) was missed or
+    undecided. A size below the limit is not a failure, because larger sizes were not tested.
     """
     if judgement["verdict"] not in ("pass", "fail") or judgement["value"] is None:
         return

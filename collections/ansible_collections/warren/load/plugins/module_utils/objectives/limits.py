@@ -54,12 +54,15 @@ def limit_text(limit: float, unit: str, direction: str, *, inclusive: bool = Fal
 
 
 def failing_level(limits: t.Mapping[str, float], fail_at: str) -> str:
-    """Return the mildest level that fails. Without a critical limit, ``critical`` falls back to ``missed``."""
+    """Return the least severe level that counts as a failure.
+
+    This is ``fail_at``, except that ``critical`` becomes ``missed`` if the objective has no critical limit.
+    """
     return "missed" if fail_at == "critical" and "critical" not in limits else fail_at
 
 
 class LimitCheck:
-    """Compares values with an objective's limits. ``fail_at`` is the level at which a value fails."""
+    """Compares values with an objective's limits. A value fails if its level is ``fail_at`` or worse."""
 
     def __init__(self, row: Row, limits: dict[str, float], fail_at: str) -> None:
         self._row = row
@@ -74,7 +77,11 @@ class LimitCheck:
         return value is None or LEVELS.index(self.level(value)) >= self._worst
 
     def verdict(self, measured: Measured) -> tuple[str, str]:
-        """Return the verdict (pass, fail or inconclusive) and its basis (``point`` or ``interval``)."""
+        """Return (verdict, basis). The verdict is pass, fail or inconclusive.
+
+        The basis is "interval" if the confidence interval was compared with the limit, or "point" if a single value
+        was.
+        """
         row = self._row
         best: float | None = measured.value
         worst: float | None = measured.value

@@ -107,9 +107,9 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
 
 
 def as_maximum(row: Row, measured: Measured) -> tuple[Row, Measured]:
-    """Return copies of a percentile objective and its measurement that use the largest sample instead.
+    """Return copies of a percentile objective and its measurement, with the percentile replaced by the maximum.
 
-    This is for a percentile that has too few samples to be judged.
+    This is used when there are too few samples to judge the percentile.
     """
     label = re.sub(rf"\b{re.escape(row.statistic)}\b", "max", row.label)
     largest = measured.value if measured.max is None else measured.max

@@ -17,7 +17,10 @@ import typing as t
 
 @dataclasses.dataclass(frozen=True)
 class Leaf:
-    """A single value. If it has a unit, it is a bare number or ``{"value", "unit", "low", "high", "n"}``."""
+    """A schema node for a single value.
+
+    A value that has a unit may be either a bare number or a dict with the keys value, unit, low, high and n.
+    """
 
     unit: str = ""
 
@@ -48,7 +51,7 @@ if t.TYPE_CHECKING:
 
 
 class UnknownPath(Exception):
-    """An expression refers to a path that is not in the schema. The message is a clause for a longer sentence."""
+    """An expression refers to a path that is not in the schema. Callers embed the message in a longer one."""
 
 
 def _distribution(unit: str) -> Fields:
@@ -750,7 +753,7 @@ def shape_of(node: dict[str, t.Any], within: Shape = MEASUREMENTS) -> Shape:
         return within
     if kind == "multi_select_list" and len(children) == 1:
         return Items(shape_of(children[0], within))
-    # For any other expression, such as a comparison or a function, only check the operands: its shape is unknown.
+    # The result shape of a comparison, function or other expression is unknown, so only check its operands.
     for child in children:
         shape_of(child, None if kind == "expref" else within)
     return None

@@ -22,11 +22,13 @@ _KEYS_WITH_UNIT = ("limits", "scales", "timers")
 
 
 def merge(rows: t.Sequence[object], changes: object) -> list[object]:
-    """Return a new list of ``rows`` with ``changes`` (a list of rows, or None) applied.
+    """Apply the user's ``changes`` (a list of objectives, or None) to ``rows``, and return a new list.
 
-    A change to an existing id needs only the keys that differ. Its ``limits`` apply at every scale that the change does
-    not override in ``scales``. A new unit converts the inherited limits. ``disabled: true`` switches the row off. A
-    change with a new id adds a row. Raise ObjectiveError for the first invalid change.
+    A change with a new id adds an objective. A change to an existing id needs only the keys that differ. New ``limits``
+    apply at every scale, unless the change overrides them in ``scales``. If the unit changes, the inherited limits are
+    converted to it. ``disabled: true`` switches the objective off.
+
+    Raise ObjectiveError for the first invalid change.
     """
     if changes is None:
         return list(rows)
@@ -109,9 +111,9 @@ def _scaled(value: object, factor: float) -> object:
 def _apply_change(row: Tree, change: Tree) -> Tree:
     whole = {**row, **change}
     if "advisory" not in change:
-        whole.pop("advisory", None)  # an objective that the user changes counts towards the verdict
+        whole.pop("advisory", None)  # once the user changes a report-only objective, it affects the verdict
     if "sentence" in change and "junit_name" not in change:
-        # Drop the inherited name, so that the JUnit test case is named after the user's new sentence.
+        # Drop the built-in JUnit name, so that the test case is named after the user's new description.
         whole.pop("junit_name", None)
     for key in _MERGED_KEYS:
         if isinstance(row.get(key), dict) and isinstance(change.get(key), dict):

@@ -9,7 +9,7 @@ import typing as t
 
 
 class Judgement(t.TypedDict):
-    """The verdict on one objective. Results of older releases lack the optional keys."""
+    """The verdict on one objective. The optional keys may be absent from results saved by older releases."""
 
     id: str
     label: str
@@ -27,18 +27,18 @@ class Judgement(t.TypedDict):
     effective: t.NotRequired[int | None]
     at_least: t.NotRequired[bool]
     shown: t.NotRequired[str]  # the value, its interval and its sample size, formatted for reports
-    by: t.NotRequired[str]  # what decided the verdict: "point" (the value) or "interval" (its confidence interval)
+    by: t.NotRequired[str]  # the basis of the verdict: "point" (the value) or "interval" (its confidence interval)
     level: str | None
-    failing: t.NotRequired[bool]  # whether the value misses the limit, regardless of its interval
+    failing: t.NotRequired[bool]  # whether the measured value violates the limit, ignoring its confidence interval
     verdict: str
     limit: float | None
     limits: dict[str, float]
     marks: list[str]
     note: str
     advice: list[str]
-    required: t.NotRequired[bool]  # the run cannot be green unless this objective is judged
+    required: t.NotRequired[bool]  # whether this objective must be judged for the run to succeed
     incomplete: t.NotRequired[bool]  # the objective applies, but its data has gaps that keep it from passing
-    advisory: t.NotRequired[str]  # for a report-only objective, the verdict that it would have had if it counted
+    advisory: t.NotRequired[str]  # the verdict that a report-only objective would get if it were enforced
 
 
 class Conclusion(t.TypedDict):

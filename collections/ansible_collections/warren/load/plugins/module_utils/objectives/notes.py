@@ -46,7 +46,7 @@ def explain(row: Row, judgement: Judgement, measured: Measured, verdict: str) ->
 
 
 def too_few_note(row: Row, measured: Measured) -> str:
-    """Explain why a percentile with too few samples is inconclusive if its largest sample misses the limit."""
+    """Return the note for an inconclusive percentile that has too few samples and a maximum beyond the limit."""
     count, largest = measured.n or 0, quantity(measured.max or 0.0, row.unit)
     return (
         f"{count} {row.samples} are too few to bound {row.statistic}, and the largest is {largest}; needs about "

@@ -41,11 +41,10 @@ def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added:
 def views(
     row: Row, measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]
 ) -> Iterator[tuple[Row, Tree, Tree]]:
-    """Yield (row, measurements, audit) once for each step whose measurements the objective ``row`` reads.
+    """Yield (objective, measurements, audit) for each scenario step whose measurements the objective uses.
 
-    Each step is judged separately, because a top-level key of the measurements holds only the result of the last step
-    that wrote it. ``steps`` has a ``{key, id, stands_for}`` for each step, where ``stands_for`` lists the
-    top-level keys that the step writes.
+    Steps of the same kind overwrite each other's top-level measurements, so each step must be judged on its own copy.
+    Each item of ``steps`` has the step's ``key``, its ``id``, and the top-level keys that it writes (``stands_for``).
     """
     outlines = t.cast("Sequence[_Step]", steps)
     named = next((step["id"] for step in outlines if row.reads(f"steps.{step['id']}")), None)

@@ -145,18 +145,18 @@ class Row:
     measured_in: str = ""
     advisory: bool = False
     promised: str = ""
-    signed: bool = False  # whether the value may be negative, as any measurement of a user's own step may
+    signed: bool = False  # whether the value may be negative; true for measurements from user-defined steps
 
     def limits_at(self, scale: str) -> dict[str, Limit]:
         """Return the limits that apply at the given scale."""
         return _with_default_limits({**self.limits, **self.scales.get(scale, {})})
 
     def reads(self, key: str) -> bool:
-        """Return whether the objective reads the given measurement key, such as ``latency`` or ``steps.before``."""
+        """Return whether the objective's path refers to a measurement key, such as ``latency`` or ``steps.before``."""
         return bool(re.search(rf"(?<!\w\.)(?<!\w){re.escape(key)}\.", self.path))
 
     def of_step(self, key: str) -> Row:
-        """Return a copy of the objective with the step's key added to its id, label and sentence."""
+        """Return a copy of the objective for one step, with the step's ``key`` in its id, label and description."""
         return dataclasses.replace(
             self,
             id=f"{self.id}-{key.replace('_', '-')}",
@@ -166,7 +166,7 @@ class Row:
         )
 
     def of_method(self, method: str) -> Row:
-        """Return a copy of the objective with the RPC's name in its id, label and sentence."""
+        """Return a copy of the objective for one RPC, with the RPC's name in its id, label and description."""
         return dataclasses.replace(
             self,
             id=f"{self.id}-{method.lower()}",
@@ -177,9 +177,9 @@ class Row:
 
 
 def load_rows(raw: object, steps: t.Iterable[t.Mapping[str, object]] = ()) -> list[Row]:
-    """Validate a list of dicts and return them as rows. Raise ObjectiveError for the first problem.
+    """Validate a list of objective dicts, and convert each to a Row. Raise ObjectiveError for the first problem.
 
-    ``steps`` has an ``{id, phase}`` for each step in ``measurements.steps``.
+    ``steps`` gives the ``id`` and ``phase`` of each scenario step that an objective may refer to.
     """
     step_shapes = {str(step["id"]): MEASUREMENTS.of.get(str(step["phase"])) for step in steps}
     shape = Fields({**MEASUREMENTS.of, "steps": Fields(step_shapes)}) if step_shapes else MEASUREMENTS
@@ -334,7 +334,10 @@ def _parse_mapping(name: str, key: str, value: object, allowed: tuple[str, ...])
 def _parse_limits(
     name: str, entry: dict[str, object], key: str, value: object, shape: Fields, base: dict[str, Limit] | None = None
 ) -> dict[str, Limit]:
-    """Validate and return an objective's limits, or one scale's overrides of ``base``, without filling in defaults."""
+    """Validate and return a set of limits, without filling in defaults.
+
+    When parsing the overrides for one scale, pass the objective's general limits as ``base``.
+    """
     limits: dict[str, Limit] = {}
     for level, limit in _parse_mapping(name, key, value, _LIMITS).items():
         number = _to_float(limit)

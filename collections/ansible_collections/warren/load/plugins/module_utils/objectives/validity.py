@@ -19,7 +19,7 @@ from .rows import Row, search
 # A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
 _TIMEOUT_EXCUSE_SHARE = 0.5
 
-# Maps part of an objective's measurement path to the phase in which a CPU shortage can explain a bad value.
+# Maps a fragment of a measurement's path to the phase during which a CPU shortage could have worsened that measurement.
 _CPU_SHORTAGE_PHASES = {
     "await.": "await",
     # A CPU shortage can explain high memory use, because calls pile up in the manager.
@@ -33,12 +33,12 @@ _CPU_SHORTAGE_PHASES = {
 
 
 def audit_reasons(audit: object) -> list[str]:
-    """Return why the generator was unfit to measure: the ``reasons`` of each audit section with ``valid: false``."""
+    """Return the reasons why the load generator's measurements are unreliable, from the invalid audit sections."""
     return _collect_reasons(audit, "valid", "reasons", "the audit gives no reason")
 
 
 def shortfalls(audit: object) -> list[str]:
-    """Return why less load was sent than planned: the ``shortfall`` of each audit section with ``offered: false``."""
+    """Return the reasons why the load generator sent less load than planned, as recorded in its audit."""
     return _collect_reasons(audit, "offered", "shortfall", "the generator sent less load than planned")
 
 
@@ -113,7 +113,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
 
 
 def only_timeouts(errors: object) -> bool:
-    """Return whether all failed calls timed out or were cut off, as opposed to being refused or answered wrongly."""
+    """Return whether every failed call timed out or was cancelled, rather than being refused or answered wrongly."""
     texts = errors if isinstance(errors, dict) else ()
     return all("DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in texts)
 

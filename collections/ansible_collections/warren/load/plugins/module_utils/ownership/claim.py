@@ -20,12 +20,13 @@ SILENCE = 90.0
 
 @dataclasses.dataclass(frozen=True)
 class Claim:
-    """A run's claim on a cluster.
+    """A run's claim on (exclusive reservation of) a cluster.
 
-    ``since`` is when the claim was made and ``renewed`` when it was last renewed, in Unix seconds on the leader's
-    clock. That clock can be stepped, so only a change of ``renewed`` is meaningful. ``seconds`` is the run's maximum
-    duration. ``machine``, ``pid`` and ``start`` identify the claiming ansible-playbook process, so that others on the
-    same machine can check whether it is alive.
+    ``since`` is when the claim was made, and ``renewed`` is when it was last renewed. Both are Unix times on the
+    leader's clock. That clock can jump, so check whether ``renewed`` changes, not how old it is.
+
+    ``seconds`` is the run's maximum duration. ``machine``, ``pid`` and ``start`` identify the ansible-playbook process
+    that made the claim, so that other runs on the same machine can check whether it is alive.
     """
 
     service_id: str
@@ -39,7 +40,7 @@ class Claim:
     renewed: float
 
     def refusal(self, now: float) -> str:
-        """Return the message that tells another user that the cluster is in use. ``now`` is the leader's time."""
+        """Return the "cluster is in use" error message for this claim. ``now`` is the Unix time on the leader."""
         since = time.strftime("%H:%M:%S", time.localtime(self.since))
         end = self.since + self.seconds
         until = "" if now > end else time.strftime(", until %H:%M:%S at the latest", time.localtime(end))

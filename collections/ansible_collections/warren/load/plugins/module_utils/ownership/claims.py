@@ -37,15 +37,15 @@ if t.TYPE_CHECKING:
 IMAGE = "warren-load/claim"  # never pulled, because a claim's service has no replicas
 DEADLINE = 10.0  # timeout in seconds for creating or deleting a claim, including any leader changes
 RENEWAL_DEADLINE = 3.0  # timeout in seconds for a renewal call; short, because a phase waits for it before ending
-LATEST = 1e11  # upper limit for a claim's Unix time, so that every platform can format it
+LATEST = 1e11  # the largest Unix time accepted in a claim; some platforms cannot format larger ones
 _ENV_PREFIX = "WARREN_LOAD_"
 
 
 class Claimed(ValueError):
-    """Another run has claimed the cluster.
+    """Raised when another run has already claimed (reserved) the cluster.
 
-    str() is the message for the user, and ``returned`` holds extra values for the Ansible module's result. ``now`` is
-    the leader's time, from leaders_time().
+    The exception's message is written for the user. Its ``returned`` attribute holds extra values for the Ansible
+    module's result. ``now`` is the Unix time on the leader, from leaders_time().
     """
 
     def __init__(self, claim: Claim, now: float) -> None:
@@ -79,7 +79,10 @@ def claims_among(services: Iterable[ServiceRecord]) -> list[Claim]:
 
 
 def leaders_time(nodes: Iterable[NodeRecord]) -> float:
-    """Estimate the leader's Unix time from the newest node heartbeat, which lags by a few seconds; 0 without nodes."""
+    """Estimate the Unix time on the leader from the newest node heartbeat. Return 0 if there are no nodes.
+
+    The estimate lags by a few seconds.
+    """
     return max((nanoseconds(node.last_heartbeat) / 1e9 for node in nodes), default=0.0)
 
 
@@ -87,9 +90,9 @@ def leaders_time(nodes: Iterable[NodeRecord]) -> float:
 class Claimant:
     """A run that wants to claim (reserve) the cluster for at most ``seconds``.
 
-    ``owner`` holds the Claim fields that identify the owner. ``ended`` lists the runs that have ended. The controller
-    supplies that list, because a generator on the leader's host shares the leader's clock and could not notice that the
-    clock is wrong.
+    ``owner`` holds the Claim fields that identify the owner. ``ended`` lists the ids of finished runs, whose claims can
+    be ignored. The Ansible controller supplies that list, because the load generator may run on the leader's host and
+    so could not detect a wrong clock on the leader.
     """
 
     run_id: str
@@ -104,7 +107,7 @@ class Claimant:
                 raise Claimed(claim, now)
 
     async def take(self, cluster: Cluster, now: float, retries: Retries) -> None:
-        """Claim the cluster, and delete the older claims of runs that have ended. Raises Claimed or WarrenError."""
+        """Claim the cluster, and delete any claims left by finished runs. Raises Claimed or WarrenError."""
         created = await cluster.create_service(self._request(), DEADLINE)
         if created.service is None:
             raise created.error or WarrenError("the cluster could not be claimed")
@@ -166,7 +169,10 @@ async def release(cluster: Cluster, service_ids: Iterable[str], retries: Retries
 
 
 def _bounded_number(value: str | float, maximum: float = 2**31 - 1) -> float:
-    """Return ``value`` as a number from 0 to ``maximum``, or 0 if invalid: any API client can write a claim."""
+    """Parse ``value`` as a number. Return 0 if it is invalid, negative or greater than ``maximum``.
+
+    The values in a claim are untrusted, because any API client can write one.
+    """
     try:
         number = float(value)
     except ValueError:

@@ -31,11 +31,14 @@ LOOK = 2.5  # seconds to watch a lease file; a live owner renews its lease withi
 
 @dataclass(frozen=True)
 class Lock:
-    """The content of a lock file. ``owner`` is user@host:pid of the ansible-playbook process.
+    """The content of a lock file. ``owner`` is the ansible-playbook process, as user@host:pid.
 
-    ``since`` and ``expires`` are Unix times for display. Expiry is measured from ``clock``, the uptime in seconds when
-    the lock was taken, because uptime cannot be set. ``machine`` identifies the machine that holds the file. ``pid`` is
-    0 for a remote owner, whose lock goes stale after ``silence`` seconds without a lease renewal.
+    ``since`` and ``expires`` are Unix times for display. ``clock`` is the system uptime in seconds when the lock was
+    taken. Expiry is based on uptime, because changes to the wall clock do not affect it. ``machine`` identifies the
+    machine that holds the file.
+
+    If the owner runs on another machine, ``pid`` is 0, and the lock goes stale after ``silence`` seconds without a
+    lease renewal.
     """
 
     cluster: str
@@ -158,9 +161,9 @@ def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead
 def release(
     path: str, run_id: str | None, now: float, runs_dir: str | None = None, dead: str | None = None
 ) -> tuple[Lock, str] | None:
-    """Release the lock of ``run_id``. Return the removed lock and the reason, or None if nothing was removed.
+    """Release the lock held by ``run_id``. Return (lock, reason for its removal), or None if nothing was removed.
 
-    If ``run_id`` is None, remove any stale lock, and raise Locked if the lock is in use.
+    If ``run_id`` is None, remove the lock only if it is stale, and raise Locked if it is in use.
     """
     if not state_folder.check(os.path.dirname(path)):
         return None
@@ -200,7 +203,7 @@ def end_runs(runs_dir: str, patience: float) -> list[str]:
 
 
 def _work_folders(run: str) -> list[str]:
-    """Return a run's folder and its subfolders, which belong to engines that run in parallel with its phases."""
+    """Return a run's folder and its subfolders. Each subfolder belongs to a load engine that runs in the background."""
     try:
         return [run, *sorted(entry.path for entry in os.scandir(run) if entry.is_dir(follow_symlinks=False))]
     except OSError:

@@ -40,7 +40,7 @@ SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``run_id`` selects the run whose creates are checked. Its journal is in the phase's run directory."""
+    """The options of the ``audit_writes`` module. ``run_id`` is the run whose service creations are checked."""
 
     run_id: str
 
@@ -79,7 +79,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     )
     measured = {"manager": answer.manager, "listed": len(listed), **measurements(found)}
     if damaged.rows():
-        # An unreadable journal line may hide the acknowledgement of a lost create, so the count is incomplete.
+        # An unreadable journal line may have recorded a create that was later lost, so mark the count as incomplete.
         broken = {"value": measured["broken"], "unit": "creations", "low": None, "high": None, "n": 1}
         measured["broken"] = broken | {"coverage": "unreadable records in the run's journal", "complete": False}
         measured["unreadable"] = damaged.rows()

@@ -36,13 +36,14 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord, NodeRecord
 
-LOOK_SHARE = 20  # the poll interval is at least this multiple of a poll's duration, so polling adds little load
-DECODE = 7.4e-6  # manager CPU seconds per record returned by a poll (measured with Warren's own decoder)
+LOOK_SHARE = 20  # wait at least this many times a poll's duration between polls, to keep the polling load low
+DECODE = 7.4e-6  # CPU seconds that a manager spends on each polled record (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
-HOPELESS = 60.0  # seconds without a ready worker before giving up; Warren takes 40 s to mark a worker down
-# To allow for clock skew, a duration measured for a container may exceed the whole wait by this many seconds.
+# Give up after this many seconds without a ready worker. Warren takes 40 s to mark a worker as down.
+HOPELESS = 60.0
+# The allowance for clock skew, in seconds: a container's measured duration may exceed the total wait by this much.
 CLOCKS = 5.0
-ATTEMPTS = 3  # stop waiting once every service has had this many failed containers per replica
+ATTEMPTS = 3  # give up once every service has had this many container failures for each of its replicas
 COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
     *("created_unix_s", "not_running_unix_s", "running_unix_s"),
@@ -62,10 +63,10 @@ class _Scheduler(t.TypedDict):
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Wait for ``expected`` containers, polling at most every ``interval`` seconds.
+    """The options for waiting until ``expected`` containers run. Polls are at least ``interval`` seconds apart.
 
-    If ``expected`` is None, it is derived from the journal and the cluster. ``first`` is the number of the first
-    service to wait for, as passed to the create phase.
+    If ``expected`` is None, it is derived from the journal and the cluster. Services are numbered, and ``first`` is the
+    number of the first one to wait for, as in the create phase.
     """
 
     run_id: str
@@ -98,7 +99,7 @@ class _ExpectedService:
 
 
 def _journaled_services(events: list[dict[str, t.Any]], options: Options) -> dict[str, _ExpectedService]:
-    """Return the services that the journal records as created or found, by name."""
+    """Return the run's services by name, from the journal. Only those confirmed to have been created are included."""
     sent: dict[str, _ExpectedService] = {}
     created: dict[str, _ExpectedService] = {}
     for event in events:
@@ -133,7 +134,7 @@ class _ContainerTracker:
         self._polled_at = early.polled_at
 
     def take(self, containers: list[ContainerRecord]) -> list[ContainerRecord]:
-        """Record a poll, and return the records that this phase sees running for the first time."""
+        """Update the state from a poll's container records, and return those seen running for the first time."""
         now = time.time()
         self.records_read += len(containers)
         self.records = {one.id: one for one in containers if self._options.owns(one.service_name)}
@@ -162,12 +163,12 @@ class _ContainerTracker:
         return sum(is_running(one) for one in self.records.values())
 
     def complete(self, wanted: dict[str, _ExpectedService]) -> bool:
-        """Return whether every service runs all its replicas. Each service is counted separately."""
+        """Return whether every service has all of its replicas running."""
         running = Counter(one.service_name for one in self.records.values() if is_running(one))
         return all(running[name] >= service.replicas for name, service in wanted.items())
 
     def lost(self, wanted: dict[str, _ExpectedService]) -> str | None:
-        """Return a reason to stop waiting if no container is running and every service keeps failing with one error."""
+        """Return a reason to give up if no container is running and all keep failing with the same error, else None."""
         failures = self._ended.values()
         ended = Counter(name for name, _error in failures)
         if self.running or not all(ended[name] >= ATTEMPTS * service.replicas for name, service in wanted.items()):
@@ -185,7 +186,7 @@ class _ContainerTracker:
 
     @property
     def pulling(self) -> int:
-        """The number of containers whose node has not run their image yet, and so may still be pulling it."""
+        """The number of containers that may be waiting for an image pull, as their node has not yet run that image."""
         wanted = (one for one in self.records.values() if one.desired_state == "running")
         return sum((one.node_id, one.image) not in self._pulled for one in wanted)
 
@@ -294,7 +295,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     rows = _tick_rows(wanted, stamps, sightings)
     scheduler = _scheduler_summary(wanted, stamps, sightings)
     creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
-    # Mark the scheduling rate as capped if the rate-limited creates took at least half of the scheduling time.
+    # If rate-limited service creation took at least half of the scheduling time, mark the scheduling rate as capped.
     if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:
         scheduler["rate"]["capped"] = CAP
     sentences = []
@@ -347,10 +348,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 
 def _clock_caveats(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
-    """Return the entries to replace in the measurements ``found`` if any container's timing is impossible.
+    """Return updates to the measurements ``found`` that flag impossible container timings.
 
-    ``impossible`` counts the durations that are negative or too long, as after a clock adjustment. If there are any,
-    the timings are marked so that they cannot pass an objective.
+    ``impossible`` is the number of durations that are negative or too long, for example after a clock adjustment. If it
+    is not 0, the timings are marked as unreliable, so that they cannot pass an objective.
     """
     overrides: dict[str, t.Any] = {"impossible": impossible}
     if impossible:
@@ -365,9 +366,9 @@ def _clock_caveats(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]
 def _tick_rows(
     wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
 ) -> list[dict[str, float]]:
-    """Return the ``ticks`` rows: cumulative container counts over time, starting at the first create.
+    """Return a timeline of the cumulative numbers of created, placed and running containers since the first create.
 
-    Creation and placement use the leader's timestamps. Running uses this host's poll times.
+    Creation and placement times come from the leader's timestamps. Start times come from this host's polls.
     """
     if not stamps:
         return []
@@ -435,14 +436,17 @@ class _Times:
     gaps: list[float] = dataclasses.field(default_factory=list)
     unscheduled: int = 0
     not_running: int = 0
-    unscheduled_for: float | None = None  # the shortest wait among containers that were never scheduled
-    not_running_for: float | None = None  # the shortest wait among containers that never ran
+    unscheduled_for: float | None = None  # the shortest time in seconds that an unscheduled container has waited
+    not_running_for: float | None = None  # the shortest time in seconds that a container has waited without starting
     impossible: int = 0  # the number of durations that are negative or longer than the total wait
     rows: list[tuple[str | float, ...]] = dataclasses.field(default_factory=list)
 
     @property
     def resolution(self) -> float | None:
-        """The precision of the create-to-running times in seconds: the median gap between the polls around a start."""
+        """The precision of the measured container start times, in seconds.
+
+        This is the median gap between the poll that first saw a container running and the poll before it.
+        """
         return statistics.median_high(self.gaps) if self.gaps else None
 
     def keep_running(self, taken: float, earliest: float, waited: float) -> None:
@@ -452,7 +456,10 @@ class _Times:
             self.earliest.append(min(earliest, taken))
 
     def keep(self, times: list[float], taken: float, waited: float) -> None:
-        """Append the duration ``taken`` to ``times``, or count it as impossible (clock change or missing timestamp)."""
+        """Append the duration ``taken`` to ``times`` if it is plausible. Otherwise, count it as impossible.
+
+        A clock change or a missing timestamp can make a duration negative, or longer than the total wait ``waited``.
+        """
         if 0 <= taken <= waited + CLOCKS:
             times.append(taken)
         else:
@@ -475,7 +482,8 @@ def _sample_row(
 def _compute_times(wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker) -> _Times:
     """Compute the scheduling and start times of the first ``replicas`` containers of each service.
 
-    Later containers are replacements and are not timed. A missing container counts with the time waited so far.
+    Later containers are replacements and are not timed. For a missing container, the time waited so far is used as a
+    lower bound.
     """
     times = _Times()
     records = _by_service(sightings)

@@ -17,20 +17,20 @@ if t.TYPE_CHECKING:
 # Give up if no container is placed for this many seconds: three times the critical limit for scheduling latency.
 STANDSTILL = 90.0
 STALL = 20.0  # seconds without container progress before Warren is profiled
-LATE = 60.0  # profile Warren if containers have started too slowly over this many seconds
-HOPELESS = 120.0  # give up if containers have started too slowly over this many seconds
+LATE = 60.0  # profile Warren if the container start rate, averaged over this many seconds, is too low
+HOPELESS = 120.0  # give up if the container start rate, averaged over this many seconds, is too low
 MARGIN = 1.5  # progress is too slow if the estimated time to finish exceeds the time left by this factor
 CAPTURE_INTERVAL = 45.0  # seconds between requests for profiles
 MOST_CAPTURES = 3
 
 
 class Pace:
-    """Tracks progress towards ``expected`` running containers, and has Warren profiled if progress is too slow."""
+    """Tracks progress towards ``expected`` running containers, and requests profiles of Warren if it is too slow."""
 
     def __init__(self, expected: int, reporter: Reporter) -> None:
         self._expected, self._reporter = expected, reporter
-        # Each entry is a poll's time and the highest sum of placed and running containers so far.
-        # Keeping the highest sum means that a restarted container does not count as progress.
+        # Each entry is (poll time, progress), where progress is the number of placed plus running containers.
+        # Progress is stored as a running maximum, so that a restarted container is not counted twice.
         self._polls: list[tuple[float, int]] = []
         self._captures: list[float] = []
         self._most_placed = 0
@@ -46,7 +46,7 @@ class Pace:
         self._polls.append((now, max(done, self._polls[-1][1]) if self._polls else done))
         if placed > self._most_placed or running < placed:
             self._busy_at, self._most_placed = now, max(placed, self._most_placed)
-        # Slow progress is excused during an image pull, after which a worker starts many containers at once.
+        # Ignore slow progress during an image pull, because a worker starts many containers at once afterwards.
         if pulling and running + pulling >= self._expected:
             self._pulling_at = now
         if now - self._busy_at >= STANDSTILL:

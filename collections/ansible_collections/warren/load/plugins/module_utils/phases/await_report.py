@@ -25,12 +25,12 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord, NodeRecord
 
-ROW = 5.0  # seconds per row of the timeline that ticks() returns
+ROW = 5.0  # default number of seconds covered by each row of the container timeline
 QUIET = 10.0  # report a node's heartbeat as late after this many seconds
-RECENT = 5.0  # the scheduler counts as busy for this many seconds after its last new record
+RECENT = 5.0  # the scheduler is considered busy for this many seconds after it last created a container record
 MOST_TICKS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
 MOST_NODES = 3  # maximum number of nodes that are reported individually
-PAUSE = 1.0  # a gap of this many seconds separates two scheduler ticks; records within a tick are ms apart
+PAUSE = 1.0  # a gap of more than this many seconds starts a new scheduler tick; gaps within a tick are milliseconds
 
 Row = dict[str, float]
 
@@ -47,7 +47,11 @@ class TickRow(t.TypedDict):
 
 
 class SchedulerTicks(t.TypedDict):
-    """The scheduler's ticks: their number, the largest, the mean time to place a container, and a row per tick."""
+    """A summary of the scheduler's ticks (periodic passes), with a row for each tick.
+
+    ``largest`` is the highest number of containers placed in one tick. ``placing`` is the mean time in seconds from the
+    start of a tick to a container's placement.
+    """
 
     count: int
     largest: int
@@ -56,16 +60,19 @@ class SchedulerTicks(t.TypedDict):
 
 
 def tick_length(seconds: float) -> float:
-    """Return the seconds per timeline row: the default, or the smallest multiple that keeps the table short enough."""
+    """Return how many seconds each row covers in a timeline that spans ``seconds``.
+
+    The result is the smallest multiple of ROW that keeps the timeline within MOST_TICKS rows.
+    """
     return ROW * max(1, math.ceil(seconds / ROW / MOST_TICKS))
 
 
 def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], running: Sequence[float]) -> list[Row]:
-    """Return rows ``{t, created, assigned, running}``: cumulative container counts ``t`` s after the first create.
+    """Return a timeline of cumulative container counts, as rows of ``{t, created, assigned, running}``.
 
-    ``created`` has a (time, replicas) pair per service. ``assigned`` has the time at which each container got its
-    record and node (a single step in Warren), and ``running`` the time at which it was first seen running. All times
-    are in seconds since the first create.
+    All times, including ``t``, are in seconds since the first service was created. ``created`` has a (time, replicas)
+    pair for each service. ``assigned`` has the time at which each container was assigned to a node, which is also when
+    Warren creates its record. ``running`` has the time at which each container was first seen running.
     """
     last = max((0.0, *(moment for moment, _count in created), *assigned, *running))
     step = tick_length(last)
@@ -84,15 +91,15 @@ def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], runni
 
 
 def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[float]) -> SchedulerTicks:
-    """Group container placements into scheduler ticks, and return ``{count, largest, placing, rows}``.
+    """Group container placements into scheduler ticks (periodic passes), and summarize the ticks.
 
-    ``placed`` has a (time, service id, node) per container, and ``running`` the time at which each was first seen
-    running. The scheduler visits services in id order, so a new tick starts when that order restarts, or after a pause.
+    ``placed`` has a (time, service id, node) for each container. ``running`` has the time at which each container was
+    first seen running. The scheduler visits services in id order, so a new tick starts when that order restarts, or
+    after a pause.
 
-    ``rows`` describes the earliest ticks, up to a fixed number, as ``{t, duration, containers, services, nodes,
-    running}``. ``t`` is the tick's start in seconds since the first create, ``nodes`` counts its containers per node,
-    and ``running`` is the total at its end. ``placing`` is the mean time in seconds from the start of a tick to a
-    container's placement.
+    Only the first MOST_TICKS ticks get a row. In a row, ``t`` is the tick's start in seconds since the first create,
+    ``nodes`` has the number of containers placed on each node, and ``running`` is the number running when the tick
+    ended.
     """
     groups: list[list[tuple[float, str, str]]] = []
     for one in sorted(placed, key=lambda each: each[0]):
@@ -121,13 +128,14 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
 
 
 def by_ticks(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
-    """Set the confidence intervals of the scheduling latencies in ``spread``, and return ``spread``.
+    """Add confidence intervals to the scheduling latencies in ``spread``, based on the scheduler's period.
 
-    ``count`` is the number of scheduler passes, which is the effective sample size. ``period`` is the seconds between
-    two passes. Chance alone makes a container wait up to one period, so each interval is one period wide. It starts one
-    period below the value, but not below 0.
+    ``spread`` is changed in place and returned. ``count`` is the number of scheduler passes, and is used as the
+    effective sample size. ``period`` is the time between passes, in seconds.
 
-    Without a period there is no interval, and the text says "passes" and not "ticks": the scheduler may have no timer.
+    A container waits up to one period for the next pass, purely by chance. Each interval is therefore one period wide,
+    and starts one period below the value or at 0. If the period is unknown, no interval is set, and the report says
+    "passes" rather than "ticks", because the scheduler may not run on a timer.
     """
     for one in spread.values():
         if one["value"] is not None:
@@ -140,10 +148,10 @@ def by_ticks(spread: dict[str, Number], count: int, period: float | None = None)
 
 
 def by_looks(spread: dict[str, Number], between: float | None) -> dict[str, Number]:
-    """Adjust times that were measured by polling every ``between`` seconds.
+    """Adjust measured times for the error caused by polling, and return them.
 
-    An event may have happened a whole interval before it was seen, so reduce each lower bound by ``between``. Round
-    away the digits that polling cannot resolve.
+    An event may have happened a whole poll interval (``between`` seconds) before it was seen, so each lower bound is
+    reduced by that much. The times are also rounded to the precision that polling allows.
     """
     if not between:
         return spread
@@ -168,11 +176,11 @@ def missing(
     silent: float,
     now: float,
 ) -> list[str]:
-    """Return sentences that say which containers are missing and, as far as the API shows, why.
+    """Return messages that explain which containers are missing and, as far as the API shows, why.
 
     ``records`` are the run's latest container records. ``nodes`` is None if the nodes could not be read.
-    ``unscheduled`` counts containers without a record, and ``lost`` acknowledged services that no longer exist.
-    ``silent`` is the number of seconds since the last new record, and ``now`` is a Unix time.
+    ``unscheduled`` is the number of containers that have no record. ``lost`` is the number of created services that no
+    longer exist. ``silent`` is the number of seconds since the last new record, and ``now`` is a Unix time.
     """
     wanted = [one for one in records if one.desired_state == "running" and not is_running(one)]
     down = {node.id for node in nodes or () if node.status == "down"}
@@ -216,7 +224,7 @@ def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) ->
 
 
 def _describe_node(node: NodeRecord | None, known: bool, now: float) -> str:
-    """Describe the state of a node whose containers are not running, as the end of a sentence."""
+    """Return a message suffix that describes the state of a node whose containers are not running."""
     if not known:
         return ""
     if node is None:
@@ -235,7 +243,7 @@ def _describe_down_node(node: NodeRecord, now: float) -> str:
 
 
 def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
-    """Return a sentence for each of the three most common errors, and one for containers that gave no error."""
+    """Return a message for each of the three most common container errors, and one for failures without an error."""
     texts = Counter(" ".join(one.error.split()) for one in failed)
     silent = texts.pop("", 0)
     found = [f"{many(count, 'container')} failed: {text[:200].rstrip('.')}." for text, count in texts.most_common(3)]

@@ -26,7 +26,9 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-RATES = (200.0, 2000.0)  # min and max calls/s: a lower rate gives no p99 in 2 s, a higher one adds no information
+# The minimum and maximum calibration rate, in calls/s. Below the minimum, 2 s of calls are too few for a p99.
+# A rate above the maximum adds no information.
+RATES = (200.0, 2000.0)
 MOST_BYTES = 100_000  # maximum size of a null server reply
 DRAIN = 0.5  # seconds to wait for the last replies
 
@@ -34,9 +36,10 @@ DRAIN = 0.5  # seconds to wait for the last replies
 async def calibrate(
     seconds: float, arrivals: str, rate: float, reply_bytes: int, reporter: Reporter
 ) -> dict[str, t.Any] | None:
-    """Call the null server for ``seconds`` and return the timings, or None if ``seconds`` is 0 or calibration fails.
+    """Time calls to a no-op server for ``seconds``, to measure the load generator's own overhead.
 
-    The calls use the run's arrival pattern. ``rate`` and ``reply_bytes`` are clamped to fixed limits.
+    Return None if ``seconds`` is 0 or the calibration fails. The calls use the run's arrival pattern. ``rate`` and
+    ``reply_bytes`` are clamped to fixed limits.
     """
     if not seconds:
         return None

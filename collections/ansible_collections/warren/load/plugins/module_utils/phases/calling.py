@@ -43,10 +43,11 @@ if t.TYPE_CHECKING:
     from .retries import Retries
 
 LEADER_PATIENCE = 15.0  # seconds to wait for a leader to be found
-# A shortfall is reported if sending takes longer than planned by 5 % plus this many seconds.
+# The generator counts as behind schedule if sending takes 5 % longer than planned plus this many seconds.
 LATE = 1.0
-HOPELESS = 0.2  # once this fraction of the planned calls has failed or gone unanswered, p95 and p99 cannot pass
-# Call rates are rounded, so a measurement is long enough once it covers this fraction of the required duration.
+# Give up once this fraction of the planned calls has failed or gone unanswered, because p95 and p99 can no longer pass.
+HOPELESS = 0.2
+# A measurement is long enough at this fraction of the required duration, which allows for rounding of call rates.
 TOLERANCE = 0.98
 COLUMNS = (*engine.COLUMNS, "method")
 _BREAKDOWN_KEYS = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
@@ -67,7 +68,7 @@ class SlowSpan(t.TypedDict):
 
 
 class SlowCall(t.TypedDict):
-    """One of the slowest calls. ``due`` is in Unix seconds, ``waited`` in ms."""
+    """One of the slowest calls. ``due`` is its scheduled Unix time, and ``waited`` is its response time in ms."""
 
     due: float
     waited: float
@@ -79,10 +80,11 @@ class SlowCall(t.TypedDict):
 class CallOptions:
     """The options shared by the modules that time calls: which methods to call, on what schedule, and on which manager.
 
-    Times are in seconds. ``window`` is the shortest measurement that covers all of the server's periodic work, and
-    ``clock_factor`` is the speed-up of its timers. Measuring starts after ``calibration`` seconds of calls to a null
-    server and ``warm_up`` seconds of uncounted calls. With ``give_up``, sending stops once so many calls have failed
-    that the verdict is certain.
+    Times are in seconds. ``window`` is the minimum measurement duration that covers all of the server's periodic work.
+    ``clock_factor`` is the factor by which the server's timers are sped up.
+
+    Measuring starts after ``calibration`` seconds of calls to a no-op server and ``warm_up`` seconds of uncounted
+    calls. If ``give_up`` is true, sending stops once so many calls have failed that the run is certain to fail.
     """
 
     run_id: str
@@ -163,11 +165,11 @@ async def _first_reply(call: Callable[[], Awaitable[t.Any]], retries: Retries) -
 
 
 class Calls:
-    """A sequence of calls to a mix of methods, with all requests encoded and shuffled before the first is sent.
+    """A sequence of calls to a mix of RPC methods. All requests are encoded and shuffled before the first is sent.
 
-    ``encoded`` holds each method's encoded requests. The method through(), which opens a connection, sets three
-    attributes. ``reply_bytes`` is the size of the first method's reply, ``streams`` is the server's limit of concurrent
-    calls per connection, and ``closed`` counts the connections that the server closed, by reason.
+    ``encoded`` holds each method's encoded requests. Connecting with through() sets three attributes. ``reply_bytes``
+    is the size of the first method's reply. ``streams`` is the server's limit of concurrent calls per connection.
+    ``closed`` counts the connections that the server closed, by reason.
     """
 
     def __init__(self, mix: Mix, calls: int, seed: int, encoded: dict[str, list[bytes]]) -> None:
@@ -202,12 +204,18 @@ class Calls:
             self.closed.update(lean.closed)
 
     def closings(self) -> list[str]:
-        """Describe the connections that the server closed. A closed connection delays calls but does not fail them."""
+        """Return a message for each reason why the server closed a connection.
+
+        A closed connection delays calls, but does not make them fail.
+        """
         counts = self.closed.most_common()
         return [f"{why} {'once' if times == 1 else f'{times} times'} while calls were made" for why, times in counts]
 
     def tally(self, *recordings: Recording, judged: bool = False) -> None:
-        """Add the calls to the run's per-RPC statistics. Set ``judged`` if an objective already checks their errors."""
+        """Add the recorded calls to the run's per-RPC statistics.
+
+        Pass ``judged=True`` if an objective already checks these calls for errors.
+        """
         for recording, name in itertools.product(recordings, self.mix):
             own = recording if len(self.mix) == 1 else recording.only(functools.partial(self._is_call_of, name))
             tally(name, own, judged=judged)
@@ -266,7 +274,10 @@ class Calls:
 
 
 def tally(method: str, recording: Recording, *, judged: bool) -> None:
-    """Add one RPC's calls to the run's statistics. Set ``judged`` if an objective already checks their errors."""
+    """Add the recorded calls of one RPC method to the run's per-RPC statistics.
+
+    Pass ``judged=True`` if an objective already checks these calls for errors.
+    """
     call_times.current().add_many(method, recording.answered().service_time(), recording.failures(), judged=judged)
 
 
@@ -275,8 +286,9 @@ def of_plan(
 ) -> dict[str, t.Any]:
     """Summarize open-loop calls that were scheduled over ``seconds``, including any periodic server stalls.
 
-    ``paused`` holds the generator's own stalls. If the window was too short, p99 and p999 are marked incomplete. If the
-    rate was rising, the response times are marked as unjudged, because the limits assume a constant rate.
+    ``paused`` holds the periods in which the generator itself stalled. If the measurement was too short, p99 and p999
+    are marked incomplete. If the rate was rising, the response times are marked as unjudged, because the limits assume
+    a constant rate.
     """
     answered, seconds = recording.answered(), _covered_seconds(recording, seconds)
     starts, waits = answered.due(), answered.waits(options.timeout)
@@ -304,7 +316,7 @@ def of_plan(
 
 
 def slow_spans(recording: Recording) -> list[SlowSpan]:
-    """Return when the slowest calls were in flight, as ``{start, end, calls}`` in Unix time, merging overlaps."""
+    """Return the periods in which the slowest calls were in flight, in Unix time. Overlapping periods are merged."""
     calls = zip(recording.intended, recording.done, strict=True)
     slowest = heapq.nlargest(math.ceil(TAIL * len(recording)), calls, key=lambda call: call[1] - call[0])
     spans: list[tuple[float, float, int]] = []
@@ -334,7 +346,10 @@ def slowest_calls(recording: Recording, method: Callable[[int], str]) -> list[Sl
 
 
 def _stall_summary(cycle: server_stalls.Cycle, waits: Sequence[float]) -> dict[str, float | None]:
-    """Summarize a periodic server stall. ``slower`` is the ratio of median latency inside to outside the stalls."""
+    """Summarize a server stall that recurs periodically.
+
+    In the result, ``slower`` is the median latency during the stalls divided by the median latency between them.
+    """
     within = [wait for index, wait in enumerate(waits) if index in cycle.calls]
     others = [wait for index, wait in enumerate(waits) if index not in cycle.calls]
     usual = statistics.median(others) if others else 0.0
@@ -362,12 +377,14 @@ def totals(
     planned: bool = True,
     regular: Collection[int] = (),
 ) -> dict[str, t.Any]:
-    """Return the counts, rate and latency summaries of a recording in which ``calls`` calls were to be sent.
+    """Return the call counts, achieved rate and latency statistics of a recording.
 
-    In a closed loop (``planned`` is false), a stalled server also delays the requests, so only service time is
-    reported. The times are those of the answered calls, including wrong replies; see latencies(). ``server_time`` is a
-    lower bound on the response time: it excludes the generator's delay, and counts calls that the generator did not
-    send as instant. ``regular`` holds the indexes of the answered calls that a periodic stall delayed.
+    ``calls`` is the number of calls that were planned. ``regular`` holds the indexes of the answered calls that a
+    periodic server stall delayed. Pass ``planned=False`` for a closed loop. Only service time is then reported, because
+    a stalled server also delays the sending of requests.
+
+    Latencies cover every answered call, even if the reply was wrong; see latencies(). In the result, ``server_time`` is
+    a lower bound on the response time: it excludes the generator's delay, and counts unsent calls as taking no time.
     """
     replied, errors = recording.answered(), Counter(recording.failures())
     answered = len(replied)
@@ -403,7 +420,10 @@ def hopeless(calls: int) -> Callable[[Recording], bool]:
 
 
 def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
-    """Describe how the generator fell short of the schedule ``offsets`` (in seconds), or return "" if it did not."""
+    """Return a message if the generator skipped planned calls or sent them late, else "".
+
+    ``offsets`` holds the planned send time of each call, in seconds from the start.
+    """
     withheld = recording.refused + recording.left_out
     if recording.gave_up:
         return (

@@ -41,7 +41,7 @@ if t.TYPE_CHECKING:
 __all__ = ["Options", "run"]
 
 Data = dict[str, t.Any]
-READINGS = 20  # memory and CPU readings per measurement window
+READINGS = 20  # number of times that memory and CPU use are sampled in each measurement window
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
@@ -65,7 +65,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     try:
         ended = await search.run()
     finally:
-        # Removing the added nodes may make Warren replace their containers, so excuse container changes from now on.
+        # Removing the added nodes may make Warren replace containers, so later container changes are not failures.
         if fleets.added:
             reporter.event(EXCUSED, since=time.time(), until=None, services=None)
         with contextlib.suppress(WarrenError):  # the cleanup phase removes any remaining node records
@@ -92,7 +92,7 @@ class _Search:
         self._deadline = time.monotonic() + options.budget
 
     async def run(self) -> str:
-        """Try sizes until the search is done. Return the reason if it ended early, else an empty string."""
+        """Test load sizes until the search is done. Return the reason if it ended early, else an empty string."""
         options = self._options
         size: int | None = max(self._min_size, options.first)
         spent = f"the time budget of {clock(options.budget)} ran out"
@@ -146,7 +146,7 @@ class _Search:
         return f"{text} ({', '.join(known)}): " if known else f"{text}: "
 
     def _landmarks(self) -> list[int]:
-        """Return the load sizes that objectives name as limits, such as the node counts in a search over nodes."""
+        """Return the load sizes that appear as limits in the objectives, such as a required number of nodes."""
         options = self._options
         each = options.services if options.dimension == "replicas" else 1
         paths = [

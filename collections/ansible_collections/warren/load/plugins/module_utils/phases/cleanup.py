@@ -102,11 +102,11 @@ class Options:
 
     @property
     def one_run(self) -> bool:
-        """Whether only the run ``run_id`` is cleaned up. A cleanup of several runs takes no measurements."""
+        """Whether this cleanup covers only the run ``run_id``. A cleanup of several runs takes no measurements."""
         return not (self.all_runs or self.runs)
 
     def owns(self, name: str) -> bool:
-        """Return whether to delete the service or node with this name. A name without a run id never matches."""
+        """Return whether the service or node with this name belongs to a run that is being cleaned up."""
         run_id = owning_run(name) or claiming_run(name) or adding_run(name)
         return run_id is not None and (self.all_runs or run_id == self.run_id or run_id in self.runs)
 
@@ -145,7 +145,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     cleanup.progress(now=True)
     left = _left(cleanup, options)
     reporter.event("cleaned", services_left=left["services_left"], containers_left=left["containers_left"])
-    # Until Warren's reconciler has run, it is unknown whether deleted services' container records are left behind.
+    # Whether deleted services leave container records behind is unknown until Warren's reconciler has run.
     unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
     return {
         **found,
@@ -163,7 +163,7 @@ async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) ->
     cleanup.leftovers.waiting, cleanup.leftovers.discarding = options.one_run, options.discard
     cleanup.retries = Retries(reporter, patient=not options.discard)
     await cleanup.first_look()
-    for _again in range(2):  # a list reply may be incomplete, so list again before calling a service lost
+    for _again in range(2):  # a list reply may be incomplete, so list again before reporting a service as lost
         if cleanup.vanished:
             await cleanup.first_look()
     return cleanup
@@ -172,7 +172,8 @@ async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) ->
 def _containers(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> dict[str, object]:
     """Return the history of the run's containers, for the module's result.
 
-    ``journaled_at`` is the Unix time of the last poll. Pass 0 if that poll still has to be written to the journal.
+    ``journaled_at`` is the Unix time of the last container poll, if that poll is already in the journal. If it is 0,
+    this function writes the poll to the journal first.
     """
     now = journaled_at or time.time()
     if not journaled_at:
@@ -231,7 +232,10 @@ async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporte
 
 
 def _found(cleanup: Cleanup, options: Options) -> dict[str, int]:
-    """Count the services and container records at the start of the cleanup. For a single run, omit probe services."""
+    """Count the services and container records that exist at the start of the cleanup.
+
+    When a single run is cleaned up, its probe services are not counted.
+    """
     probes = cleanup.probes if options.one_run else set()
     records = (one for one in cleanup.containers_left.values() if one.id not in probes)
     return {
@@ -242,10 +246,10 @@ def _found(cleanup: Cleanup, options: Options) -> dict[str, int]:
 
 
 def _left(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
-    """Count the removed and the remaining services and container records.
+    """Count the services and container records that were removed, and those that remain.
 
-    If the cluster is about to be discarded, what remains is reported as "discarded", except services that survived an
-    acknowledged delete.
+    If the cluster is about to be discarded, the remaining ones are counted as discarded rather than as leftovers. A
+    service that still exists after Warren acknowledged its deletion is always a leftover.
     """
     names = [service.name for service in cleanup.services.values()]
     names += [one.service_name for one in cleanup.containers.values()]

@@ -35,7 +35,7 @@ if t.TYPE_CHECKING:
 
 PAUSE = 0.5  # seconds between polls while waiting
 MOST_ENDED = 50  # maximum number of ended containers to report
-ANSWER = 2.0  # seconds for a manager to report who the leader is
+ANSWER = 2.0  # timeout in seconds for asking a manager which node is the leader
 
 
 class WaitFor(t.TypedDict, total=False):
@@ -48,9 +48,10 @@ class WaitFor(t.TypedDict, total=False):
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """``wait_for`` is the state to wait for, as {managers, leader, ready_workers}; None values are not checked.
+    """The options of the ``cluster_info`` module.
 
-    ``timeout`` is in seconds. ``tell_containers`` adds each run's container ids to the result.
+    ``wait_for`` holds the conditions to wait for; a condition set to None is not checked. ``timeout`` is in seconds. If
+    ``tell_containers`` is true, the result includes each run's container ids.
     """
 
     wait_for: WaitFor | None = None
@@ -133,7 +134,10 @@ def _container_ids_by_run(containers: list[ContainerRecord]) -> dict[str, list[s
 
 
 def _ended_containers(containers: list[ContainerRecord], services: set[str]) -> dict[str, float]:
-    """Return the age in seconds of the newest ended or failed containers of existing services, by container id."""
+    """Return the newest containers that exited or failed, as ``{container id: age in seconds}``.
+
+    Containers of deleted services are ignored.
+    """
     now = time.time()
     ended = [one for one in containers if one.actual_state in ENDED and one.service_id in services]
     ages = {one.id: round(now - nanoseconds(one.created_at) / 1e9, 1) for one in ended}

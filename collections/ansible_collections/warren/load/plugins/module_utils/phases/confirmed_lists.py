@@ -23,10 +23,11 @@ MAX_READS = 4
 
 
 class ConfirmedList:
-    """Reads one kind of list from a manager, and rereads it whenever the result may be incomplete.
+    """Fetches a list from a manager, and fetches it again whenever the reply may be incomplete.
 
-    By default, the first result is reread, and so is any result that lacks an item of the previous one. Set ``polled``
-    for a large list that will soon be read again anyway. It is then reread only if it lost items and gained none.
+    By default, the first reply is double-checked, and so is any reply that lacks an item of the previous one. Pass
+    ``polled=True`` for a large list that is polled frequently. A reply is then double-checked only if items have
+    disappeared and none were added.
     """
 
     def __init__(self, *, polled: bool = False) -> None:
@@ -35,9 +36,9 @@ class ConfirmedList:
         self.omitted: set[str] = set()  # ids that one reply omitted, although an earlier and a later reply listed them
 
     async def read(self, fetch: Callable[[], Awaitable[list[_Item]]]) -> list[_Item]:
-        """Fetch the list. If in doubt, refetch until two non-empty reads agree, and return the union of all reads.
+        """Fetch the list. If it may be incomplete, refetch it until two non-empty replies agree.
 
-        Each item is returned in its latest form.
+        Return the union of all replies, with the latest version of each item.
         """
         items = await fetch()
         ids = {item.id for item in items}

@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
 
 EVENT = "containers"
 RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
-# The cleanup playbook's journal is in this folder. It lists containers that appeared after their run was killed.
+# The folder of the cleanup playbook's journal, which lists containers that appeared after their run was killed.
 CLEANUP = "cleanup"
 
 
@@ -41,7 +41,7 @@ class ServiceRow(t.TypedDict, total=False):
 
 
 class Roll:
-    """Writes each of the run's containers to a journal the first time a poll returns its record.
+    """Records each of the run's container ids in a journal, the first time that a poll returns the container.
 
     ``into`` is the journal to write to. The default is the phase's own journal.
     """
@@ -52,7 +52,7 @@ class Roll:
         self._known = {each for row in of_run(journal.read(self._journal.path)) for each in row["ids"]}
 
     def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
-        """Journal the new containers among ``records``, which were polled at Unix time ``at`` (default: now)."""
+        """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
         new: dict[str, list[str]] = {}
         for one in records:
             if one.id not in self._known:
@@ -64,12 +64,14 @@ class Roll:
 
 
 def of_run(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
-    """Return one row for each service that had containers, built from journal events.
+    """Build the history of each service that had containers from a run's journal events.
 
-    A row has the service's ``id`` and ``replicas``, its container ``ids``, the times at which its create was ``sent``
-    and it was ``deleted``, and ``running``: a (time, count) pair for each change in the number of running containers. A
-    resized or updated service also has ``rollouts``, as [began, converged, replicas], and may have ``retired``, the
-    containers that the rollouts stopped. A probe service has ``probe``. Times are Unix times, or None if unknown.
+    Each row has the service's ``id``, its ``replicas`` and its container ``ids``. ``sent`` is when the create request
+    was sent, and ``deleted`` is when the service was deleted. ``running`` has a (time, count) pair for each change in
+    the number of running containers. ``probe`` is true for a probe service.
+
+    For a resized or updated service, ``rollouts`` lists [start time, convergence time, replicas] for each rollout, and
+    ``retired`` lists any containers that the rollouts stopped. Times are Unix times, or None if unknown.
     """
     sent: dict[str, ServiceRow] = {}  # the services whose create was sent, by name
     rows: dict[str, ServiceRow] = {}

@@ -26,7 +26,7 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord
 
 Bounded = dict[str, t.Any]  # a measured value with lower and upper bounds, but no sample count
-# If two polls are at most this many seconds apart, assume no outage while one replica took over from another.
+# Assume that one replica replaced another without an outage if the two polls are at most this many seconds apart.
 # Workers report a container's start up to 5 s late, so a very short outage cannot be measured anyway.
 HANDOVER = 1.0
 
@@ -44,7 +44,7 @@ class Target:
     starting: frozenset[str] = frozenset()
     retired: set[str] = dataclasses.field(default_factory=set)  # containers stopped by the resize or update
     died: set[str] = dataclasses.field(default_factory=set)
-    updated: int = 0  # available replicas that already match the resize or update request
+    updated: int = 0  # available replicas that already have the requested configuration
     stopping: int = 0  # replicas marked for shutdown but still reported as running
     fewest: int = 0
     fewest_bound: int = 0
@@ -82,7 +82,7 @@ class Target:
         return not self.image or (record.image == self.image and record.id not in self.original)
 
     def _retire(self, records: Sequence[ContainerRecord]) -> None:
-        """Classify stopped containers as ``retired`` (stopped by Warren as requested) or ``died``."""
+        """Record which containers Warren stopped as part of the rollout (``retired``), and which crashed (``died``)."""
         for one in records:
             crashed = one.actual_state == "failed" or (one.actual_state in ENDED and one.desired_state == "running")
             if crashed and one.id not in self.retired:
@@ -112,7 +112,7 @@ def time_to_converge(targets: Sequence[Target], waited: float) -> Bounded:
 
 
 def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
-    """Return the worst availability of any service, as polls saw it, with bounds for what they may have missed."""
+    """Return the worst availability of any service. The bounds allow for outages that fell between two polls."""
     fewest = min(one.fewest for one in targets)
     missing = max(min(one.before, one.replicas) - one.fewest for one in targets)
     missing_bound = max(min(one.before, one.replicas) - one.fewest_bound for one in targets)
@@ -130,5 +130,5 @@ def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
 
 
 def _bounded(value: float, unit: str, low: float, high: float | None) -> Bounded:
-    """Return a measurement with hard bounds. It has no sample count, because the bounds are not statistical."""
+    """Return a measurement with guaranteed bounds. They are not a confidence interval, so it has no sample count."""
     return {**number(value, unit, low=low, high=high), "n": None}

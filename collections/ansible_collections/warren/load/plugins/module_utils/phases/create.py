@@ -85,7 +85,7 @@ class Options:
         return workload(self.kinds, self.image, self.replicas)
 
     def journaled(self) -> dict[str, t.Any]:
-        """Return the options to record in the journal."""
+        """Return the options as a dict, for recording in the run's journal."""
         return {**dataclasses.asdict(self), "kinds": [kind.journaled() for kind in self.workload().kinds]}
 
 
@@ -119,7 +119,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         deadline = max(LEAST_DEADLINE, min(options.service_deadline, reporter.time_left()))
         try:
             created = await cluster.create_service(request, deadline)
-        except BaseException as lost:  # cancelled, or a bug: the service may or may not exist
+        except BaseException as lost:  # after a cancellation or a bug, it is unknown whether the service exists
             text = CUT_OFF if isinstance(lost, asyncio.CancelledError) else describe_by_type(lost)
             reporter.event("ambiguous", service=name, id="", attempts=1, error=text)
             raise
@@ -231,12 +231,12 @@ def _planned_time(creates: int, rate: float) -> float:
 
 
 def _rate(done: list[float], since: float, planned: float) -> Number:
-    """Return creates per second, measured over at least ``planned`` seconds."""
+    """Return the number of services created per second, averaged over at least ``planned`` seconds."""
     return rate_number(done, min(since, max(done, default=0.0) - planned), "1/s")
 
 
 def _kept_up(rows: list[_Row], rate: float) -> bool:
-    """Return whether rate-limited creates finished on schedule, allowing for the duration of a single create."""
+    """Return whether service creation kept up with the configured ``rate``, allowing for one call's latency."""
     if not (rate and rows):
         return False
     elapsed = max(row.done for row in rows) - min(row.sent for row in rows)
@@ -245,7 +245,10 @@ def _kept_up(rows: list[_Row], rate: float) -> bool:
 
 
 def _summarize_times(times: list[float], sent: int) -> dict[str, Number]:
-    """Summarize the successful creates' times in ms. Mark them incomplete (unable to pass) if any create failed."""
+    """Summarize the durations of the successful create calls, in ms.
+
+    If any call failed, the summary is marked as incomplete, so that it cannot pass an objective.
+    """
     spread = summary(times, "ms")
     if 0 < len(times) < sent:
         for one in spread.values():

@@ -72,7 +72,10 @@ ENDLESS = 1 << 62
 
 
 class Held(NamedTuple):
-    """A snapshot of a log file: the length and hash of its first bytes, and its size."""
+    """A snapshot of a log file, used to recognise it after rotation and to find the lines added since.
+
+    ``beginning`` is the hash of the file's first ``length`` bytes. ``size`` is the size of the whole file.
+    """
 
     length: int
     beginning: str
@@ -81,7 +84,11 @@ class Held(NamedTuple):
 
 @dataclass
 class Mark:
-    """A position in a log: a snapshot of each file (rotated files first), or the journal's cursor."""
+    """A position in a log, from which new lines are counted later.
+
+    For a log file, ``held`` has a snapshot of each rotated file and then of the current file. For the systemd journal,
+    ``cursor`` is the position.
+    """
 
     path: str
     held: list[Held]
@@ -90,10 +97,12 @@ class Mark:
 
 @dataclass
 class Counts:
-    """The number of log lines at each level, and the first line of each level, truncated and with secrets masked.
+    """The number of log lines at each level, with the first line of each level as an example.
 
-    ``place`` tells the user where to find the log. ``lost`` is true if part of the log was gone before it could be
-    read. ``unreadable`` counts the lines whose level cannot be determined; ``first`` has an example of those too. Plain
+    The examples are truncated, and their secrets are masked. The log's location is stored for display. ``lost`` is true
+    if part of the log was gone before it could be read.
+
+    ``unreadable`` counts the lines whose level cannot be determined, and ``first`` has an example of those too. Plain
     text without a level is ignored, because Warren prints a lot of it.
     """
 
@@ -121,14 +130,17 @@ class Counts:
             self.first[level] = shown(line.decode("utf-8", "replace"))
 
     def row(self) -> dict[str, object]:
-        """Return the counts and first lines in the format of a run's results."""
+        """Return the line count and the first line of each log level, as a dict for the run's results."""
         first = {f"first_{level}": self.first.get(level) for level in LEVELS}
         crash = {"crash": [shown(line) for line in self.crash.lines]} if self.crash.lines else {}
         return {"place": self.place, **self.counts, **first, **crash}
 
 
 def place(log_file: str | None, pid: int | None, kind: str) -> str | None:
-    """Return where a process logs: the given file, else its stdout file, else the journal; None if unknown."""
+    """Return the location of a process's log, or None if it is unknown.
+
+    ``log_file`` is tried first, then the file that the process's stdout is redirected to, then the systemd journal.
+    """
     if log_file and (os.path.isfile(log_file) or log_file.startswith(journald.PREFIX)):
         return log_file
     if pid is not None:
@@ -198,7 +210,7 @@ def rotated(path: str) -> list[str]:
 
 
 def shown(line: str) -> str:
-    """Return a log line for display: truncated, with secrets masked and without control characters."""
+    """Prepare a log line for display: mask secrets, remove control characters and truncate it."""
     line = masked(untrusted.line(" ".join(line.split())))
     return line if len(line) <= LONGEST else line[: LONGEST - 1] + "…"
 
@@ -233,9 +245,9 @@ def _snapshot(path: str) -> Held:
 
 
 def _count_new(path: str, snapshots: list[Held], counts: Counts) -> None:
-    """Count the lines added to a file since its snapshot in ``snapshots``, and remove that snapshot from the list.
+    """Add the log lines written to a file since its snapshot to ``counts``.
 
-    A file without a snapshot is counted from its start.
+    The matching snapshot is removed from ``snapshots``. A file without a snapshot is counted from its start.
     """
     with _open_log(path) as stream:
         beginning = stream.read(BEGINNING)

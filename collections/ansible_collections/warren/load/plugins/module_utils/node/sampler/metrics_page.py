@@ -39,14 +39,14 @@ NOISE = re.compile(
 
 
 def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LARGEST) -> str:
-    """Return the result of get_bytes() as text."""
+    """Fetch an http:// URL, and return the response body as text. See get_bytes() for the limits and errors."""
     return get_bytes(url, timeout, first_line=first_line, largest=largest).decode("utf-8", "replace")
 
 
 def get_bytes(url: str, timeout: float, *, first_line: bool = False, largest: int = LARGEST) -> bytes:
-    """Return the body of an http:// URL, with a total ``timeout`` in seconds and a size limit of ``largest`` bytes.
+    """Fetch an http:// URL, and return the response body. Raises OSError or ValueError.
 
-    Raises OSError or ValueError.
+    ``timeout`` is in seconds and covers the whole request. ``largest`` is the maximum response size in bytes.
     """
     parts = urlsplit(url)
     if parts.scheme != "http" or not parts.hostname:
@@ -86,7 +86,7 @@ def values(text: str, unreadable: Callable[[str], None] | None = None) -> dict[s
     # Prometheus also listens on port 9090, and reports its own memory under the same metric name as Warren.
     if "\nwarren_" not in "\n" + text:
         raise ValueError("it is not the metrics page of a Warren manager")
-    parts = SAMPLE.split(text)  # repeating groups of four: unmatched text, then a sample's name, labels and value
+    parts = SAMPLE.split(text)  # the split yields four items per sample: preceding text, name, labels, value
     found = {name + (labels or ""): float(value) for name, labels, value in zip(parts[1::4], parts[2::4], parts[3::4])}
     if unreadable is not None:
         for line in "".join(parts[::4]).split("\n"):

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from .row_types import Containers, ProcessRow, SamplerRow
 
 
-# CPU seconds that a typical host needs for the sampler's CPU benchmark; an emulated host needs ten times as long.
+# The CPU seconds that the sampler's benchmark takes on a typical host. Under emulation it takes ten times as long.
 ORDINARY = 0.005
 
 
@@ -43,7 +43,7 @@ def row_of(
 ) -> ProcessRow:
     """Summarise a process's samples as a result row.
 
-    ``alive`` holds the process's goroutine counts, keyed by the time at which the count changed.
+    ``alive`` maps each time at which the process's goroutine count changed to the new count.
     """
     cpu, peak, peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
@@ -78,7 +78,8 @@ def row_of(
         "open_files_growth": None,
         "goroutines_growth": None,
     }
-    if mapped := series.rss[largest] - series.private[largest]:  # 0 means that the system does not report it
+    # If the system does not report memory-mapped files, the difference is 0 and the field is omitted.
+    if mapped := series.rss[largest] - series.private[largest]:
         row["mapped_at_peak"] = megabytes(mapped, 1)
     if target.kind != "other":
         row["open_files_growth"] = count_growth(series, series.open_files, window, min(shortest, SHORTEST_COUNT))
@@ -111,7 +112,10 @@ def containers_of(pages: dict[str, dict[str, float]]) -> Containers | None:
 
 
 def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> ProcessRow | None:
-    """Build a result row from a process's metrics page alone, as when only its address is known; None without data."""
+    """Build a process's result row from its scraped metrics alone. Return None if they lack its memory use.
+
+    This is used when the process cannot be sampled directly, for example because only its address is known.
+    """
     rss, cpu = pages.get("process_resident_memory_bytes"), pages.get("process_cpu_seconds_total")
     if rss is None:
         return None
@@ -144,7 +148,10 @@ def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> 
 
 
 def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
-    """Return a process's total CPU seconds across restarts, its peak use in % of a core, and the peak's Unix time."""
+    """Return a process's (total CPU seconds, peak CPU use in % of a core, Unix time of the peak).
+
+    The total includes the CPU time used before any restarts.
+    """
     total = 0.0
     shares: list[tuple[float, float]] = []
     before: tuple[float, float] | None = None
@@ -167,7 +174,7 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
 
 
 def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -> None:
-    """Add time series of CPU seconds, allocated bytes and resident bytes to each manager's row, as ``counters``."""
+    """Add a ``counters`` entry to each manager's row, with time series of its CPU time, allocations and RSS."""
     managers = [row for row in rows if row["kind"] == "manager"]
     if not managers:
         return

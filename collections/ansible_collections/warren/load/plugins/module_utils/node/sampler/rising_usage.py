@@ -17,19 +17,22 @@ if TYPE_CHECKING:
 
     from .series_files import Series
 
-LEAST_COUNT = 20  # minimum rise in goroutines or open files to report; a healthy manager varies by less
+# The minimum rise in goroutines or open files to report. A healthy manager's counts vary by less than this.
+LEAST_COUNT = 20
 LEAST_MEMORY = 16.0  # minimum memory growth to report, in MB
-LAST_SECONDS = 8.0  # a rise counts only if it lasts for this many seconds at the end, unlike a brief spike
+# A rise is reported only if it persists for this many seconds at the end of the run, which rules out brief spikes.
+LAST_SECONDS = 8.0
 PARTS = 4
 
 
 def of_process(
     series: Series, goroutines: Sequence[float | None], window: tuple[float | None, float | None]
 ) -> dict[str, dict[str, float]]:
-    """Return the first and last values of each resource (goroutines, open files, memory) that rose in a process.
+    """Find the resources (goroutines, open files, memory) whose use by a process kept rising.
 
-    ``goroutines`` has a value for each sample of ``series``. Goroutines and open files are compared over the whole run.
-    Memory grows with the load, so it is compared only in ``window``, the period of steady load.
+    Return the first and last value of each such resource. ``goroutines`` has a value for each sample of ``series``.
+    Goroutines and open files are compared over the whole run. Memory grows with the load, so it is compared only in
+    ``window``, the period of steady load.
     """
     own = [index for index, process in enumerate(series.identities) if process == series.identities[-1]]
     found = {}

@@ -23,7 +23,10 @@ class Figure(TypedDict):
 
 
 class Growth(TypedDict):
-    """The growth rate of a process's memory, or ``why`` it is unknown and how many seconds it ``needs``."""
+    """The growth rate of a process's memory.
+
+    If the rate is unknown, ``why`` gives the reason, and ``needs`` is the required measurement duration in seconds.
+    """
 
     rate: Figure | None
     window: Figure | None
@@ -86,7 +89,10 @@ class ProcessRow(_ProcessFields, total=False):
 
 
 class SamplerRow(TypedDict, total=False):
-    """The sampler's own overhead. ``missed`` is the seconds between its early exit and the end of the run."""
+    """The resource use and timing statistics of the sampler itself.
+
+    If the sampler exited early, ``missed`` is the number of seconds at the end of the run that were not sampled.
+    """
 
     host: str
     samples: int

@@ -43,8 +43,8 @@ if TYPE_CHECKING:
 
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
-LOG = "the log"  # the source name shown to the user when a line of a process's log cannot be parsed
-STALE = 60.0  # seconds; if a running sampler's next sample is this late, assume that it can no longer write
+LOG = "the log"  # how messages to the user refer to a process's log when one of its lines cannot be parsed
+STALE = 60.0  # if a sample is this many seconds overdue, assume that the sampler can no longer write
 READY_TIMEOUT = 15.0
 KINDS = ("manager", "worker", "other")
 IN_MANAGER = (
@@ -67,10 +67,11 @@ def start(
 ) -> tuple[int, str]:
     """Start a sampler that runs for at most ``seconds``, replacing the sampler of any earlier run.
 
-    Returns its pid, and the id of the run whose sampler it replaced ("" if none). If ``images`` lists the run's
-    container images, the sampler also records container events. ``at_hand`` says whether those images were already
-    pulled, and is stored for collect(). ``memory_limits`` and ``peers`` are the options of the `sampler` module. Raises
-    SupervisionError.
+    Returns (pid of the new sampler, run id of the replaced sampler or ""). Raises SupervisionError.
+
+    If ``images`` lists the run's container images, the sampler also records container events. ``at_hand`` says
+    whether those images were already pulled, and is stored for collect(). The `sampler` module documents
+    ``memory_limits`` and ``peers``.
     """
     replaced = stop(folder)
     supervision.remove([folder])
@@ -111,7 +112,7 @@ def start(
 
 
 def stop(folder: str) -> str:
-    """Stop the folder's sampler, and return the id of its run, or "" if no sampler was running."""
+    """Stop the sampler that writes to ``folder``. Return its run id, or "" if no sampler was running."""
     record = identity.running_record(os.path.join(folder, "pid.json"))
     supervision.stop(os.path.join(folder, "pid.json"), 5.0)
     return record.labels.get("run_id", "?") if record is not None else ""
@@ -120,13 +121,13 @@ def stop(folder: str) -> str:
 def collect(
     folder: str, run_id: str, window: tuple[float | None, float | None], shortest: float = SHORTEST
 ) -> Collected:
-    """Stop the sampler, and return a summary of its data.
+    """Stop the sampler, and return a summary of its data and the paths of its gzipped data files.
 
-    The result has ``rows``, ``containerd``, ``sampler``, ``unavailable``, ``files`` (gzipped) and ``unreadable``, which
-    lists the records that could not be parsed; ``containerd`` has its own ``unreadable`` list. The size of the
-    result is bounded by the number of processes.
+    The size of the summary depends on the number of processes, not on the length of the run. Records that could not be
+    parsed are listed under the key ``unreadable``. The ``containerd`` entry has a separate list of them.
 
-    ``window`` is the period of steady load, in Unix seconds. No trend is reported for less than ``shortest`` seconds.
+    ``window`` is the period of steady load, in Unix seconds. Trends are reported only if it lasts at least
+    ``shortest`` seconds.
     """
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
@@ -138,7 +139,7 @@ def collect(
         return _empty_result(
             f"There is no process data for {platform.node()}: its sampler belongs to run {settings['run_id']}."
         )
-    # The sampler misses processes that exit after its last sample, so the loop below checks which ones still run.
+    # A process may exit after the last sample, so this function also checks which processes are still running.
     ran = bool(stop(folder))
     # Note when sampling ended, because any later resource use belongs to the next run.
     now = time.time()
@@ -226,7 +227,7 @@ def _capture_growth(captured: captures.Captures, target: sampling.Target, row: P
 
 
 def images_at_hand(images: Sequence[str]) -> bool | None:
-    """Return whether containerd already has all of the images, or None if it cannot be queried."""
+    """Return whether containerd already has all of the images, or None if containerd cannot be queried."""
     try:
         return not containerd.missing(containerd.socket(), images)
     except containerd.ContainerdError:
@@ -234,7 +235,7 @@ def images_at_hand(images: Sequence[str]) -> bool | None:
 
 
 def _log_location(target: sampling.Target) -> str | None:
-    """Return where the target logs, or None. For a short-lived (``transient``) target, use only its ``log_file``."""
+    """Return the location of the target's log, or None. For a short-lived target, only ``log_file`` is checked."""
     pid = None if target.transient else sampling.find(target)[0]
     return log_lines.place(target.log_file, pid, "other" if target.transient else target.kind)
 

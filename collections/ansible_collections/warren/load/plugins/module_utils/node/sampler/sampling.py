@@ -54,8 +54,8 @@ PAGE, PROCESS_TABLE = "the metrics page", "the process table"
 GOROUTINES = "go_goroutines"
 # The run's objectives depend on these metrics, so the sampler reports when one disappears from a metrics page.
 JUDGED = (GOROUTINES, "process_resident_memory_bytes")
-ASLEEP = "cpu_asleep"  # metric written at each sample at which none of a manager's threads is runnable
-WAITED = "cpu_waited_s"  # metric: total time that the threads of a manager or of hollow workers have waited for a CPU
+ASLEEP = "cpu_asleep"  # metric: recorded whenever a sample finds that a manager has no runnable thread
+WAITED = "cpu_waited_s"  # metric: total time that a manager or hollow-worker process has waited for a CPU
 USED = "cpu_used_s"  # metric: a manager's total CPU time, more precise than the value in resources.csv
 ALLOCATED = "go_memstats_alloc_bytes_total"
 PAGE_CPU = "process_cpu_seconds_total"
@@ -66,19 +66,19 @@ STOLEN = "cpu_stolen_s"  # metric: total CPU time that the hypervisor has withhe
 # Worker metrics that the sampler measures itself, and records like scraped metrics.
 CONTAINERS = ("containers", "containers_bytes", "shims_bytes")
 SEARCH = 5.0  # minimum seconds between scans of the whole process table for a missing process
-# The fraction of a core that scanning the containers may use. The more CPU time a scan takes, the less often it runs.
+# Container scans may use at most this fraction of a core, so a more expensive scan runs less often.
 LOOKING = 0.005
 LOOK = 10.0  # seconds between checks that the sampler's folder still exists
 PAGE_TIMEOUT = 1.0  # timeout in seconds for a scrape; short, so that a hung page does not stall other sampling
 PAGE_RETRY = 60.0  # maximum backoff in seconds before a failed scrape is retried
-WORK = 50_000  # number of squares to sum in the benchmark of the host's CPU speed
+WORK = 50_000  # the CPU benchmark sums the squares of this many integers
 PROFILE_EVERY = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
-REQUEST_POLL = 1.0  # maximum seconds between checks for a request for profiles, whatever the sampling interval
+REQUEST_POLL = 1.0  # maximum seconds between checks for profiling requests, regardless of the sampling interval
 SLOW = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
 
 
 class TargetFields(TypedDict, total=False):
-    """The fields of a process to sample (see Target), in the form in which a module option gives them."""
+    """A description of a process to sample, as passed in an Ansible module option. See Target for the fields."""
 
     name: str
     kind: str
@@ -94,19 +94,22 @@ class TargetFields(TypedDict, total=False):
 
 
 class Settings(TypedDict, total=False):
-    """The settings file of a sampler or profiler, without the targets. All times are in seconds."""
+    """The contents of a sampler's or profiler's settings file, except the targets.
+
+    Times are in seconds, unless noted otherwise.
+    """
 
     run_id: str
     interval: float
     seconds: float
-    scrape: float  # sampler only: the time between scrapes of the metrics pages
-    images: list[str]  # sampler only: the run's container images
-    image_at_hand: bool | None  # sampler only: whether the run's images were already pulled
-    stats: dict[str, dict[str, object]]  # sampler only: the stats of hollow workers at the start
-    memory_limits: dict[str, float]  # sampler only: by kind of process, the MB above which its heap is captured
-    syncs: dict[str, list[float]]  # sampler only: by manager, the ms of each disk sync before the load
-    round_trips: dict[str, float]  # sampler only: by peer, the ms of a round trip before the load
-    cpu_seconds: float  # profiler only: the duration of a CPU profile
+    scrape: float  # seconds between scrapes of the metrics pages (sampler only)
+    images: list[str]  # the run's container images (sampler only)
+    image_at_hand: bool | None  # whether the run's images were already pulled (sampler only)
+    stats: dict[str, dict[str, object]]  # the initial statistics of the hollow (simulated) workers (sampler only)
+    memory_limits: dict[str, float]  # memory in MB that triggers a heap profile, by process kind (sampler only)
+    syncs: dict[str, list[float]]  # disk sync durations in ms before the load starts, by manager (sampler only)
+    round_trips: dict[str, float]  # round-trip time in ms to each peer before the load starts (sampler only)
+    cpu_seconds: float  # the duration of a CPU profile (profiler only)
 
 
 @dataclass(frozen=True)
@@ -153,18 +156,20 @@ class Watch:
     seen: bool = False
     search_at: float = 0.0
     page_at: float = 0.0
-    contained: bool = False  # whether the worker has had any containers
+    contained: bool = False  # whether any container has been seen on this worker so far
     failures: int = 0  # consecutive failed scrapes
     answered: bool = False  # whether any scrape has succeeded
-    owner: tuple[int, bool] | None = None  # cached (pid, whether that process serves the metrics page)
+    # Caches the last check of which process serves the metrics page, as (pid, whether that pid serves it).
+    owner: tuple[int, bool] | None = None
     told: dict[str, float] = field(default_factory=dict)
     rss: int = 0
     data_files: dict[str, str] = field(default_factory=dict)  # the paths of a manager's databases
-    expected: set[str] = field(default_factory=set)  # metrics that objectives need and the page has shown so far
+    # The metrics that objectives depend on and that this target has reported at least once.
+    expected: set[str] = field(default_factory=set)
 
 
 def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
-    """Return ``(pid, "")`` for the target's process, or ``(None, reason)``, where the reason is a clause."""
+    """Find the target's process. Return ``(pid, "")``, or ``(None, reason)`` if it is not found."""
     if target.pid:
         runs = process_table.start_time(target.pid) is not None
         return (target.pid, "") if runs else (None, f"no process has pid {target.pid}")
@@ -172,9 +177,9 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
 
 
 def owns_page(target: Target, pid: int) -> bool:
-    """Return False if the target's page is on loopback and is known to be served by a process other than ``pid``.
+    """Return whether the process ``pid`` serves the target's metrics page. Assume so if this cannot be checked.
 
-    Warren's HTTP port is fixed, so only one manager on a host can listen on it.
+    Only loopback URLs can be checked. Warren's HTTP port is fixed, so only one manager on a host can listen on it.
     """
     where = urlsplit(target.metrics_url or target.pprof_url or "")
     if where.hostname not in ("127.0.0.1", "localhost", "::1"):
@@ -183,7 +188,7 @@ def owns_page(target: Target, pid: int) -> bool:
 
 
 def seconds_of_work() -> float:
-    """Return the CPU seconds that this host needs for a fixed benchmark, as the best of three runs."""
+    """Run a fixed CPU benchmark three times, and return the shortest CPU time in seconds."""
     durations = []
     for _attempt in range(3):
         began = time.process_time()
@@ -234,7 +239,7 @@ class Sampler:
             workers = [watch for watch in self.watches if watch.target.kind == "worker"]
             if workers and clock >= self._next_container_scan:
                 begun = time.process_time()
-                seen = containers.look()  # one scan for all workers, because it reads every process on the host
+                seen = containers.look()  # scan once for all workers, because a scan reads every process
                 self._next_container_scan = clock + (time.process_time() - begun) / LOOKING
                 lines += [self._container_lines(watch, now, seen) for watch in workers]
             own = {
@@ -312,7 +317,7 @@ class Sampler:
 
     @staticmethod
     def _disk_lines(watch: Watch, now: float) -> str:
-        """Return metrics.csv lines with a manager's use of its disk."""
+        """Return the lines for metrics.csv that record a manager's disk usage."""
         if watch.target.kind != "manager" or watch.pid is None:
             return ""
         if len(watch.data_files) < len(disk_and_network.SIZES):
@@ -328,9 +333,10 @@ class Sampler:
             self._write(self._unreadable, ",".join(map(csv_cells.cell, words)) + "\n")
 
     def _sample_target(self, watch: Watch, now: float, clock: float) -> str:
-        """Sample the target, and return its line for resources.csv, or "" if its absence is already recorded.
+        """Sample the target, and return its line for resources.csv.
 
-        Raises ValueError if the process's usage cannot be parsed.
+        Returns "" if the process is not running and an earlier line already says so. Raises ValueError if the process's
+        resource usage cannot be parsed.
         """
         usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
         if usage is None or usage.start != watch.start:
@@ -412,7 +418,7 @@ class Sampler:
 
     @staticmethod
     def _container_lines(watch: Watch, now: float, seen: containers.Containers | None) -> str:
-        """Return metrics.csv lines with a worker's container count and memory; "" until it has had a container."""
+        """Return metrics.csv lines with a worker's container count and memory, or "" if it never had a container."""
         if seen is None or not (seen.count or watch.contained):
             return ""
         watch.contained = True
@@ -441,7 +447,10 @@ class Sampler:
 
     @staticmethod
     def _cpu_wait_lines(watch: Watch, now: float) -> str:
-        """Return metrics.csv lines with a process's total wait for a CPU and, for a manager, whether it is idle."""
+        """Return metrics.csv lines with the total time that a process has waited for a CPU.
+
+        For a manager that is currently idle, add a line that says so.
+        """
         waited = None if watch.pid is None else process_table.waited(watch.pid)
         if waited is None or watch.pid is None:
             return ""

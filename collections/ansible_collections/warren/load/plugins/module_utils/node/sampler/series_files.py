@@ -42,7 +42,7 @@ def _ignore(_record: str) -> None:
 
 
 def read_unreadable(path: str) -> Tally:
-    """Read the sampler's file of records that it could not parse, and return them as a tally."""
+    """Read unreadable.csv, which lists the records that the sampler could not parse, and return their counts."""
     tally = Tally()
     damaged = tally.of(sampling.UNREADABLE_FILE)
     for line in data_lines(path, damaged):
@@ -102,7 +102,7 @@ def read_metrics(path: str, unreadable: Callable[[str], None] = _ignore) -> dict
 def read_metric(path: str, metric: str) -> dict[str, dict[float, float | None]]:
     """Return one metric's recorded values as ``{process: {Unix time: value}}``.
 
-    Most metrics are recorded only when they change. None marks the time at which a page stopped giving the metric.
+    Most metrics are recorded only when they change. A value of None marks when the metric became unavailable.
     """
     found: dict[str, dict[float, float | None]] = {}
     for when, name, each, value in _metric_lines(path, _ignore, metric):
@@ -136,7 +136,8 @@ def _finite(text: str) -> float:
 def data_lines(path: str, unreadable: Callable[[str], None] = _ignore) -> Iterator[str]:
     """Yield the lines of a CSV file after its header.
 
-    A last line without a newline may be truncated in the middle of a number, so it goes to ``unreadable`` instead.
+    A last line without a newline may be truncated in the middle of a number, so it is passed to the callback
+    ``unreadable`` instead.
     """
     try:
         with open(path, encoding="utf-8", errors="replace", newline="") as stream:
@@ -147,6 +148,6 @@ def data_lines(path: str, unreadable: Callable[[str], None] = _ignore) -> Iterat
                 else:
                     unreadable(line)
     except FileNotFoundError:
-        return  # nothing was sampled, which the callers report
+        return  # the file is missing if nothing was sampled; the callers report that case
     except OSError as error:
         unreadable(f"{error.strerror}")
