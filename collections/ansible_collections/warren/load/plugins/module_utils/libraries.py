@@ -11,7 +11,7 @@ import sys
 
 
 def lacking(library: str) -> str:
-    """Return the error message, with the remedy, for a missing library. ``library`` is the PyPI name."""
+    """Return an error message that says a library is missing and how to install it. ``library`` is its PyPI name."""
     return (
         f"The generator {platform.node()} lacks the library {library} (its Python is {sys.executable}): install it "
         f"with the role warren.load.generator, or with {sys.executable} -m pip install {library}."

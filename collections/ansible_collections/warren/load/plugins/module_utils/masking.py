@@ -17,7 +17,7 @@ from collections.abc import Iterable
 from urllib.parse import quote, quote_plus
 
 REMOVED = "(removed)"
-SHORTEST = 6  # minimum length of a known secret that is masked wherever it appears
+SHORTEST = 6  # a known secret must be at least this long to be masked wherever it appears
 
 # Words that mark a variable or key name as holding a secret.
 _WORDS = (
@@ -25,10 +25,10 @@ _WORDS = (
     r"|(?:access|private|account|encryption|signing|master|auth|client|shared|storage|license|secret)[_-]?key"
 )
 _SECRET_NAME = rf"{_WORDS}|_(?:pass|pwd|pw|psk)$"
-# Name suffixes for information about a secret, such as its location or length, rather than the secret itself.
+# Matches name suffixes such as `_file` or `_length`, which indicate metadata about a secret and not its value.
 _METADATA_SUFFIX = r"_(file|path|dir|prompt|method|length|count|expiry|name)$"
 # Matches the parenthesised status that ends an API error message (see api/errors.py).
-# API error messages are used as dictionary keys for error counts, and must not be mistaken for names of secrets.
+# Error counts are keyed by API error message, and such a key must not be mistaken for the name of a secret.
 _ERROR = r" \([A-Za-z_]+\)$"
 # Warren RPCs whose names contain "Secret" or "Token". The text after `DeleteSecret:` is an error, not a secret.
 CALLS = ("CreateSecret", "DeleteSecret", "ListSecrets", "GetSecretByName", "GenerateJoinToken")
@@ -36,7 +36,7 @@ _NO_CALL = "(?-i:" + "".join(rf"(?<!\b{start})" for start in ("Create", "Delete"
 # Matches the name of a secret, with an optional suffix such as `_value`.
 # A name such as `token_file` does not match, because its value is a path and not a secret.
 _NAME = rf"(?:{_WORDS})s?(?:[_-]?(?:data|value|text|string|hash|base64|b64|id|key|\d{{1,3}}))?"
-# Ordinary prose after a secret's name, which must not be masked: `there are no credentials: set AWS_PROFILE`.
+# Matches ordinary prose after a word such as "credentials", so that `no credentials: set AWS_PROFILE` is not masked.
 _PROSE = r"(?:and|cannot|has|is|must|not|secret|set|was)[ \t]+[a-z-]"
 _NOT_HARMLESS = rf"""(?![ \t"'\\]{{0,200}}\(removed\)|(?:null|none|true|false)\b|{_PROSE})"""
 _QUOTED = r"""\\+["'](?:(?!\\{1,16}["']).)*|"(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?"""
@@ -51,7 +51,7 @@ _ASSIGNMENT = (
     rf"{_BLANKS}"
 )
 # Matches a value that has an upper-case letter, a lower-case letter and a digit.
-# If no `=` or `:` follows a name such as `password`, mask only mixed-case text with a digit, to spare ordinary prose.
+# Where no `=` or `:` follows a word like `password`, only random-looking text is masked, so that prose is left alone.
 _MIXED = (
     r"""(?-i:(?=[^\s"',;]{0,400}?[a-z])(?=[^\s"',;]{0,400}?[A-Z])(?=[^\s"',;]{0,400}?\d)"""
     r"""(?:[^\s"',;\\]|\\(?!\\{0,16}["'])){8,400})"""
@@ -62,11 +62,11 @@ _MIXED = (
 _NAME_HINTS = ("passw", "pswd", "passp", "passc", "secret", "token", "credential", "key")
 _KEY = r"PRIVATE KEY(?: BLOCK)?-----"
 _MULTILINE_PATTERNS = (
-    # Private keys, whether complete or cut off at the end or at the beginning
+    # Match private keys, including ones whose beginning or end is cut off.
     (("private key",), rf"(?s:-----BEGIN [A-Z ]{{0,40}}{_KEY}(?:(?!-----BEGIN ).)*?-----END [A-Z ]{{0,40}}{_KEY})"),
     (("private key",), rf"-----BEGIN [A-Z ]{{0,40}}{_KEY}[^\n]*(?:\n[ \t]*[^\s]*(?=[ \t\r]*(?:\n|\Z)))*"),
     (("private key",), rf"(?m:(?:^[ \t]*[\w+/=]{{16,}}[ \t\r]*\n){{0,80}}^[^\n]*-----END [A-Z ]{{0,40}}{_KEY})"),
-    # A secret on the line below its name, as after `Worker Token (valid 24h):` or in a YAML block scalar
+    # Match a secret on the line below its label, such as `Worker Token (valid 24h):`, or in a YAML block scalar.
     (
         _NAME_HINTS,
         rf"(?P<kept>{_NO_CALL}{_NAME}[\"']?[ \t]*(?:\([^()\n]{{0,80}}\)|for [\w-]+)?:(?:[ \t]*\r?\n){{1,2}}[ \t]+)"
@@ -74,7 +74,7 @@ _MULTILINE_PATTERNS = (
     ),
     (_NAME_HINTS, rf"(?P<kept>{_NAME}[\"']?:[ \t]*[|>][+-]?\d?[ \t]*\n[ \t]+)[^\n]*(?:\n[ \t]+[^\n]*)*"),
     (_NAME_HINTS, rf"(?P<kept>{_NAME}:[ \t]*\r?\n){_MIXED}(?=[ \t]*\r?(?:\n|\Z))"),
-    # Kubernetes or protobuf style pairs, on one or two lines: `name: DB_PASSWORD, value: abc`
+    # Match Kubernetes- or protobuf-style pairs on one or two lines, such as `name: DB_PASSWORD, value: abc`.
     (
         _NAME_HINTS,
         rf"(?P<kept>\b(?:name|key)[\"'\\]{{0,9}}[ \t]*[:=][ \t]*[\"'\\]{{0,9}}[\w.-]{{0,60}}(?:{_NAME}|_pass)"
@@ -82,13 +82,13 @@ _MULTILINE_PATTERNS = (
     ),
 )
 _LINE_PATTERNS = (
-    # HTTP headers such as `Authorization: Basic abc`, masked to the end of the header
+    # Match HTTP headers such as `Authorization: Basic abc`, and mask the whole header value.
     (
         ("authorization", "cookie", "x-"),
         r"(?P<kept>\b(?:authorization|cookie|x-[\w-]{0,40}(?:key|token|auth|secret|signature|credential)[\w-]{0,40})"
         rf"""["'\\]{{0,9}}[ \t]*[:=][ \t]*["'\\]{{0,9}}){_NOT_HARMLESS}(?:=["'][^"'\n]*["']|[^"'\\\n])+""",
     ),
-    # Command-line options: --token abc, --token=abc, ["--token", "abc"], and -p, -a and -u of some programs
+    # Match secrets in command-line options: --token abc, --token=abc, ["--token", "abc"], mysql -p, curl -u and so on.
     (
         (*_NAME_HINTS, "-pass", "-pwd", "-psk"),
         rf"(?P<kept>(?<!\S)[\\\"'\[(]{{0,6}}--?[\w-]{{0,60}}(?:{_WORDS}|pass|pwd|psk)s?"
@@ -145,10 +145,10 @@ _LINE_PATTERNS = (
 # Warren's join tokens are 64 hexadecimal digits. Digests look the same, so skip values labelled `sha256`.
 _HEXADECIMAL = r"(?<![0-9A-Fa-f])(?<!sha256[:=-])(?<!sha256 )[0-9A-Fa-f]{64,}"
 _HINTS = tuple({hint for hints, _form in (*_MULTILINE_PATTERNS, *_LINE_PATTERNS) for hint in hints})
-# Values too ordinary to mask everywhere: a word, words joined by - _ or ., or a number of up to 9 digits.
+# Matches values too common to mask everywhere: a word, a hyphenated or dotted name, or a number of up to 9 digits.
 _WORD = r"[A-Za-z]?[a-z]*(?:[-_.][a-z]+)*|\d{1,9}"
 _LONGEST_WORD = 19
-_LONGEST_PARTIAL = 400  # known secrets up to this length are also recognised when a part of them is already masked
+_LONGEST_PARTIAL = 400  # maximum length of a known secret whose partly masked variants are also searched for
 
 
 @functools.cache
@@ -177,9 +177,9 @@ def _replacement(found: re.Match[str]) -> str:
 
 
 class Secrets:
-    """Masks known secret ``values`` and anything that looks like a secret.
+    """Masks secrets in text: both the known secret ``values`` and anything that looks like a secret.
 
-    A value that is also in ``names`` (host names and similar) is not treated as a known secret.
+    ``names`` lists harmless strings, such as host names, that are never treated as known secrets.
     """
 
     def __init__(self, values: Iterable[str] = (), names: Iterable[str] = ()) -> None:
@@ -199,7 +199,8 @@ class Secrets:
     def out_of(self, text: str, key: str = "") -> str:
         """Return ``text`` with secrets masked. Lines without secrets are unchanged.
 
-        Deprecated: if ``key`` is the name of a digest field, such as ``sha256``, long hexadecimal strings are kept.
+        The ``key`` parameter is deprecated. If it names a digest field, such as ``sha256``, long hexadecimal
+        strings are left unmasked.
         """
         for value in self._values:
             if value in text:
@@ -211,7 +212,7 @@ class Secrets:
         return text if key in ("sha256", "pin", "digest", "fingerprint") else _compiled(_HEXADECIMAL).sub(REMOVED, text)
 
     def found_in(self, text: str) -> Secrets:
-        """Return a Secrets with only the values that occur in ``text``, in any encoding, which masks much faster."""
+        """Return a copy limited to the secrets that occur in ``text`` in any encoding, to make masking much faster."""
         fewer = Secrets()
         fewer._forms = {value: forms for value, forms in self._forms.items() if any(form in text for form in forms)}
         fewer._sort_values()
@@ -226,7 +227,7 @@ def is_secret(name: str) -> bool:
 
 
 def is_distinct(value: str) -> bool:
-    """Return whether a known secret is distinctive enough to mask wherever it appears, not only after a secret's name.
+    """Return whether a known secret is distinctive enough to be masked wherever it appears.
 
     Masking a password such as `worker` or `manager-one` would garble every sentence that contains that word.
     """
@@ -240,10 +241,10 @@ def _long_lines(value: str) -> list[str]:
 
 
 def _partly_masked(value: str) -> set[str]:
-    """Return the partly masked variants of a secret that may appear in text from a host.
+    """Return the forms that a secret can take after a host has masked only part of it.
 
-    A host does not know the secret values, so it masks by pattern and may mask a secret only up to a space or
-    punctuation mark. A host also collapses whitespace.
+    Hosts do not know the secret values and mask by pattern, so their masking may stop at a space or punctuation mark
+    inside the secret. Hosts also collapse whitespace.
     """
     found = set()
     for form in (value, " ".join(value.split()), json.dumps(value)[1:-1]) if len(value) <= _LONGEST_PARTIAL else ():
@@ -253,7 +254,10 @@ def _partly_masked(value: str) -> set[str]:
 
 
 def _encodings(value: str) -> set[str]:
-    """Return a secret and its URL, JSON, XML, shell, hex and base64 encodings, also as part of longer base64 data."""
+    """Return a secret and its URL, JSON, XML, shell, hex and base64 encodings.
+
+    The base64 variants also match where the secret is embedded in longer base64 data.
+    """
     quoted = json.dumps(value)[1:-1]
     forms = {
         *(value, quoted, json.dumps(quoted)[1:-1], json.dumps(value, ensure_ascii=False)[1:-1], repr(value)[1:-1]),
@@ -266,7 +270,7 @@ def _encodings(value: str) -> set[str]:
         quote_plus(value, errors="replace"),
     ):
         forms |= {address, re.sub("%..", lambda code: code[0].lower(), address)}
-    for before in range(3):  # the secret's offset within a 3-byte base64 group
+    for before in range(3):  # try each offset that the secret can have within a 3-byte base64 group
         packed = base64.b64encode(b"\0" * before + raw).decode("ascii")
         certain = packed[(0, 2, 3)[before] : (before + len(raw)) * 8 // 6]
         if len(certain) >= SHORTEST + 2:

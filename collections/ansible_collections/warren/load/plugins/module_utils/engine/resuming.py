@@ -13,7 +13,7 @@ from .journal import BEGINS, ENDED
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-LOADED = ("create", "await")  # phases that cannot be measured twice on the same services
+LOADED = ("create", "await")  # phases that cannot be repeated, because services start up only once
 # The final phase of each built-in scenario that can be resumed.
 _LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}
 
@@ -21,7 +21,10 @@ _LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}
 def resumed(
     run_id: str, events: Iterable[Mapping[str, t.Any]], scenario: str, asked: Mapping[str, t.Any]
 ) -> dict[str, t.Any]:
-    """Return the results of the steps that a killed run of a built-in scenario finished; see finished_steps()."""
+    """Return the results of the steps that a built-in scenario finished before its run was killed.
+
+    Raises ValueError if the run cannot be resumed.
+    """
     if scenario not in _LAST_PHASE:
         raise ValueError(
             f"Run {run_id} cannot be resumed: only runs of {' and '.join(_LAST_PHASE)} can be resumed, and this is a "
@@ -35,14 +38,13 @@ def resumed(
 def finished_steps(
     run_id: str, events: Iterable[Mapping[str, t.Any]], steps: Sequence[Mapping[str, t.Any]]
 ) -> dict[str, t.Any]:
-    """Return the result of each step that a killed run finished, by step key.
+    """Return the result of each step that finished before the run was killed, by step key.
 
     ``events`` are the run's journal entries, and ``steps`` are the scenario's steps, from Schedule.resumable.
+    If a step lacks the flags ``creates`` and ``awaits``, they are derived from its phase.
 
-    For a step that creates services, ``step["asked"]`` holds the requested service settings, which must match those in
-    the journal. The step flags ``creates`` and ``awaits`` are optional, and are derived from the phase if missing.
-
-    Raises ValueError if the run cannot be resumed.
+    Raises ValueError if the run cannot be resumed, for example because it created services with other settings
+    than those now requested in ``step["asked"]``.
     """
     steps = [{"creates": step["phase"] == LOADED[0], "awaits": step["phase"] == LOADED[1], **step} for step in steps]
     results: dict[str, t.Any] = {}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Raw samples as CSV, one row per call. The file is appended to during a phase and compressed at the end."""
+"""Writes the raw samples as CSV, one row per call. The file grows during a phase and is compressed at the end."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ if t.TYPE_CHECKING:
 
 
 class Table:
-    """Appends rows to the CSV file ``path``, which close() replaces with ``path``.gz.
+    """A CSV file that is written incrementally, and compressed to ``path``.gz when it is closed.
 
-    A leftover .csv file belongs to a killed phase. Writes are unbuffered, so killing the process loses no rows. A write
-    error does not end the run; ``error`` holds the message.
+    Writes are unbuffered, so if the process is killed, the uncompressed file remains with all its rows. A write
+    error does not end the run; its message is stored in ``error``.
     """
 
     def __init__(self, path: str | os.PathLike[str], columns: Sequence[str]) -> None:
@@ -90,7 +90,10 @@ class Table:
 
 
 def write(path: str | os.PathLike[str], columns: Sequence[str], rows: Iterable[Sequence[t.Any]]) -> str | None:
-    """Deprecated, use Table: write all rows to ``path`` (.csv.gz). Returns the error message, or None."""
+    """Write all rows to a .csv.gz file. Return an error message, or None on success.
+
+    Deprecated: use Table instead.
+    """
     table = Table(f"{path}.part", columns)
     table.append(lines(rows))
     table.close()
@@ -114,11 +117,12 @@ _cell = functools.lru_cache(maxsize=1000)(cell)
 
 
 def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Callable[[Recording], None]:
-    """Return a callback that takes a recording, and appends a CSV row to ``table`` for each newly finished call.
+    """Return a callback that appends a CSV row to ``table`` for each newly finished call of a recording.
 
-    Each row has the cell ``before`` (if given), the call's timing columns (calls.COLUMNS), and the cells that
-    ``what(call number)`` returns. The callback runs while other calls are being timed, so it is optimised to take about
-    1 µs per row.
+    ``before`` is an optional first cell for every row. The timing columns (calls.COLUMNS) come next. ``what``
+    is a function that returns the remaining cells, given the call's number.
+
+    The callback runs while other calls are being timed, so it is optimised to take about 1 µs per row.
     """
     kept = 0
 

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The file format for one generator's part of a shared schedule, and merging the parts. PRIVATE to the collection.
+"""Serialises and merges the results of load generators that split one call schedule. PRIVATE to the collection.
 
-With n generators, generator k (from 0) sends calls k, k + n, k + 2n and so on. All measure time from the same start, so
-their recordings merge call by call, and the statistics are the same as if one generator had sent every call.
+With n generators, generator k (from 0) sends calls k, k + n, k + 2n and so on. All generators measure time from the
+same start, so the merged statistics are the same as if one generator had sent every call.
 """
 
 from __future__ import annotations
@@ -27,8 +27,8 @@ from .replies import Reply
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-READY, SENT = "ready", "sent"  # stages before and after sending, at which a generator waits for the controller
-# The controller writes these files to tell a waiting load engine when to start, and how each generator fared.
+READY, SENT = "ready", "sent"  # a generator waits for the controller twice: before and after sending its calls
+# Files written by the controller: the first gives the start time, the second says which generators succeeded.
 START, OUTCOME = "shared-start.json", "shared-outcome.json"
 LARGEST = 512 * untrusted.MEGABYTE  # maximum uncompressed size of one generator's results: about 5 million calls
 _UNREADABLE = (EOFError, OSError, RecursionError, zlib.error)
@@ -46,7 +46,7 @@ _FIGURES = (
 
 
 def part_file(place: int) -> str:
-    """Return the file name of a generator's compressed part. The first generator has ``place`` 0."""
+    """Return the name of a generator's compressed results file. ``place`` is the generator's zero-based index."""
     return f"shared-part-{place + 1}.json.gz"
 
 
@@ -60,7 +60,7 @@ def samples_file(step: str, place: int) -> str:
 
 @dataclasses.dataclass
 class Part:
-    """One generator's results: its recorded calls, its own stalls, and the report of its audit."""
+    """One load generator's results: the calls it recorded, the periods in which it stalled, and its health check."""
 
     recording: Recording
     stalls: Stalls
@@ -69,7 +69,7 @@ class Part:
 
 
 def pack(part: Part) -> bytes:
-    """Serialise a generator's part as gzipped JSON, including the replies that still have to be validated."""
+    """Serialise a generator's results as gzipped JSON, including the replies that still have to be validated."""
     recording = part.recording
     document = {
         **{name: getattr(recording, name).tolist() for name in _COLUMNS},
@@ -87,7 +87,10 @@ def pack(part: Part) -> bytes:
 
 
 def unpack(content: bytes, numbers: range) -> Part:
-    """Deserialise the output of pack(). Raises ValueError unless it accounts for exactly the calls in ``numbers``."""
+    """Deserialise a generator's results from the output of pack().
+
+    Raises ValueError if the data is corrupt, or does not cover exactly the call numbers in ``numbers``.
+    """
     try:
         return _parse_part(json.loads(untrusted.unpack(content, "the part", LARGEST)), numbers)
     except _DAMAGED as error:
@@ -122,7 +125,7 @@ def _parse_part(document: Mapping[str, t.Any], numbers: range) -> Part:
     for begin, end in document["stalls"]:
         stalls.add(begin, end)
     audit = untrusted.clean(document["audit"])
-    merged_audit({"": audit})  # validation only: raises if a field is missing
+    merged_audit({"": audit})  # called only to validate the audit: raises an exception if a field is missing
     return Part(recording, stalls, audit, [untrusted.line(text) for text in document["problems"]])
 
 
@@ -151,16 +154,17 @@ class Merged(Recording):
         self.duration = max(one.duration for one in recordings)
 
     def only(self, wanted: Callable[[int], bool]) -> Recording:
-        """Return a merged recording with only the calls whose number passes ``wanted``."""
+        """Return a merged recording with only the calls for which ``wanted(call number)`` is true."""
         return Merged([dataclasses.replace(part, recording=part.recording.only(wanted)) for part in self._parts])
 
     def answered(self) -> Recording:
         return Merged([dataclasses.replace(part, recording=part.recording.answered()) for part in self._parts])
 
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
-        """Return how long a user waited for each planned call, in ms.
+        """Return the latency of each scheduled call as a user would experience it, in ms.
 
-        If ``stalled`` is given, the delay that a call's own generator may have added is subtracted.
+        Unless ``stalled`` is None, the time for which the sending generator was stalled is subtracted from each
+        latency.
         """
         if stalled is None:
             return super().waits(timeout)
@@ -173,9 +177,10 @@ class Merged(Recording):
 
 
 def merged_audit(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] = ()) -> dict[str, t.Any]:
-    """Combine the generators' audits into one, with the worst value of each figure and messages labelled by generator.
+    """Merge the health checks (audits) of several generators into one.
 
-    ``lost`` has a message for each generator whose calls are missing.
+    Each metric takes its worst value, and each message is prefixed with its generator's name. ``lost`` holds
+    one more message for each generator whose results are missing.
     """
 
     def named(key: str) -> list[str]:

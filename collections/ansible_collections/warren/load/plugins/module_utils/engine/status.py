@@ -23,16 +23,17 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
-LEASE_AGE = 90.0  # seconds until an unrenewed lease expires; allows for a laptop that sleeps for a minute
+LEASE_AGE = 90.0  # seconds until an unrenewed lease expires; long enough to survive a one-minute laptop sleep
 STATUS_PERIOD = 0.5  # minimum seconds between writes of status.json
-MOST_EXTENSIONS = 10  # deadline extensions cannot make a phase last longer than this multiple of its deadline
+MOST_EXTENSIONS = 10  # even with extensions, a phase may last at most this many times its original time limit
 LEASE_PERIOD = 1.0  # seconds between checks of the lease file
 
 
 class Status:
-    """Writes ``status.json`` atomically: {phase, pid, pid_start, done, total, unit, text, started, updated}.
+    """Reports the progress of a phase by atomically rewriting ``status.json``.
 
-    ``started`` and ``updated`` are Unix times in seconds.
+    The file always has the keys phase, pid, pid_start, done, total, unit, text, started and updated. The last two are
+    Unix times in seconds.
     """
 
     def __init__(self, work_dir: Path, phase: str, clock: Callable[[], float] = time.time) -> None:
@@ -48,7 +49,7 @@ class Status:
         self._pid_start = process_table.start_time(os.getpid())
 
     def request_capture(self, reason: str, seconds: float) -> None:
-        """Ask the controller to have the managers profiled."""
+        """Ask the controller to capture profiles of the managers."""
         self._captures += 1
         self._capture = {"number": self._captures, "reason": reason, "seconds": seconds}
         self.update(*self._progress, now=True)
@@ -80,14 +81,14 @@ class Status:
 
 
 class Lease:
-    """Decides when a phase must stop: the controller is no longer waiting for the result, or the deadline has passed.
+    """Tracks whether a phase must stop, because its deadline has passed or the controller has stopped waiting for it.
 
-    The lease is a file that the controller touches regularly. The file may also identify the controller's process (see
-    lease_text()). On the same machine, the lease then holds while that process exists, even if it is suspended. Only
-    changes of the file's mtime matter, timed on the monotonic clock, so setting the system clock is harmless.
+    The controller shows that it is alive by touching a lease file regularly, and revokes the lease by replacing the
+    file with a dangling symlink. Renewals are detected as changes of the file's mtime, so setting the system clock is
+    harmless. If the file names a controller process on this machine, the lease is valid for as long as that process
+    exists, even if it is suspended.
 
-    If there is no lease file at the start, as when a module is called by hand, only the deadline applies. A revoked
-    lease is a dangling symlink.
+    If there is no lease file at the start, as when a module is called by hand, only the deadline applies.
     """
 
     def __init__(
@@ -100,7 +101,7 @@ class Lease:
         self._path = work_dir / "lease"
         self._clock = clock
         self._deadline = deadline
-        self._since = clock()  # the time from which the deadline is counted
+        self._since = clock()  # when the countdown to the deadline started
         self._began = self._since
         self._extended = False
         self._held = os.path.lexists(self._path)
@@ -118,7 +119,7 @@ class Lease:
         self._since, self._extended = self._clock(), True
 
     def ended(self) -> str | None:
-        """Return the reason why the phase must stop, as a clause for a message, or None to continue."""
+        """Return the reason why the phase must stop, or None if it may continue."""
         now = self._clock()
         if self._deadline is not None and now - self._since >= self._deadline:
             if self._extended:

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measure what taking turns reveals: the manager's background work, and the calls that outlast their turn.
+"""Measures a manager's background CPU use, and overlapping calls, while two runs take turns sending calls.
 
-PRIVATE to the collection. During the other run's turns this manager serves no measured call, so the CPU time that it
-uses then is background work, such as heartbeats and the scheduler's passes.
+While the other run is sending, this run's manager serves no measured call. The CPU time that it uses then is therefore
+background work, such as heartbeats and scheduling. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -27,17 +27,18 @@ if t.TYPE_CHECKING:
     from .recording import Recording
     from .turns import Slots
 
-AHEAD = 0.0005  # the CPU time is read this many seconds before each turn, so that reading it delays no call
-LEAST_QUIET = 0.1  # background work is unknown if the manager is free of calls for less than this fraction of the time
+AHEAD = 0.0005  # read the CPU time this many seconds before a call is due, so that the call is not delayed
+LEAST_QUIET = 0.1  # minimum fraction of time with no call in flight that is needed to estimate background CPU use
 
-Reading = tuple[float, float]  # the seconds since the start of the schedule, and the manager's CPU seconds
+Reading = tuple[float, float]  # (seconds since the schedule started, CPU seconds that the manager has used)
 
 
 @contextlib.asynccontextmanager
 async def cpu_readings(slots: Slots, pid_file: str) -> AsyncIterator[list[Reading]]:
-    """Read the manager's CPU time before every turn of either run, into the list that is yielded.
+    """Yield a list that fills with readings of the manager's CPU time, one just before each call of either run.
 
-    During the block, the generators of both runs use the same CPU, so that neither can get a faster one.
+    While the context is active, the load generators of both runs are pinned to the same CPU, so that neither gets a
+    faster one.
     """
     readings: list[Reading] = []
     manager = identity.running_record(pid_file)
@@ -59,12 +60,12 @@ async def cpu_readings(slots: Slots, pid_file: str) -> AsyncIterator[list[Readin
 
 
 def costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Number]:
-    """Split the manager's CPU time into ``background_cpu`` and ``cpu_per_call``, which are None if unknown."""
+    """Return the manager's background CPU use (percent) and its CPU time per call (ms). Unknown values are None."""
     sent, done = sorted(recording.sent), sorted(recording.done)
     quiet = [
         (end - begin, after - before)
         for (begin, before), (end, after) in itertools.pairwise(readings)
-        if bisect.bisect(sent, end) == bisect.bisect(done, begin)  # every call that was sent had been answered before
+        if bisect.bisect(sent, end) == bisect.bisect(done, begin)  # no call was in flight during this period
     ]
     (begin, before), (end, after) = (readings[0], readings[-1]) if readings else ((0.0, 0.0), (0.0, 0.0))
     calls = sum(begin <= moment <= end for moment in recording.answered().done)

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Let two runs on one machine take turns, so that they send alternate calls of one schedule.
+"""Lets two runs on one machine take turns sending the calls of a shared schedule.
 
-PRIVATE to the collection. The runs share no network and see no process of each other. They meet through files, and
-agree on a start time by the machine's monotonic clock.
+The runs share no network and cannot see each other's processes. They synchronise through files, and agree on a start
+time using the machine's monotonic clock. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -24,14 +24,15 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 if t.TYPE_CHECKING:
     from .reporter import Reporter
 
-ARRIVALS = "alternating"  # the name of the schedule in the results
-FILE = "turns.json"  # the phases take turns if the run's folder has this file
-POLL = 0.01  # seconds between polls for the other run
-LEAD = 0.15  # seconds from the arrival of the later run to the first call
-MEET_TIMEOUT = 30.0  # seconds that a phase waits for the other run, which has begun the same step
-# Gaps between calls vary by this fraction. Equal gaps would tie each run to one phase of the kernel's timer tick.
+ARRIVALS = "alternating"  # the name under which the results report this kind of call schedule
+FILE = "turns.json"  # if this file is in a run's folder, the run takes turns with another run
+POLL = 0.01  # seconds between checks of whether the other run is ready
+LEAD = 0.15  # seconds from the moment both runs are ready until the first call
+MEET_TIMEOUT = 30.0  # maximum seconds to wait for the other run to be ready to send its calls
+# The random variation of the gaps between calls, as a fraction of the mean gap.
+# With equal gaps, each run's calls would always fall at the same point of the kernel's timer tick.
 JITTER = 0.2
-WRITE_RATE = 40.0  # creates or deletes per second of each run
+WRITE_RATE = 40.0  # create or delete calls per second that each run sends
 _LEFT = "left"
 
 
@@ -44,7 +45,10 @@ class Slots(t.NamedTuple):
 
 
 def alternating(rate: float, calls: int, seed: int) -> list[float]:
-    """Return the offsets of a schedule that gives each of two runs ``calls`` calls, at ``rate`` per second."""
+    """Return the send times, in seconds from the start, of the alternating calls of two runs.
+
+    Each run sends ``calls`` calls, at ``rate`` calls per second.
+    """
     chance = random.Random(seed)
     gaps = [chance.uniform(1 - JITTER, 1 + JITTER) for _call in range(2 * calls)]
     scale = calls / rate / sum(gaps)
@@ -53,10 +57,11 @@ def alternating(rate: float, calls: int, seed: int) -> list[float]:
 
 @dataclasses.dataclass(frozen=True)
 class Turns:
-    """One run's part in a round.
+    """Coordinates this run with a second run, so that the two take turns sending calls.
 
-    ``own`` and ``other`` are the folders of the two runs. Both exist before either run starts, and a missing folder
-    means that its run has ended. ``first`` says whether this run sends the first call. ``pid_file`` is its manager's.
+    ``own`` and ``other`` are the folders of the two runs. Both exist before either run starts, and a missing
+    folder means that its run has ended. ``first`` is true if this run sends the first call. ``pid_file`` is the
+    pid file of this run's manager.
     """
 
     round: str
@@ -68,33 +73,36 @@ class Turns:
 
     @classmethod
     def of(cls, reporter: Reporter) -> Turns | None:
-        """Return the turns of a phase's run, or None if the run is not part of a round."""
+        """Load the turn-taking settings from the run's folder. Return None if the run does not take turns."""
         path = reporter.run_dir / FILE
         return cls(**json.loads(path.read_bytes())) if path.is_file() else None
 
     def save(self, run_dir: Path) -> None:
-        """Make the phases that use ``run_dir`` take turns."""
+        """Write these settings to ``run_dir``, so that the run's phases take turns with the other run."""
         write_whole(run_dir / FILE, json.dumps(dataclasses.asdict(self)).encode())
 
     def arrive(self, point: str) -> float:
-        """Tell the other run that this run has reached ``point``, and return when it first did."""
+        """Signal to the other run that this run has reached the synchronisation point ``point``.
+
+        Returns the monotonic time at which this run first reached it.
+        """
         path = Path(self.own, f"{point}.reached")
         if not path.exists():
             write_whole(path, repr(time.monotonic()).encode())
         return float(path.read_bytes())
 
     def leave(self) -> None:
-        """Tell the other run not to wait for this run any more."""
+        """Signal to the other run that it should stop waiting for this run."""
         self.arrive(_LEFT)
 
     def awaits(self, point: str) -> bool:
-        """Return whether the other run is still on its way to ``point``."""
+        """Return whether the other run is still active and has not yet reached the synchronisation point ``point``."""
         return Path(self.other).is_dir() and not (self._other_arrival(point) or self._other_arrival(_LEFT))
 
     async def take(self, reporter: Reporter, rate: float, calls: int) -> Slots:
-        """Wait until the other run is ready for the step's calls, and return the schedule of both.
+        """Wait until the other run is ready to send this step's calls, then return the send times of both runs.
 
-        If the other run has failed, this run keeps to its own part of the schedule.
+        If the other run has failed, this run still sends only its own half of the calls.
         """
         point = f"{reporter.step}.calls"
         arrived = self.arrive(point)

@@ -4,10 +4,9 @@
 
 """Checks writes after a fault: an acknowledged create must exist exactly once, and a refused create must not exist.
 
-Pure functions that compare the writer's journal with a service listing made after the fault. A write with an unknown
-outcome is neither correct nor a defect, and is counted separately. A duplicate is the cluster's fault if the write was
-retried only after a refusal, which proves that the first attempt had no effect. If the write may have been retried
-after an unknown outcome, the duplicate is also counted separately.
+These pure functions compare the writer's journal with a service listing made after the fault. A write with an unknown
+outcome is neither correct nor a defect, and is counted separately. A duplicate service counts as a defect of the
+cluster, unless we may have caused it ourselves by retrying a write whose outcome was unknown.
 """
 
 from __future__ import annotations
@@ -29,9 +28,11 @@ SHOWN = 20  # maximum service names listed in the results for each kind of defec
 
 @dataclasses.dataclass(frozen=True)
 class Write:
-    """The outcome of one create, as the sender saw it. ``id`` is empty if none was returned; ``time`` is Unix time.
+    """The outcome of one request to create a service, as the client saw it.
 
-    The create was sent ``attempts`` times within ``seconds``, which is infinite if the journal lacks its start or end.
+    ``said`` is "acknowledged", "refused" or "ambiguous". ``id`` is the service's id, or empty if none was
+    returned. ``time`` is a Unix time. ``seconds`` is the total duration of all attempts, or infinity if it is
+    unknown.
     """
 
     service: str
@@ -42,11 +43,11 @@ class Write:
     seconds: float = 0.0
 
     def may_be_resent(self, settles: float) -> bool:
-        """Return whether the create may have been sent again after an attempt whose outcome was unknown.
+        """Return whether the create request may have been retried after an attempt whose outcome was unknown.
 
-        Such a retry is sent no sooner than ``settles`` seconds after the first attempt.
+        ``settles`` is the minimum delay before such a retry, in seconds.
         """
-        # A create with no outcome in the journal may have been retried, because its attempts were not logged.
+        # If the journal has no outcome for a create request, its attempt count is unknown, so assume a retry.
         return self.seconds >= settles and (self.attempts > 1 or self.said == AMBIGUOUS)
 
 
@@ -67,12 +68,15 @@ class WriteAudit:
 
     @property
     def kept(self) -> bool:
-        """Whether the check found no lost, duplicated, resurrected or unrequested service."""
+        """Whether the check passed: no service was lost or duplicated, and no refused or unrequested service exists."""
         return not (self.lost or self.doubled or self.resurrected or self.unasked)
 
 
 def writes(events: Iterable[Mapping[str, t.Any]]) -> dict[str, Write]:
-    """Return each service's create outcome from the journal, by name. A create with no logged outcome is ambiguous."""
+    """Return the outcome of each create request in the journal, by service name.
+
+    A request with no logged outcome is reported as ambiguous.
+    """
     found: dict[str, Write] = {}
     for event in events:
         name, kind = event.get("service"), event.get("event")
@@ -94,11 +98,14 @@ def writes(events: Iterable[Mapping[str, t.Any]]) -> dict[str, Write]:
 
 
 def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: float) -> WriteAudit:
-    """Compare the creates in the journal with the services that exist after a fault.
+    """Compare the create requests in the journal with the services that exist after a fault.
 
-    ``said`` has the outcome of each create, by service name, and ``there`` has the ``(name, id)`` of each existing
-    service. An acknowledged service that exists only under a different id counts as lost. ``settles`` is the minimum
-    number of seconds before a write with an unknown outcome is retried.
+    An acknowledged service that exists only under a different id counts as lost.
+
+    Args:
+        said: The outcome of each create request, by service name.
+        there: The ``(name, id)`` of each existing service.
+        settles: The minimum delay in seconds before a request with an unknown outcome is retried.
     """
     listed: dict[str, list[str]] = {}
     for name, service_id in there:
@@ -124,7 +131,7 @@ def audit(said: Mapping[str, Write], there: Iterable[tuple[str, str]], settles: 
 
 
 def measurements(found: WriteAudit) -> dict[str, t.Any]:
-    """Format the check as ``measurements.audit_writes``: counts, and example service names for each kind of defect."""
+    """Summarise a write audit for the results file: counts, and example service names for each kind of defect."""
     defects = {name: getattr(found, name) for name in ("lost", "doubled", "resurrected", "unasked")}
     named = {**defects, "resent_doubled": found.resent_doubled}
     return {

@@ -28,7 +28,7 @@ PAGE = mmap.PAGESIZE
 
 
 class SlowDisk(Kind):
-    """Throttles a process's I/O on the disk that holds its data, through io.max of its cgroup."""
+    """Throttles a process's I/O on the disk that holds its data, by setting io.max in the process's cgroup."""
 
     def refusal(self, ask: Ask) -> str | None:
         if ask.bytes_per_second <= 0 and ask.iops <= 0:
@@ -113,7 +113,7 @@ class ClockStep(Kind):
     def undo(self, plan: Plan) -> str:
         wrong = _wall_clock_offset() - plan["difference"]
         # A time service such as NTP may have corrected the clock already.
-        # Do not step the clock back if that would leave it no closer to the correct time.
+        # Undo the clock step only if doing so brings the clock closer to the correct time.
         if abs(wrong - plan["offset"]) >= abs(wrong):
             return f"the clock of {plan['name']} was right already"
         _set_clock(_now() - plan["offset"])
@@ -121,7 +121,7 @@ class ClockStep(Kind):
 
 
 class MemoryPressure(Kind):
-    """Allocates memory in the process that applies the fault, so the memory is freed even if that process dies."""
+    """Creates memory pressure by allocating memory in this process. If the process dies, the kernel frees it."""
 
     held = True
 

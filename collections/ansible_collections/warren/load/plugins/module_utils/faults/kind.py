@@ -15,10 +15,7 @@ from typing import TypedDict
 
 
 class Plan(TypedDict, total=False):
-    """The data that a fault kind needs to apply and undo a fault.
-
-    Every kind sets ``name``. Each other key is set only by the kinds that its comment names.
-    """
+    """The data needed to apply and undo a fault. ``name`` is always set; the other keys depend on the kind of fault."""
 
     name: str
     pid: int  # for kill and pause faults: the id of the target process
@@ -41,12 +38,20 @@ class FaultError(Exception):
 
 @dataclass(frozen=True)
 class Ask:
-    """A request for a fault. Fields that the fault's kind does not need are left empty.
+    """A request to inject a fault. Fields that do not apply to the fault's kind are left empty.
 
-    ``name`` is the target's name, for messages. ``pid_file`` identifies the target process, and must still contain
-    ``pid`` unless that is 0. ``addresses`` are ``host:port``. ``loss`` is in percent, ``offset`` in seconds and
-    ``memory`` in MB. ``bytes_per_second`` and ``iops`` are disk limits. ``shares_kernel`` means that other hosts share
-    this host's clock and memory; ``anyway`` allows a fault that affects those hosts too.
+    Attributes:
+        name: The target's name, for messages.
+        pid_file: The pid file of the target process.
+        pid: The pid that the pid file must contain, or 0 to accept any.
+        addresses: The ``host:port`` addresses to cut off.
+        loss: The packet loss, in percent.
+        offset: The clock step, in seconds.
+        memory: The memory to allocate, in MB.
+        bytes_per_second: The disk throughput limit.
+        iops: The limit on disk operations per second.
+        shares_kernel: Whether other hosts share this host's clock and memory.
+        anyway: Whether to apply the fault even if it affects those other hosts.
     """
 
     kind: str
@@ -66,12 +71,15 @@ class Ask:
 
 
 class Kind:
-    """The base class of fault kinds. ``held`` is true if the fault ends when the process that applied it exits."""
+    """The base class of fault kinds.
+
+    A subclass sets ``held`` to True if its fault lasts only as long as the process that applied it.
+    """
 
     held = False
 
     def refusal(self, ask: Ask) -> str | None:
-        """Return why this host cannot apply the fault, as one sentence with the option and remedy; None if it can."""
+        """Return a message that says why this host cannot apply the fault and how to fix that, or None if it can."""
         raise NotImplementedError
 
     def prepare(self, ask: Ask) -> Plan:
@@ -83,7 +91,7 @@ class Kind:
         raise NotImplementedError
 
     def undo(self, plan: Plan) -> str:
-        """Undo the fault, and return the outcome as a clause for a message.
+        """Undo the fault, and return a short description of the outcome.
 
         Safe to call repeatedly, or after the fault was only partly applied.
         """

@@ -36,7 +36,7 @@ def _run(*words: str) -> str | None:
 
 
 class Cut(Kind):
-    """Drops the host's outgoing TCP packets from or to Warren's ports, using blackhole routing rules.
+    """Cuts a host off from the cluster, using blackhole routing rules that drop outgoing TCP packets on Warren's ports.
 
     Loopback and all other ports, including SSH, keep working. The host no longer acknowledges packets, so incoming
     traffic also stops within one retransmission.
@@ -105,7 +105,7 @@ class Cut(Kind):
         gone = 0
         for family in FAMILIES:
             # Each ip command deletes one rule, so repeat it until it fails.
-            # Limit the deletions to a count that covers the fault's rules and any duplicates from an interrupted try.
+            # Bound the loop, but allow for duplicate rules that an interrupted attempt may have left behind.
             for _turn in range(8 * len(plan["ports"]) + 8):
                 if _ip(family, "rule", "del", "pref", str(plan["preference"])) is not None:
                     break
@@ -209,7 +209,7 @@ def _login_ports() -> set[str]:
 
 
 def _default_interface() -> str:
-    """Return the interface of the default route, else the only active non-loopback interface, else ""."""
+    """Return the default route's interface. Falls back to the only active non-loopback interface, and then to ""."""
     found = re.search(r"\bdev (\S+)", commands.output(["ip", "-o", "route", "show", "default"]))
     if found:
         return found.group(1)

@@ -18,7 +18,7 @@ from .kind import Ask, FaultError, Kind, Plan
 
 
 def process_of(ask: Ask) -> identity.Record:
-    """Return the record of the fault's target process. Raises FaultError if the process ended or was replaced."""
+    """Return the pid file record of the fault's target. Raises FaultError if that process ended or was replaced."""
     record = identity.read_record(ask.pid_file) if ask.pid_file else None
     if record is None:
         raise FaultError(

@@ -54,14 +54,14 @@ LONGEST = 3600.0  # maximum duration of a fault, in seconds
 class State:
     """The saved record of a fault.
 
-    Times are Unix seconds on the host. ``ended`` is ``began`` plus the elapsed monotonic time, so clock steps do not
-    affect it.
+    Times are Unix seconds on the host. The end time is computed from the monotonic clock, so clock steps do not affect
+    it.
 
-    ``state`` is "arming" (not applied yet), "armed" (the watchdog is running), "active", "undone" or "failed" (not
-    fully applied, and rolled back).
-
-    ``undone_by`` is "told" (by a signal), "deadline", "lease", "cleanup" or "restart". ``error`` says why an undo
-    failed.
+    Attributes:
+        state: "arming" (not applied yet), "armed" (the watchdog is running), "active", "undone", or "failed" (rolled
+            back because it could not be fully applied).
+        undone_by: What ended the fault: "told" (a signal), "deadline", "lease", "cleanup" or "restart".
+        error: The reason why undoing the fault failed, if it did.
     """
 
     id: str
@@ -83,18 +83,20 @@ class State:
 
     @property
     def going(self) -> bool:
-        """Whether the fault is, or may be, in effect and still has to be undone."""
+        """Whether the fault may be in effect, and so still has to be undone."""
         return self.state in GOING
 
 
 def arm(
     folder: str, fault_id: str, ask: Ask, run_id: str, *, seconds: float, lease: float, together: bool = False
 ) -> tuple[State, bool]:
-    """Apply a fault for at most ``seconds``. It ends earlier if not renewed for ``lease`` seconds (0: no lease).
+    """Apply a fault for at most ``seconds``. Return its state, and whether this call applied it.
 
-    Returns the fault's state and whether this call applied it; if the same run already has the same fault in effect,
-    that fault continues. Raises FaultError, without changing anything, if the host cannot apply the fault, or if
-    another fault is active and ``together`` is false.
+    The fault ends early if it is not renewed within ``lease`` seconds; 0 disables the lease. If the same run
+    has already applied the same fault, that fault simply continues.
+
+    Raises FaultError, without changing anything, if the host cannot apply the fault, or if another fault is
+    active and ``together`` is false.
     """
     kind = kind_of(ask.kind)
     check(fault_id, seconds, lease)
@@ -153,7 +155,7 @@ def arm(
 
 
 def busy(folder: str) -> str | None:
-    """Return a message about the active fault that blocks a new one, or None if no fault is active."""
+    """Return an error message if a fault is already active on this host, or None otherwise."""
     return next((_conflict_message(other) for other in states(folder) if other.going), None)
 
 
@@ -202,7 +204,7 @@ def undo(folder: str, run_id: str | None = None, fault_id: str | None = None) ->
 
 
 def states(folder: str) -> list[State]:
-    """Return all recorded faults, in the order in which they were armed."""
+    """Return the states of all recorded faults, oldest first."""
     names = os.listdir(folder) if os.path.isdir(folder) else []
     found = [read(os.path.join(folder, name)) for name in names if os.path.isdir(os.path.join(folder, name))]
     return sorted((state for state in found if state is not None), key=lambda state: state.armed)
@@ -238,7 +240,7 @@ def kind_of(name: str) -> Kind:
 
 
 class Watchdog:
-    """Applies the fault that is recorded in the folder ``own``, and later undoes it."""
+    """Applies the fault that is recorded in the given folder, and later undoes it."""
 
     def __init__(self, own: str) -> None:
         self.own = own
@@ -256,7 +258,7 @@ class Watchdog:
     def run(self) -> None:
         """Apply the fault, wait until it should end, and undo it.
 
-        Raises FaultError if the fault could not be applied, after undoing any part that was.
+        If applying the fault fails, roll back any partial changes and raise FaultError.
         """
         self.state.state = "armed"
         _write_state(self.own, self.state)
@@ -294,7 +296,8 @@ class Watchdog:
     def _lease_mtime(self) -> int | None:
         """Return the lease file's mtime, or None if the file is gone.
 
-        Only a change of this value counts as a renewal, because the fault may have stepped the wall clock.
+        Callers watch this value for changes instead of comparing it with the wall clock, which the fault may have
+        altered.
         """
         try:
             return os.stat(os.path.join(self.own, "lease")).st_mtime_ns
@@ -389,7 +392,7 @@ def check(fault_id: str, seconds: float, lease: float) -> None:
 
 
 def _unit_name(fault_dir: str, fault_id: str) -> str:
-    """Return the watchdog's systemd unit name. A hash of the folder separates clusters that use the same fault id."""
+    """Return the watchdog's systemd unit name. It includes a hash of the folder, so that it is unique per cluster."""
     return f"warren-load-fault-{fault_id}-{hashlib.sha256(fault_dir.encode()).hexdigest()[:8]}"
 
 
@@ -410,7 +413,7 @@ def _write_state(fault_dir: str, state: State) -> None:
 
 @contextmanager
 def _guard(folder: str) -> Iterator[None]:
-    """Hold a file lock that serialises arming and undoing. The kernel releases the lock if its holder dies."""
+    """Hold a file lock so that faults are applied and undone one at a time. The lock is freed if its holder dies."""
     state_folder.make(folder)
     with locked(os.path.join(folder, "guard")):
         yield

@@ -16,12 +16,12 @@ PATIENCE = 5.0  # default timeout for a command, in seconds
 
 
 def output(argv: list[str], patience: float = PATIENCE) -> str:
-    """Return a command's stdout in the C locale; "" if it is missing, fails or takes over ``patience`` seconds."""
+    """Run a command in the C locale and return its stdout, or "" if the command is missing, fails or times out."""
     return answer(argv, patience) or ""
 
 
 def answer(argv: list[str], patience: float = PATIENCE) -> str | None:
-    """Return a command's stdout, or None if it fails or times out. Unlike with output(), "" always means success."""
+    """Run a command and return its stdout, or None if it fails or times out."""
     printed, error = run(argv, patience)
     return printed if error is None else None
 
@@ -38,7 +38,7 @@ def run(argv: Sequence[str], timeout: float) -> tuple[str, str | None]:
             errors="replace",
             check=False,
             timeout=timeout,
-            # Fix the locale and time zone, because start times from ps are compared as text.
+            # Use a fixed locale and time zone, because process start times from ps are compared as text.
             env=dict(os.environ, LC_ALL="C", TZ="UTC0"),
         )
     except FileNotFoundError:

@@ -24,25 +24,26 @@ from ansible_collections.warren.load.plugins.module_utils.node import containers
 # The sockets of Warren's embedded containerd and of the system's containerd.
 SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")
 NAMESPACE = "warren"
-PATIENCE = 30.0  # timeout in seconds for one ctr call; an emulated host can need more than 10
-ENDING = 180.0  # timeout in seconds for one ctr call while many containers stop; containerd queries every shim
+PATIENCE = 30.0  # timeout in seconds for one ctr call; a call can take over 10 s on an emulated host
+# Timeout in seconds for one ctr call during teardown, when containerd is slow because it queries every shim.
+ENDING = 180.0
 PULL = 60.0  # maximum seconds to wait for image pulls in progress
 STILL = 10.0  # seconds without progress after which an image pull counts as abandoned
 PAUSE = 1.0  # seconds between polls of containerd
 DIAL = "20s"  # ctr's timeout for connecting to containerd
-AT_ONCE = 10  # containers per ctr delete call, which deletes them sequentially
-SIDE_BY_SIDE = 16  # concurrent ctr delete calls; each spends most of its time waiting for the kernel
+AT_ONCE = 10  # number of containers to delete with one ctr command
+SIDE_BY_SIDE = 16  # number of ctr delete commands to run in parallel; they mostly wait for the kernel
 # The HTTP/2 client preface and an empty SETTINGS frame.
 GREETING = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
 UNPACKED = "extract-"  # name prefix of a snapshot whose image layer is still being unpacked
 RUNNING, STOPPED = "running", "stopped"
 STATES = {"CREATED": STOPPED, "STOPPED": STOPPED} | dict.fromkeys(("RUNNING", "PAUSED", "PAUSING", "UNKNOWN"), RUNNING)
 IDENTIFIER = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
-LISTS = "ctr's lists"  # the source name shown when output of a ctr list command cannot be parsed
+LISTS = "ctr's lists"  # how warnings refer to the output of `ctr ... list` when it cannot be parsed
 
 
 class ContainerdError(Exception):
-    """A request to containerd failed. The message is a clause to embed in a sentence."""
+    """A request to containerd failed. The message is a sentence fragment, for use in a longer error message."""
 
 
 def socket() -> str:
@@ -78,9 +79,10 @@ def ask(address: str, *words: str, patience: float = PATIENCE, lenient: bool = F
 
 
 def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], None] | None = None) -> dict[str, str]:
-    """Return the state of each container by id: ``running`` or ``stopped``. A container without a task is stopped.
+    """Return the state of each container (``running`` or ``stopped``), by id. Raises ContainerdError.
 
-    ``unreadable`` is called with each line that cannot be parsed. Raises ContainerdError.
+    A container without a task counts as stopped. The callback ``unreadable`` receives each line of ctr output
+    that cannot be parsed.
     """
     names = [line.strip() for line in ask(address, "containers", "list", "--quiet", patience=patience).splitlines()]
     heading, *rows = ask(address, "tasks", "list", patience=patience).splitlines() or [""]
@@ -92,7 +94,7 @@ def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], N
             tasks[words[0]] = STATES[words[2]]
         else:
             bad.append(line)
-    # Assume that a container with no listed task is stopped, unless an unparsable line of ctr output may be its task.
+    # Containers without a task count as stopped. If any line was unparsable, assume that they are running instead.
     found = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
     if unreadable is not None:
         for line in [*(name for name in names if name and name not in found), *bad]:
@@ -101,21 +103,24 @@ def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], N
 
 
 def present(address: str) -> dict[str, str]:
-    """Return ``running`` or ``stopped`` by container id, including unlisted containers whose shim still runs."""
+    """Return the state of each container (``running`` or ``stopped``), by id.
+
+    Includes orphans: containers that containerd no longer lists, but whose shim is still running.
+    """
     known = look(address, ENDING)
     return {one: RUNNING if runs else STOPPED for one, runs in containers.started_by(address).items()} | known
 
 
 def hangs(address: str) -> bool:
-    """Return whether containerd fails to answer a new connection before the timeout. Raises OSError.
+    """Return whether containerd is hung, meaning that it does not answer a new connection in time. Raises OSError.
 
-    The HTTP/2 handshake needs no lock, disk or shim, so even a busy containerd answers. The check starts no process.
+    Only the HTTP/2 handshake is tested, which even a busy containerd answers promptly. The check starts no process.
     """
     with sockets.socket(sockets.AF_UNIX) as connection:
         connection.settimeout(PATIENCE)
         connection.connect(address)
         connection.sendall(GREETING)
-        # Wait in ten short steps, so that a pause of the whole host uses up only one step of the timeout.
+        # Split the timeout into ten waits, so that if the whole host is suspended, only one of them is used up.
         return not any(select.select([connection], [], [], PATIENCE / 10)[0] for _step in range(10))
 
 
@@ -158,9 +163,9 @@ def pull(address: str, image: str, patience: float) -> None:
 
 
 def left_of(address: str, ids: Iterable[str], patience: float) -> dict[str, str]:
-    """Wait for Warren to remove the containers, and return the state of those that remain, as present() does.
+    """Wait for Warren to remove the containers, and return the state of each one that remains, by id.
 
-    Gives up after ``patience`` seconds without any change, so a slow host gets as long as it needs. Raises
+    Gives up only after ``patience`` seconds without progress, so a slow host gets as long as it needs. Raises
     ContainerdError.
     """
     wanted = set(ids)
@@ -189,7 +194,7 @@ def _await_pulls(address: str, wanted: set[str]) -> None:
     last_progress = 0.0
     while time.monotonic() < end and wanted - look(address, ENDING).keys():
         pulls = _active_pulls(address)
-        # Take the first two words of the line as the snapshot's key, because these keys contain a space.
+        # A snapshot key contains one space, so it is the first two words of the line.
         keys = [" ".join(pull.split()[:2]) for pull in pulls if pull.startswith(UNPACKED)]
         seen = pulls + (ask(address, "snapshots", "usage", *keys, lenient=True).splitlines() if keys else [])
         now = time.monotonic()
@@ -241,7 +246,7 @@ def _delete_in_batches(address: str, wanted: list[str]) -> None:
 
 def _delete_batch(address: str, ids: list[str]) -> None:
     """Kill and delete one batch of containers, sequentially."""
-    # Concurrent batches slow each other down, so add one second to the timeout for each container in any of them.
+    # Parallel batches slow each other down, so extend the timeout by one second per container across all batches.
     patience = ENDING + SIDE_BY_SIDE * len(ids)
     # If one container fails, ctr continues with the rest but exits non-zero, hence lenient=True.
     ask(address, "tasks", "delete", "--force", *ids, patience=patience, lenient=True)

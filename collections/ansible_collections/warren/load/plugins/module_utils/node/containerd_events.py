@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Records the starts and exits of Warren's containers from `ctr events`, and reads the recording.
+"""Records when Warren's containers start and exit, using `ctr events`, and parses the recorded events.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -31,11 +31,11 @@ PULSE = 5.0  # seconds between checks for a hung containerd
 MOST = 200_000  # maximum container events to record, so that a crash loop cannot fill the disk
 EVENT = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # a line of `ctr events`: time, namespace, topic, JSON
 TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\d\d):?(\d\d)(?: \S+)?)")
-# Matches ctr's own log messages, such as deprecation warnings, but not "cannot unmarshal", which means a lost event.
+# Matches harmless ctr log messages, such as deprecation warnings. Excludes "cannot unmarshal": that is a lost event.
 REMARK = re.compile(r"(?:ctr: |time=\S+ level=)(?!.*cannot (?:un)?marshal)")
 UNREADABLE = "unreadable"  # the event type recorded for a line that cannot be parsed
 # This Python one-liner runs a command that gets SIGKILL (9) when its parent dies (PR_SET_PDEATHSIG, 1).
-# Wrapping `ctr events` this way keeps it from running on after the sampler is killed.
+# Running `ctr events` through this wrapper ensures that it does not outlive the sampler.
 MORTAL = "import ctypes, os, sys; ctypes.CDLL(None).prctl(1, 9); os.execvp(sys.argv[1], sys.argv[1:])"
 WATCH_FILE = "containers.csv"
 _WATCH_LINE = re.compile(
@@ -56,11 +56,18 @@ class Lives(TypedDict):
 
 
 class Watch(threading.Thread):
-    """A thread that calls ``write`` with a CSV line for each container event in Warren's namespace, until close().
+    """A thread that records the events of Warren's containers, by passing one CSV line per event to ``write``.
 
-    The event types are ``start``, ``exit`` (with the exit code), ``oom``, ``seen`` (found in
-    the initial listing, with its state), ``answers`` and ``silent`` (containerd is up, or down with a reason),
-    ``unreadable`` (with the ctr command and its unparsable line), and ``full`` (the line limit was reached).
+    The event types are:
+
+        start       a container started
+        exit        a container exited; includes the exit code
+        oom         a container ran out of memory
+        seen        a container already existed when recording began; includes its state
+        answers     containerd is up
+        silent      containerd is down; includes the reason
+        unreadable  a line of ctr output could not be parsed; includes the command and the line
+        full        the limit on recorded events was reached
     """
 
     COLUMNS = "time,what,container,value"
@@ -127,13 +134,13 @@ class Watch(threading.Thread):
             self._process.communicate()
 
     def _monitor_hangs(self, address: str, stream_ended: threading.Event) -> None:
-        """Check periodically whether containerd hangs, because a hung event stream looks the same as an idle one."""
+        """Check periodically whether containerd is hung, because a hung event stream looks the same as an idle one."""
         while not stream_ended.wait(PULSE):
             checked_at = time.time()
             try:
                 hung = containerd.hangs(address)
             except OSError:
-                continue  # containerd is down, which also ends the event stream and is reported there
+                continue  # containerd is down; run() records that when the event stream ends
             if stream_ended.is_set():
                 return
             if hung:
@@ -173,12 +180,16 @@ class Watch(threading.Thread):
 
 
 def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = None) -> Lives:
-    """Parse the recorded container events into ``{since, until, silent, lives}``. Times are Unix seconds.
+    """Parse the recorded events into container lifetimes and containerd outages. Times are Unix seconds.
 
-    ``until`` is None unless recording stopped early. ``silent`` lists containerd's outages as (from, to, reason), where
-    ``to`` is None if it never recovered. ``lives`` lists (container, start, end, exit code, out of memory), with None
-    for values that were not observed; a container without an end is still running. ``unreadable`` is called with the
-    source and text of each record that is corrupt, or that could not be parsed when it was recorded.
+    The callback ``unreadable`` receives the source and text of each record that cannot be parsed.
+
+    Returns a dict with these keys:
+        since: When the recording began.
+        until: When the recording stopped early, or None if it did not.
+        silent: The outages of containerd, as (start, end, reason). The end is None if containerd never recovered.
+        lives: One (container id, start, end, exit code, ran out of memory) per container. Values that were not
+            observed are None, so a running container has no end.
     """
     report = unreadable or (lambda _source, _record: None)
     since: float | None = None
@@ -218,9 +229,10 @@ def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = 
 
 
 def event(line: str) -> tuple[float, str, str, str]:
-    """Parse a line of `ctr events` into (Unix time, event type, container, value); all empty for an irrelevant line.
+    """Parse a line of `ctr events` into (Unix time, event type, container, value).
 
-    A line that cannot be parsed gives (0, "unreadable", its source, the line).
+    For an irrelevant line, all four fields are empty. For a line that cannot be parsed, the result is (0, "unreadable",
+    "ctr events", the line).
     """
     line = line.strip()
     if not line or REMARK.match(line):

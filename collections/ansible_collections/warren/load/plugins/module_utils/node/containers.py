@@ -19,7 +19,7 @@ from dataclasses import dataclass
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
-NAME = "containerd-shim"  # containerd-shim-runc-v2, as truncated by the kernel to 15 characters
+NAME = "containerd-shim"  # the shim's process name: containerd-shim-runc-v2, cut to 15 characters by the kernel
 SHIM = re.compile(r"^\S*containerd-shim\S* .*-namespace warren( |$)")
 
 
@@ -36,7 +36,7 @@ class Containers:
 
 
 def look() -> Containers | None:
-    """Return the number and memory of Warren's containers on this host, or None without /proc."""
+    """Count Warren's containers on this host and measure their memory. Return None if there is no /proc."""
     if not process_table.has_proc():
         return None
     processes = process_table.table()
@@ -63,7 +63,10 @@ def shims(ids: set[str]) -> dict[str, int]:
 
 
 def started_by(address: str) -> dict[str, bool]:
-    """Return ``{container id: whether its shim has a child process}`` for the containerd at socket ``address``."""
+    """Return ``{container id: is running}`` for the shims started by the containerd at socket ``address``.
+
+    A container counts as running if its shim has a child process.
+    """
     processes = process_table.table()
     children = process_table.children(processes)
     return {

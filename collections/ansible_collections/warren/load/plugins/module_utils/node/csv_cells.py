@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 # Matches text that looks like a spreadsheet formula, even after leading apostrophes.
-# Matching after apostrophes ensures that a value such as '=1 survives escaping and unescaping unchanged.
+# Leading apostrophes are allowed so that a value such as '=1 is unchanged after being escaped and unescaped.
 _FORMULA = re.compile(r"'* *[=+\-@\t\r\n]")
 _HARMLESS = re.compile(r"-|[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?", re.ASCII)
 _SPECIAL = re.compile(r'[,"\r\n]')
@@ -25,12 +25,15 @@ def cell(text: str) -> str:
 
 
 def parsed(written: str) -> str:
-    """Reverse cell(), for callers that split CSV lines themselves. Also accepts the unquoted text of older files."""
+    """Return the original text of a CSV cell, undoing the quoting and formula escaping of cell().
+
+    For callers that split CSV lines themselves. Also accepts the unquoted cells of older files.
+    """
     if len(written) > 1 and written[0] == written[-1] == '"':
         written = written[1:-1].replace('""', '"')
     return unguarded(written)
 
 
 def unguarded(text: str) -> str:
-    """Remove the apostrophe that cell() puts before a formula, from a value that a CSV reader has already unquoted."""
+    """Remove the leading apostrophe that cell() adds to formula-like text. ``text`` must already be unquoted."""
     return text[1:] if text.startswith("'") and _FORMULA.match(text) else text

@@ -31,7 +31,7 @@ if TYPE_CHECKING:
 LOOK = 0.5  # seconds over which CPU use is measured
 PATIENCE = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
 LARGEST_LOG = 8 << 20  # maximum bytes that are read from the end of each log
-# Warren's fixed ports and their purposes. Warren's other two ports, 8080 and 7946, are configurable.
+# The purpose of each hard-coded Warren port. Ports 8080 and 7946 are not listed, because they are configurable.
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
 STAMP = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[-+]\d\d:?\d\d)?")
 STARTED = re.compile(rb"(?:Manager|Worker) is running\.")
@@ -52,7 +52,7 @@ SIGNS = {
 
 
 class Symptom(TypedDict):
-    """The log lines that show one known problem: their count, and the latest line with its age in seconds."""
+    """The log lines that match one known problem: how many there are, the latest one, and its age in seconds."""
 
     count: int
     last: str
@@ -62,7 +62,8 @@ class Symptom(TypedDict):
 class ProcessState(TypedDict, total=False):
     """The current state of one process.
 
-    ``why`` is the reason that no pid was found. ``page`` is the error from fetching its metrics or pprof page.
+    If the process was not found, ``why`` gives the reason. If its metrics or pprof endpoint could not be read,
+    ``page`` holds the error message.
     """
 
     name: str
@@ -123,8 +124,8 @@ def look(processes: list[dict[str, Any]], path: str) -> HostState:
 def _container_counts() -> dict[str, int | str]:
     """Return the numbers of Warren's running and stopped containers.
 
-    If containerd does not respond, return only ``silent``, the error. If ctr's output cannot be parsed, return only
-    ``unreadable``, the first bad line.
+    Returns ``{"silent": error message}`` instead if containerd does not respond, or ``{"unreadable": first bad
+    line}`` if ctr's output cannot be parsed.
     """
     bad: list[str] = []
     try:
@@ -191,10 +192,10 @@ def _tail(path: str) -> bytes:
 
 
 def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
-    """Search a log for the symptoms of known problems.
+    """Search a log for the symptoms of known problems, and return those found, by name.
 
-    Returns, for each symptom found, the ``count`` of matching lines, the ``last`` such line, and a lower bound for that
-    line's ``age`` in seconds (None if unknown).
+    Each symptom has the number of matching lines, the latest matching line, and that line's minimum age in seconds
+    (None if unknown).
     """
     lines = _recent_lines(path, pid)
     found: dict[str, Symptom] = {}
@@ -207,9 +208,10 @@ def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
 
 
 def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]]:
-    """Return a log's lines with their ages, newest first. For a running process, omit lines from before its start.
+    """Return a log's lines with their ages in seconds, newest first.
 
-    A line without a timestamp gets the age of the following line or, if it is last, of the file's last change.
+    If the process is running, lines from before its start are omitted. A line without a timestamp gets the age of the
+    following line; for the last line, the file's mtime is used.
     """
     now = time.time()
     oldest = process_table.age(pid) if pid else None
@@ -275,7 +277,10 @@ def _ps_output(pids: list[int]) -> str:
 
 
 def _filter_sockets(pids: list[int], listening: str) -> str:
-    """Filter the output of ss down to the sockets of ``pids`` and, anonymised, other listeners on Warren's ports."""
+    """Filter the output of `ss`, keeping the sockets of ``pids`` and any others on Warren's ports.
+
+    The names of other processes are removed.
+    """
     head, *rows = listening.splitlines() or [""]
     kept = [head]
     for row in rows:

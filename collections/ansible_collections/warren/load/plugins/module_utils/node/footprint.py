@@ -24,17 +24,18 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 
-PATIENCE = 15.0  # timeout in seconds for a pprof page; the heap page waits for a garbage collection
-LARGEST = 128 << 20  # maximum bytes of a pprof page; a detailed heap profile is large, and ends with its totals
-# Number of garbage collections to force before measuring the heap. Go needs two to free pooled objects.
+PATIENCE = 15.0  # timeout in seconds for a pprof request; a heap request waits for a garbage collection
+# Maximum bytes of a pprof response; generous, because a heap profile's totals come at its end.
+LARGEST = 128 << 20
+# Number of garbage collections to force before measuring the heap. Go needs at least two to free pooled objects.
 COLLECTIONS = 3
-# The source names shown to the user when a profile cannot be parsed.
+# How warnings refer to each kind of profile when it cannot be parsed.
 PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
 STATE = "warren.db"
 LOG = "raft-log.db"
 HEAP = re.compile(r"^# HeapAlloc = (\d+)\r?\n", re.MULTILINE)
 OBJECTS = re.compile(r"^# HeapObjects = (\d+)\r?\n", re.MULTILINE)
-# The layout of a bbolt meta page after its 16-byte header. Of the two meta pages, the higher txid is current.
+# The layout of a bbolt meta page after its 16-byte header. A file has two; the one with the higher txid is current.
 META = struct.Struct("<IIIIQQQQQ")  # magic, version, page size, flags, root (page, sequence), free list, pages, txid
 PAGE = struct.Struct("<QHHI")  # the header of a bbolt page: id, flags, element count, overflow
 MAGIC = 0xED0CDAED
@@ -84,7 +85,10 @@ class Database(NamedTuple):
 
 
 def database(path: str) -> Database | None:
-    """Return the statistics of a bbolt file; None if it is unreadable, invalid, or mid-write in all three attempts."""
+    """Return the statistics of a bbolt file, or None if it cannot be read or parsed.
+
+    Makes up to three attempts, because the file may be in the middle of a write.
+    """
     for _attempt in range(3):
         try:
             with open(path, "rb") as stream:
@@ -122,7 +126,7 @@ def read(stream: IO[bytes]) -> Database | None:
 
 
 def _read_meta(stream: IO[bytes], offset: int) -> tuple[int, int, int, int] | None:
-    """Parse a bbolt meta page into (page size, free list's page, page count, transaction id); None if invalid."""
+    """Parse a bbolt meta page into (page size, freelist page id, page count, transaction id); None if invalid."""
     stream.seek(offset + PAGE.size)
     raw = stream.read(META.size)
     if len(raw) < META.size:
@@ -132,10 +136,10 @@ def _read_meta(stream: IO[bytes], offset: int) -> tuple[int, int, int, int] | No
 
 
 def look(targets: list[sampling.Target]) -> Footprint:
-    """Return the footprint of each target, measuring the heap after a forced garbage collection.
+    """Measure the resources that each target process holds. The heap is measured after a forced garbage collection.
 
-    The result has ``rows`` (one for each running process), ``unavailable`` (messages about what could not be measured)
-    and ``unreadable`` (the records that could not be parsed).
+    The result has ``rows`` (one for each running process), ``unavailable`` (messages about what could not be
+    measured) and ``unreadable`` (the records that could not be parsed).
     """
     rows, unavailable = [], []
     unreadable = Tally()
@@ -225,7 +229,7 @@ def _databases(pid: int) -> dict[str, Database]:
 
 
 def _known_containers(unreadable: Tally) -> int | None:
-    """Return the number of containers in Warren's containerd namespace, running or not; None if ctr cannot tell."""
+    """Return the number of containers in Warren's containerd namespace, running or not; None if ctr fails."""
     for socket in containerd.SOCKETS:
         if os.path.exists(socket):
             listing = commands.output(["ctr", "--address", socket, "--namespace", "warren", "containers", "list"])

@@ -29,10 +29,10 @@ MEGABYTE = 1 << 20
 
 
 def look(path: str, name: str) -> tuple[HostFacts, list[str]]:
-    """Return the host's facts for ``environment.hosts[]`` in the results, and a message for each unknown fact.
+    """Return the host's OS, CPU, memory and disk facts, and a message for each fact that could not be determined.
 
-    Memory and disk space are in MB. ``path`` selects the disk, and need not exist yet. ``name`` is the host's name, for
-    the messages.
+    Memory and disk space are in MB. Free space is measured on the disk of ``path``, which need not exist yet.
+    ``name`` is the host name to use in the messages.
     """
     system = platform.uname()
     total, available = memory()
@@ -84,10 +84,11 @@ def data_dir(pid: int) -> str | None:
 
 
 def program(pid: int) -> tuple[ProgramFacts | None, str]:
-    """Identify the program that a process runs: ``({path, sha256, version}, "")``, or ``(None, reason)``.
+    """Identify the program that a process runs. Return ``(facts, "")``, or ``(None, reason)`` on failure.
 
-    For a Python script, the script counts as the program, and the version is empty. Other programs are run with
-    --version, unless the process belongs to an untrusted user or its file has been replaced.
+    The facts are the program's path, SHA-256 and version. The version comes from running the program with --version,
+    which is skipped if the process belongs to an untrusted user or the file has been replaced. For a Python process,
+    the facts describe its script, and the version is empty.
     """
     words = process_table.command_line(pid)
     exe = os.path.join(process_table.PROC, str(pid), "exe")

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types of the result of module host_info, whose documentation describes each field.
+"""Type definitions for the result of the host_info module, whose documentation describes each field.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
@@ -12,7 +12,7 @@ from typing import TypedDict
 
 
 class HostFacts(TypedDict, total=False):
-    """A host and its resources, in MB. Module host_info adds ``name``, ``kind`` and ``clock_offset``."""
+    """Facts about a host. Sizes are in MB. The host_info module adds ``name``, ``kind`` and ``clock_offset``."""
 
     name: str
     kind: str
@@ -39,7 +39,7 @@ class ProgramFacts(TypedDict):
 
 
 class ProcessFacts(TypedDict):
-    """A running manager or worker. ``disk_free`` is the MB that are free for ``data_dir``."""
+    """Facts about a running manager or worker. ``disk_free`` is the free space on its data disk, in MB."""
 
     name: str
     kind: str

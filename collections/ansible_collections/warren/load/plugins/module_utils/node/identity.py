@@ -23,13 +23,13 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
 MARK = "WARREN_LOAD_PROCESS"  # environment variable that marks the processes that we start
-# Parses the environment variable that marks our processes: `argument count:hash of arguments:path of the pid file`.
+# Matches the value of WARREN_LOAD_PROCESS, which has the form `argument count:argument hash:pid file path`.
 _MARK_VALUE = re.compile(r"([0-9]{1,9}):([^:]*):(.*)", re.DOTALL)
 
 
 @dataclass(frozen=True)
 class Record:
-    """The content of a pid file. ``start_time`` and ``boot`` come from start_time() and boot_id() in process_table."""
+    """The content of a pid file. The start time and boot id distinguish the process from others with the same pid."""
 
     name: str
     pid: int
@@ -59,22 +59,25 @@ def read_record(pid_file: str) -> Record | None:
 
 
 def running_record(pid_file: str) -> Record | None:
-    """Return a pid file's record if its process is running, else None. Raises StateFolderError like read_record()."""
+    """Return a pid file's record, or None if its process is not running.
+
+    Raises StateFolderError if other users can write to the file.
+    """
     record = read_record(pid_file)
     return record if record is not None and record.running else None
 
 
 def mark(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
-    """Return the environment variable that identifies a program we started, even if its pid file is lost.
+    """Return an environment variable that lets us recognise a program we started, even if its pid file is lost.
 
-    Child processes inherit the variable, so its value includes a hash of the arguments to tell them from the program.
-    The hash omits argv[0], because a script's command line starts with its interpreter.
+    The value includes a hash of the arguments, to distinguish the program from child processes that inherit the
+    variable. The hash omits argv[0], because a script's command line starts with its interpreter.
     """
     return {MARK: f"{len(argv) - 1}:{_digest(argv[1:])}:{os.path.realpath(pid_file)}"}
 
 
 def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
-    """Find a program's running process when the pid file is missing or does not name it; None if there is none.
+    """Find a running program whose pid file is missing or stale, and return a record for it, or None if not found.
 
     A process matches if its environment variable WARREN_LOAD_PROCESS names this pid file. It also matches if it listens
     on one of ``addresses`` (``host:port``) and its command line contains the pid file's folder.
@@ -94,9 +97,10 @@ def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
 
 
 def marked_nodes(folder: str) -> list[str]:
-    """Return the names of the subfolders of ``folder`` that hold the pid file of a running program that we started.
+    """Return the names of the nodes under ``folder`` for which a program that we started is still running.
 
-    The pid file's path is read from the program's environment, so a subfolder is listed even if it was deleted.
+    A node's name is the name of the subfolder with its pid file. That path is read from the program's environment, so a
+    node is found even if its subfolder was deleted.
     """
     pid_files = filter(None, map(_marked_pid_file, process_table.pids()))
     folders = {os.path.dirname(pid_file) for pid_file in pid_files}
@@ -104,7 +108,10 @@ def marked_nodes(folder: str) -> list[str]:
 
 
 def _marked_pid_file(pid: int) -> str:
-    """Return the pid file that a process's environment names; "" if the entry is missing, malformed or inherited."""
+    """Return the pid file path from a process's WARREN_LOAD_PROCESS variable.
+
+    Returns "" if the variable is missing or malformed, or was merely inherited from a parent process.
+    """
     for variable in process_table.environment(pid):
         if variable.startswith(f"{MARK}=".encode()):
             fields = _MARK_VALUE.fullmatch(variable.decode("utf-8", "replace").partition("=")[2])
@@ -123,10 +130,11 @@ def _digest(words: Sequence[str]) -> str:
 def find(
     *, pid_file: str | None = None, match: str | None = None, listens: str | None = None
 ) -> tuple[int | None, str]:
-    """Find exactly one process. Return ``(pid, "")``, or ``(None, reason)``, where the reason is a clause.
+    """Find exactly one process. Return ``(pid, "")``, or ``(None, reason)`` on failure.
 
-    ``match`` is a regular expression for the command line, used if ``pid_file`` gives no running process. ``listens``
-    is a ``host:port`` that chooses among several matches, and confirms a match that belongs to an untrusted user.
+    ``pid_file`` is tried first, then ``match``, a regular expression for the command line. ``listens`` is the
+    ``host:port`` on which the process should listen. It is checked if several processes match, or if the
+    matching process belongs to an untrusted user.
     """
     if pid_file:
         pid = _running_pid(pid_file)

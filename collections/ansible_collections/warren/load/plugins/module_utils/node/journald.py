@@ -20,7 +20,7 @@ from typing import IO, cast
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table
 
 PREFIX = "journal:"
-OF_GUIDE = f"{PREFIX}warren.service"  # the unit name that Warren's documentation uses
+OF_GUIDE = f"{PREFIX}warren.service"  # the log location if Warren is installed as its documentation describes
 READ = ("journalctl", "--quiet", "--no-pager", "--output=cat")
 CURSOR = re.compile(r"^-- cursor: (\S+)$", re.MULTILINE)
 START = "start"  # a pseudo-cursor for the position before the first journal entry
@@ -28,7 +28,7 @@ PATIENCE = 20.0  # timeout in seconds for journalctl; the first query of a large
 
 
 def place(pid: int) -> str | None:
-    """Return `journal:UNIT` if the process logs to the journal; None if it does not, or if that is unknown."""
+    """Return the log location `journal:UNIT` if the process is known to log to the systemd journal, else None."""
     # JOURNAL_STREAM holds the device and inode of the stream that is connected to the journal; see systemd.exec(5).
     stream = re.search(r"(?:^|\0)JOURNAL_STREAM=([\d:]+)", process_table.read_text(f"/proc/{pid}/environ"))
     unit = re.search(r"/([^/\n]+\.service)$", process_table.read_text(f"/proc/{pid}/cgroup"), re.MULTILINE)
@@ -50,9 +50,10 @@ def has(where: str) -> bool:
 
 
 def cursor(where: str) -> str:
-    """Return the cursor of the unit's last entry; START if it has none, and "" if the query fails or times out.
+    """Return the journal cursor of the unit's last entry.
 
-    The cursor must belong to this unit: given another unit's cursor, journalctl 252 skips this unit's first entry.
+    Returns START if the unit has no entries, and "" if the query fails or times out. The journal's overall last cursor
+    would not do: given another unit's cursor, journalctl 252 skips this unit's first entry.
     """
     last = [*READ, "--lines=1", "--show-cursor"]
     if found := CURSOR.findall(commands.output([*last, _unit_option(where)], PATIENCE)):
@@ -66,9 +67,10 @@ def cursor(where: str) -> str:
 
 @contextmanager
 def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
-    """Yield a stream of the unit's log after the cursor ``after``, or of its last ``lines``, including rotated files.
+    """Yield a binary stream of the unit's log, including entries in rotated journal files.
 
-    The caller must read the stream to its end. Raises OSError if journalctl fails, because the output is then
+    ``after`` limits the log to the entries after that cursor, and ``lines`` to that many final lines. The
+    caller must read the stream to its end. Raises OSError if journalctl fails, because the output is then
     incomplete.
     """
     words = [*READ, _unit_option(where)]

@@ -28,20 +28,20 @@ NEW_NAMESPACES = 0x00020000 | 0x04000000 | 0x08000000 | 0x20000000 | 0x40000000
 NOSUID, NODEV, NOEXEC, BIND, RECURSIVE, SLAVE = 2, 4, 8, 4096, 16384, 1 << 19
 DETACH = 2  # MNT_DETACH, the umount2() flag for a lazy unmount
 
-MARK = "WARREN_LOAD_NETNS"  # environment variable that identifies a process holding a host's namespaces
-FOREVER = "2147483647"  # seconds to sleep; not every sleep command accepts "infinity"
+MARK = "WARREN_LOAD_NETNS"  # environment variable that labels each process that keeps our namespaces alive
+FOREVER = "2147483647"  # a practically endless sleep, in seconds; not every sleep command accepts "infinity"
 
 
 class NamespaceError(Exception):
-    """The namespaces could not be created. The message is a clause to embed in a sentence."""
+    """The namespaces could not be created. The message is a sentence fragment, for use in a longer error message."""
 
 
 def hold(hostname: str, binds: Iterable[tuple[str, str]], mark: str) -> int:
-    """Create namespaces and a holder process that keeps them alive. Return the holder's pid in our namespace.
+    """Create namespaces, and a "holder" process that keeps them alive. Return the holder's pid as seen by the caller.
 
-    ``binds`` are the (source, target) pairs to bind-mount inside. On return, all mounts are in place, but `lo` and the
-    network are not set up yet. ``mark`` is the label by which holders() finds the holder. It appears in the holder's
-    environment only once the setup is complete.
+    ``binds`` are the (source, target) pairs to bind-mount inside the namespaces. On return, all mounts are in
+    place, but no network interface is up yet. ``mark`` is a label that is put in the holder's environment once
+    the setup is complete, so that holders() can find the process.
     """
     read_fd, write_fd = os.pipe()
     child = fork_without_gc()
@@ -73,7 +73,10 @@ def fork_without_gc() -> int:
 
 
 def holders(prefix: str) -> dict[str, int]:
-    """Return ``{label: pid}`` for the processes that keep our namespaces alive, if the label has this prefix."""
+    """Return ``{label: pid}`` for the processes that keep our namespaces alive.
+
+    Only labels that start with ``prefix`` are included.
+    """
     found = {}
     wanted = f"{MARK}={prefix}".encode()
     for pid in process_table.pids():
@@ -84,7 +87,10 @@ def holders(prefix: str) -> dict[str, int]:
 
 
 def end(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
-    """Kill holder processes, and with them everything in their namespaces. Return the pids that outlive ``timeout``."""
+    """Kill the processes that keep namespaces alive, which also kills everything inside those namespaces.
+
+    Returns the pids that are still running after ``timeout`` seconds.
+    """
     left = {}
     for pid in pids:
         start = process_table.start_time(pid)
@@ -150,7 +156,7 @@ def _set_up_namespaces(hostname: str, binds: list[tuple[str, str]]) -> None:
     for source, target in binds:
         _unmount_below(target)
         _mount(source, target, "", BIND)
-    # Disable IPv6, because each new namespace host would otherwise send multicasts to all other hosts on the bridge.
+    # Disable IPv6, because each new simulated host would otherwise send multicasts to all other hosts on the bridge.
     disable_ipv6 = "/proc/sys/net/ipv6/conf/default/disable_ipv6"
     if os.path.exists(disable_ipv6):
         with open(disable_ipv6, "w", encoding="ascii") as stream:

@@ -81,9 +81,9 @@ def down(directory: str, name: str, owner: str, only_look: bool = False) -> Outc
 def _locked(directory: str) -> Iterator[None]:
     """Hold an exclusive lock on the directory.
 
-    Child processes inherit the lock, so it stays held until they exit even if the module is killed. The long-lived
-    process that keeps a host's namespaces alive releases its copy of the lock once it is set up, so the next caller is
-    sure to find that process.
+    Child processes inherit the lock, so even if the module is killed, the lock is held until they finish. The exception
+    is the long-lived process that keeps a host's namespaces alive, which releases the lock once its setup is complete.
+    The next caller therefore never sees a half-started host.
     """
     handle = _lock(directory)
     try:

@@ -26,7 +26,7 @@ def well_formed(address: str) -> bool:
 
 
 def taken(address: str) -> bool:
-    """Return whether the address is in use. An address that is not local, or that we may not bind, counts as free."""
+    """Return whether the address is in use. Other bind errors, such as a lack of permission, do not count as in use."""
     return _bind_errno(address) == errno.EADDRINUSE
 
 
@@ -55,5 +55,6 @@ def owner(address: str) -> str:
     """Describe the process that listens on the address: `nginx (process 4711)`, or `another program` if unknown."""
     pid = process_table.listener(int(address.rpartition(":")[2]), datagrams=address.startswith(UDP))
     words = process_table.command_line(pid) if pid is not None else []
-    name = untrusted.line(os.path.basename(words[0]))[:LONGEST] if words else ""  # any user can choose a process name
+    # Sanitise the name: it is untrusted input.
+    name = untrusted.line(os.path.basename(words[0]))[:LONGEST] if words else ""
     return f"{name} (process {pid})" if name else "another program"

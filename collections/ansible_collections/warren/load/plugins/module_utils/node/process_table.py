@@ -27,10 +27,10 @@ TICKS = os.sysconf("SC_CLK_TCK")
 
 @dataclass(frozen=True)
 class Usage:
-    """A process's resource use at one moment: memory in bytes, and CPU seconds since it started; None if unknown.
+    """A process's resource use at one moment. Memory is in bytes and CPU time in seconds; None means unknown.
 
-    ``start`` comes from start_time(); with the pid, it identifies the process within this boot. ``private`` is the
-    memory not backed by a file. Only that memory can leak, because the kernel can reclaim file-backed pages.
+    ``start`` is the process's start time. ``private`` is its anonymous memory, which is the only kind that can
+    leak, because the kernel can reclaim file-backed pages.
     """
 
     pid: int
@@ -89,12 +89,15 @@ def boot_id() -> str:
 
 
 def machine() -> str:
-    """Return an id for this boot and pid namespace. Containers on the same machine get different ids."""
+    """Return an id for the scope in which pids are valid: the current boot and pid namespace.
+
+    Containers on the same machine therefore get different ids.
+    """
     return f"{boot_id()} {_readlink(os.path.join(PROC, 'self/ns/pid'))}".strip()
 
 
 def runs(pid: int, start: str, boot: str = "") -> bool:
-    """Return whether the process with this pid and start time is running. ``boot``, if given, must match too."""
+    """Return whether the process with this pid and start time is running. A ``boot`` id, if given, must be current."""
     return start_time(pid) == start and boot in ("", boot_id())
 
 
@@ -112,14 +115,15 @@ def hidden(pid: int) -> bool:
 
 
 def may_run(pid: int, start: str) -> bool:
-    """Return whether the process with this pid and start time is running, or might be because the pid is hidden."""
+    """Return whether the process with this pid and start time may be running. A pid hidden by hidepid counts too."""
     return runs(pid, start) or hidden(pid)
 
 
 def owner_alive(where: str, pid: int, start: str) -> bool | None:
-    """Return whether the process that owns something, such as a lock or a run, may still be running.
+    """Return whether the process that owns a lock or a run may still be running.
 
-    ``where`` is the owner's machine() id. Returns None if no pid is given, or if ``where`` is not our machine() id.
+    ``where`` is the value that machine() returned in that process. The result is None if no pid is given, or if
+    the process belongs to another machine or container and so cannot be checked.
     """
     return may_run(pid, start) if pid and where == machine() else None
 
@@ -136,7 +140,7 @@ def users(pid: int) -> set[int]:
 
 
 def is_safe(pid: int) -> bool:
-    """Return whether only root or the current user can have started the process."""
+    """Return whether the process is trusted, meaning that each of its user ids is root or the current user."""
     found = users(pid)
     return bool(found) and found <= {0, os.geteuid()}
 
@@ -217,7 +221,10 @@ def usage(pid: int) -> Usage | None:
 
 
 def parse_usage(pid: int) -> Usage | None:
-    """Return a process's resource use like usage(), but raise ValueError with the raw record if it is unparsable."""
+    """Return a process's resource use, or None if it has exited.
+
+    Unlike usage(), raises ValueError if the data cannot be parsed. The message contains the raw data.
+    """
     return _usage_from_proc(pid) if has_proc() else _usage_from_ps(pid)
 
 
@@ -238,11 +245,11 @@ def waited(pid: int) -> float | None:
 
 
 def cpu_clock(pid: int) -> float | None:
-    """Return the CPU seconds that a process has used, more precisely than /proc's ticks; None except on Linux."""
+    """Return the CPU seconds that a process has used, from its high-resolution CPU clock; None if unavailable."""
     if sys.platform != "linux" or pid <= 0:
         return None
     try:
-        # Computes the clock id as clock_getcpuclockid(3) does, which Python lacks.
+        # Python lacks clock_getcpuclockid(3), so compute the clock id in the same way as that function.
         return time.clock_gettime(~pid << 3 | 2)
     except (OSError, OverflowError):
         return None
@@ -279,7 +286,7 @@ def open_files(pid: int) -> int | None:
     """Return the number of files that a process has open; None if access is denied or there is no /proc."""
     folder = os.path.join(PROC, str(pid), "fd")
     try:
-        # Since Linux 6.2, the folder's size is the number of open files, which avoids listing thousands every second.
+        # Since Linux 6.2, the size of /proc/PID/fd is the number of open files, which is cheaper than listing them.
         return os.stat(folder).st_size or len(os.listdir(folder))
     except OSError:
         return None

@@ -32,7 +32,7 @@ LIST_RPCS = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/Lis
 
 
 class Features(TypedDict):
-    """A Warren program's dialect, optional flags and version, and the fixed paths that it writes to."""
+    """A Warren binary's API dialect, optional flags and version, and the hard-coded paths that it writes to."""
 
     dialect: str
     flags: list[str]
@@ -107,9 +107,10 @@ def sha256(path: str) -> str:
 
 
 def features(path: str) -> Features:
-    """Detect the program's features from its help text, because every release binary reports its version as "dev".
+    """Detect a Warren binary's features from its help text.
 
-    Returns ``{dialect, flags, version, writes}``. Raises ProgramError unless it is a Warren that runs on this host.
+    The version cannot be used for this, because every release reports "dev". Raises ProgramError if the file is not a
+    Warren binary that runs on this host.
     """
     check_platform(path, own_system(), own_architecture())
     if os.statvfs(path).f_flag & getattr(os, "ST_NOEXEC", 0):  # macOS has no ST_NOEXEC
@@ -124,7 +125,7 @@ def features(path: str) -> Features:
         )
     version = commands.output([path, "--version"], PATIENCE).split("\n")[0].strip()
     return {
-        # v1.1 added the init command, together with TLS and the new RPC names.
+        # Warren v1.1 introduced both the init command and the new RPC names, so the command reveals the dialect.
         "dialect": "containers" if re.search(r"^  init ", root, re.MULTILINE) else "tasks",
         "flags": [flag for flag in FLAGS if flag in root or flag in init],
         "version": version,
@@ -133,9 +134,10 @@ def features(path: str) -> Features:
 
 
 def dialect_in(path: str) -> str:
-    """Return the dialect whose RPC names the file contains, or "" for a script or a compressed program.
+    """Detect a Warren binary's API dialect by searching the file for RPC names.
 
-    Unlike features(), this works for a program that was built for another system.
+    Returns "" if none is found, as in a script or a compressed binary. Unlike features(), this works for a binary that
+    was built for another system.
     """
     return next((dialect for dialect, name in LIST_RPCS.items() if _contains(path, name)), "")
 

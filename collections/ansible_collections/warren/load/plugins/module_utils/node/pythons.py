@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finds a suitable Python on a host, and installs the libraries that were copied to the host for that Python.
+"""Finds a suitable Python interpreter on a host, and installs uploaded libraries for it.
 
 Each library folder has a launcher script, `python`, that starts the host's Python with those libraries.
 
@@ -29,7 +29,7 @@ USUAL_PLACES = ("/usr/local/bin", "/usr/bin")  # also searched for Python, as a 
 PATIENCE = 120.0  # timeout in seconds for the first import of the libraries, which compiles them to bytecode
 VERSION = "import sys; print(*sys.version_info[:2])"
 IMPORT = "import importlib, sys; [importlib.import_module(name) for name in sys.argv[1:]]"
-NARROW = {"x86_64": "i686", "aarch64": "armv7l"}  # the architecture of a 32-bit Python on each 64-bit kernel
+NARROW = {"x86_64": "i686", "aarch64": "armv7l"}  # maps a 64-bit architecture to its 32-bit counterpart
 
 
 class PythonError(Exception):
@@ -50,7 +50,7 @@ class Python:
 
 
 def find(named: str = "") -> Python:
-    """Return the Python with this name or path or, by default, the first one that is new enough. Raises PythonError."""
+    """Find the Python with the given name or path, or by default the first that is new enough. Raises PythonError."""
     search_path = os.pathsep.join(filter(None, [os.environ.get("PATH"), *USUAL_PLACES]))
     older = ""
     for name in [named] if named else [sys.executable, *NAMES]:
@@ -69,13 +69,19 @@ def find(named: str = "") -> Python:
 
 
 def place(parent: str, asked: str, python: Python) -> str:
-    """Return the library folder under ``parent`` for an interpreter. ``asked`` identifies the set of libraries."""
+    """Return the folder under ``parent`` in which to install a set of libraries for the given interpreter.
+
+    ``asked`` is a string that identifies the set of libraries.
+    """
     name = f"{asked} {python.path} {python.target}"
     return os.path.join(parent, hashlib.sha256(name.encode()).hexdigest()[:16])
 
 
 def launcher(folder: str) -> str:
-    """Return the path of the script that runs Python with the folder's libraries. It exists once all are installed."""
+    """Return the path of the script that runs Python with the folder's libraries.
+
+    The script exists only once the installation is complete.
+    """
     return os.path.join(folder, "python")
 
 

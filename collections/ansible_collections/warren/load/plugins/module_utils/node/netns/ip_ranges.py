@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Chooses the address range of a network of namespace hosts, and the hosts' addresses.
+"""Chooses the IP range and the IP addresses for hosts that are simulated with Linux namespaces.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -19,13 +19,13 @@ if TYPE_CHECKING:
     from .iproute import Interface, Route
 
 
-# With the range "auto", existing hosts keep their range, and a new network gets the first unused default range.
+# If the IP range is set to "auto", an existing network keeps its range, and a new one gets the first free default.
 AUTO = "auto"
 DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 
 
 def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
-    """Return a free address in the network's range for each name, lowest first. Raises NetnsError if too few remain."""
+    """Assign the lowest free IP addresses of the network to the host names. Raises NetnsError if too few remain."""
     taken = {host.address for host in network.hosts.values()} | {network.gateway}
     free = (str(each) for each in ipaddress.ip_network(network.range).hosts() if str(each) not in taken)
     given = dict(zip(names, free))
@@ -38,10 +38,10 @@ def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
 
 
 def overlap(wanted: str, interfaces: Sequence[Interface], routes: Sequence[Route], own: str) -> str:
-    """Describe what already uses the address range ``wanted``, such as `interface eth0`; "" if the range is free.
+    """Describe what already uses the IP range ``wanted``, such as `interface eth0`. Return "" if the range is free.
 
-    ``interfaces`` and ``routes`` are the output of `ip -json address` and `ip -json route`. Our interface, ``own``, is
-    ignored.
+    ``interfaces`` and ``routes`` are the output of `ip -json address` and `ip -json route`. The interface named
+    ``own`` is ignored.
     """
     network = ipaddress.ip_network(wanted)
     for interface in interfaces:

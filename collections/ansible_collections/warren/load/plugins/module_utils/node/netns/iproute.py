@@ -77,8 +77,8 @@ def ip_json(*words: str, inside: int = 0, may_fail: bool = False) -> list[Entry]
 
 
 def run(words: list[str], stdin: str = "", may_fail: bool = False) -> str:
-    # Use subprocess, because AnsibleModule.run_command would close the file descriptor of the directory lock.
-    # The child process must inherit the directory lock, so that the next caller waits for it even if we are killed.
+    # Use subprocess, because AnsibleModule.run_command would not pass our lock's file descriptor to the child.
+    # The child must inherit the lock on the state directory, so that the lock stays held even if we are killed.
     done = subprocess.run(  # pylint: disable=ansible-bad-function
         words, input=stdin, capture_output=True, text=True, check=False, close_fds=False
     )

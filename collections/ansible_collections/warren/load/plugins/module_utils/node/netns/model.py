@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Describes a network of namespace hosts, and reads its saved record.
+"""The data model of a network of hosts that are simulated with Linux namespaces, and functions to load it.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -19,15 +19,15 @@ GROUPS = ("managers", "workers", "generators")
 
 
 class NetnsError(Exception):
-    """Namespace hosts cannot be read, created or removed. The message is one sentence for the user."""
+    """Simulated hosts cannot be listed, created or removed. The message is one sentence for the user."""
 
 
 @dataclass
 class Host:
-    """A host made of namespaces.
+    """A host that is simulated with Linux namespaces.
 
-    ``pid``, ``start_time`` and ``boot`` identify the holder process that keeps the namespaces alive. ``shaping`` is the
-    netem setting last applied with tc. These fields are empty until the corresponding step is done.
+    ``pid``, ``start_time`` and ``boot`` identify the process that keeps the namespaces alive, and are empty
+    until it has started. ``shaping`` holds the netem arguments that were last applied with tc, if any.
     """
 
     name: str
@@ -40,20 +40,23 @@ class Host:
 
     @property
     def running(self) -> bool:
-        """Whether the host's namespaces exist. Checks the boot id, as pid and start time can recur after a reboot."""
+        """Whether the process that keeps the host's namespaces alive is still running.
+
+        The boot id is checked too, because the same pid and start time can recur after a reboot.
+        """
         if self.pid <= 0 or process_table.start_time(self.pid) != self.start_time:
             return False
         if self.boot:
             return self.boot == process_table.boot_id()
-        # Old records have no boot id, so identify the process that keeps the namespaces alive by its environment.
+        # Old records have no boot id, so recognise our process by its WARREN_LOAD_NETNS environment variable instead.
         # Another user's process cannot pose as ours, because environment() reads only the current user's processes.
         words = map(os.fsdecode, process_table.environment(self.pid))
         return any(word.startswith(f"{namespaces.MARK}=") and word.endswith(f"/{self.name}") for word in words)
 
     def held_by(self, pid: int) -> bool:
-        """Record ``pid`` (0 for none) as the process that keeps the host's namespaces alive.
+        """Record ``pid`` as the process that keeps the host's namespaces alive; 0 means that there is none.
 
-        Return whether that process was already recorded.
+        Returns True if the record was already up to date.
         """
         before = self.pid, self.start_time, self.boot
         self.pid = pid
@@ -64,7 +67,11 @@ class Host:
 
 @dataclass
 class Network:
-    """The saved record of a network. ``owner`` is the inventory that owns it, ``gateway`` this machine's address."""
+    """The saved record of a network of simulated hosts.
+
+    ``owner`` is the Ansible inventory that the network belongs to. ``gateway`` is this machine's address in the
+    network.
+    """
 
     owner: str
     range: str
@@ -97,7 +104,7 @@ class Wanted:
 
 @dataclass
 class Outcome:
-    """The changes that up() or down() made, or would make in check mode, as lists of host names."""
+    """The hosts that were created, repaired, traffic-shaped or removed (or would be, in check mode), by name."""
 
     made: list[str] = field(default_factory=list)
     repaired: list[str] = field(default_factory=list)

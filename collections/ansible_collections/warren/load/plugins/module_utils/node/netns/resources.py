@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Creates and removes the folders, namespaces and links that make up a network of namespace hosts.
+"""Creates and removes the folders, namespaces and links that make up a network of simulated hosts.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -22,9 +22,9 @@ from .cgroups import cgroup_mounts, make_cgroup, remove_cgroups
 from .ip_ranges import AUTO, addresses, free_range, overlap
 from .model import Host, NetnsError, Network, Outcome, Wanted, check_owner, read
 
-# Each namespace host has a private copy of these folders, and shares all other folders with the machine.
+# Each simulated host has a private copy of these folders, and shares all other folders with the machine.
 # /tmp is not made private, because programs and Python interpreters that the hosts need may be there.
-# The folder state_folder.OF_NAMESPACES is where the roles store a node's files.
+# The list includes the folder in which the Ansible roles store a node's files.
 PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.OF_NAMESPACES)
 SWITCH = "switch"
 BRIDGE = "br0"
@@ -38,7 +38,7 @@ def hosts_file(network: Network) -> str:
 
 
 class NetworkResources:
-    """Manages one network's folder and kernel objects. Use only while holding the directory lock."""
+    """Manages one network's folder, namespaces and links. The caller must hold the lock on ``directory``."""
 
     def __init__(self, directory: str, name: str) -> None:
         self.directory = directory
@@ -48,12 +48,18 @@ class NetworkResources:
         self.mountpoints = os.path.join(directory, "mountpoints.json")
 
     def holders(self) -> dict[str, int]:
-        """Return the pids of the processes that keep this network's namespaces alive, by host name or "switch"."""
+        """Return the pids of the processes that keep this network's namespaces alive.
+
+        The keys are the host names, and "switch" for the namespace that contains the bridge.
+        """
         prefix = self.folder + "/"
         return {mark[len(prefix) :]: pid for mark, pid in namespaces.holders(prefix).items()}
 
     def planned(self, wanted: Wanted) -> Network:
-        """Return the recorded network, or a new one, plus the requested hosts. Raises NetnsError on a conflict."""
+        """Load the saved network, or start a new record, and add the requested hosts to it in memory.
+
+        Raises NetnsError if the request conflicts with an existing network, interface or route.
+        """
         network = read(self.directory, self.name)
         if network:
             check_owner(network, wanted.owner, self.name)
@@ -102,7 +108,7 @@ class NetworkResources:
         return outcome
 
     def bring_up(self, network: Network, wanted: Wanted, todo: Outcome) -> None:
-        """Create and repair the hosts in ``todo``. Saves the record first, and updates it as the work proceeds."""
+        """Create or repair the hosts that need it. The network's record is saved before and after the changes."""
         self._write(network)
         self._prepare_host_files(network)
         holders = self.holders()
@@ -139,7 +145,7 @@ class NetworkResources:
             self._remove_mountpoints()
 
     def last(self) -> bool:
-        """Return whether no other network exists, so that the shared mount points can be removed.
+        """Return whether the shared mount points can be removed, because no network uses them any more.
 
         Networks recorded in other directories count too, because removing a mount point would detach their mounts.
         """
@@ -225,9 +231,9 @@ class NetworkResources:
             )
 
     def _connected(self, switch: int, network: Network) -> bool:
-        """Return whether the veth link from this machine to the switch is fully set up.
+        """Return whether the veth link from this machine to the bridge is fully set up.
 
-        Setup enables this machine's end of the link as its last step, so a link that is up is complete.
+        Bringing the link up is the last step of its setup, so a link that is up is complete.
         """
         if CONTROLLER not in self._complete_links(switch):
             return False
@@ -260,7 +266,7 @@ class NetworkResources:
     def _complete_links(self, switch: int) -> set[str]:
         """Return the names of the veth links on the bridge that are fully set up.
 
-        Setup enables the far end of each link as its last step, so a link that is up is complete.
+        Bringing a link up is the last step of its setup, so a link that is up is complete.
         """
         return {
             each["ifname"]
@@ -270,7 +276,7 @@ class NetworkResources:
 
     def _link_hosts(self, switch: int, network: Network, repaired: Iterable[str]) -> None:
         """Connect each host to the bridge with a veth pair, if its link is missing or incomplete."""
-        for name in repaired:  # delete each repaired host's old link, which can briefly outlive a dead bridge
+        for name in repaired:  # delete the host's old link, which can linger briefly after its bridge is gone
             iproute.run([*iproute.nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
         wired = self._complete_links(switch)
         incomplete = {each["ifname"] for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)} - wired

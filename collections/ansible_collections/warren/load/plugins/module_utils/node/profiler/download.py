@@ -17,13 +17,14 @@ from urllib.parse import urlsplit
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 FIELDS = 15  # highest field number in the top-level message of profile.proto
-LARGEST = untrusted.PROFILE  # maximum bytes of a compressed profile; a large program's is about 1 MB
+# Maximum bytes of a compressed profile; even large programs produce only about 1 MB.
+LARGEST = untrusted.PROFILE
 PATIENCE = 15.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
 GZIP = b"\x1f\x8b"
 
 
 class CaptureError(Exception):
-    """A profile could not be captured. The message is a clause to embed in a sentence."""
+    """A profile could not be captured. The message is a sentence fragment, for use in a longer error message."""
 
 
 class NotServed(CaptureError):
@@ -140,7 +141,7 @@ def _is_profile_message(content: bytes) -> bool:
             if not 1 <= tag >> 3 <= FIELDS or tag & 7 not in (0, 2):
                 return False
             offset += size if tag & 7 else 0
-            types += tag == 0x0A  # 0x0A is the tag of the sample_type field
+            types += tag == 0x0A  # count the sample_type fields, whose protobuf tag is 0x0A
     except (IndexError, OverflowError):
         return False
     return offset == len(content) and types > 0

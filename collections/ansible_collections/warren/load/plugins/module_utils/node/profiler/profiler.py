@@ -50,7 +50,7 @@ class Packed(TypedDict):
 def take(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: float) -> Packed:
     """Capture profiles into a fresh folder, and return them packed into an archive. Raises OSError.
 
-    ``moment`` names the point in a run, such as `baseline`, which determines the profiles to capture.
+    ``moment`` is the stage of the run, such as `baseline`. It determines which kinds of profile are captured.
     """
     supervision.remove([folder])
     state_folder.make(folder)
@@ -61,9 +61,9 @@ def take(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: 
 def start(
     folder: str, run_id: str, targets: list[sampling.Target], *, cpu_seconds: float, interval: float, seconds: float
 ) -> tuple[int, str]:
-    """Capture the baseline profiles, and start the background profiler.
+    """Capture the baseline profiles, and start the background profiler, stopping any earlier one.
 
-    Returns its pid, and the id of the run whose profiler it replaced ("" if none). Raises SupervisionError or OSError.
+    Returns (pid of the new profiler, run id of the stopped profiler or ""). Raises SupervisionError or OSError.
     """
     replaced = stop(folder)
     supervision.remove([folder])
@@ -91,7 +91,7 @@ def start(
 
 
 def load_begins(folder: str) -> bool:
-    """Notify the profiler that the load is starting. Return False if no profiler is running; collect() reports that."""
+    """Notify the background profiler that the load is starting. Return False if no profiler is running."""
     if not state_folder.check(folder):
         return False
     with open(os.path.join(folder, profiling.LOAD), "w", encoding="utf-8"):
@@ -111,9 +111,9 @@ def settled(folder: str) -> int:
 
 
 def stop(folder: str, patiently: bool = False) -> str:
-    """Stop the folder's profiler, and return the id of its run, or "" if no profiler was running.
+    """Stop the background profiler, and return its run id, or "" if no profiler was running.
 
-    With ``patiently``, let a capture in progress finish first.
+    If ``patiently`` is true, a capture in progress is allowed to finish first.
     """
     record = identity.running_record(os.path.join(folder, "pid.json"))
     wait = float(record.labels.get("cpu_seconds") or 0) + GRACE if record is not None and patiently else 1.0
@@ -139,9 +139,9 @@ def collect(folder: str, run_id: str) -> Packed:
 def _missing_profile_notes(
     folder: str, targets: list[sampling.Target], settings: Settings, *, ran: bool
 ) -> Iterator[str]:
-    """Yield a message for each manager that has neither a CPU profile of the load nor a recorded error.
+    """Yield a message for each manager whose CPU profile under load is missing without a recorded error.
 
-    If there are no such managers but the profiler died early, yield a message about the profiler instead.
+    If no profile is missing but the profiler exited early, yield one message that says so.
     """
     log = [line for line in supervision.log_tail(os.path.join(folder, "log")) if line.strip() != profiling.READY]
     began = os.path.getmtime(os.path.join(folder, "settings.json"))
@@ -166,9 +166,10 @@ def _missing_profile_notes(
 
 
 def packed(folder: str, lost: Sequence[str] = ()) -> Packed:
-    """Pack the profiles into one archive for transfer, and return ``rows``, ``archive`` and ``unavailable``.
+    """Pack the folder's profiles into one archive for transfer.
 
-    ``unavailable`` lists the errors of failed captures, followed by the messages in ``lost``.
+    Returns the profiles' metadata (``rows``), the archive's path (``archive``), and messages about missing
+    profiles (``unavailable``). The messages are the errors of failed captures, followed by ``lost``.
     """
     damaged: list[str] = []
     rows = profiling.read_rows(folder, damaged)

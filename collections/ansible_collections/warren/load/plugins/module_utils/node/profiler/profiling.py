@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Captures pprof profiles from Go programs. Runs on the node, because they serve profiles only on loopback.
+"""Captures pprof profiles from Go programs. Runs on the node, because the programs serve profiles only on loopback.
 
-As a standalone program, it captures profiles during a load: a CPU profile and, in parallel, memory profiles when the
-load starts, another CPU profile when it is steady, and more memory profiles periodically. It exits when it is
-signalled, when its time limit is reached, or when its folder is removed. Each profile is saved unchanged, so that `go
-tool pprof` can open it, and is listed in profiles.jsonl.
+Run as a standalone program, this module profiles a load test. It captures CPU and memory profiles when the load starts,
+another CPU profile once the load is steady, and further memory profiles periodically. It exits when it is signalled,
+when its time limit is reached, or when its folder is removed. Each profile is listed in profiles.jsonl and saved
+unchanged, so that `go tool pprof` can open it.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -37,11 +37,12 @@ if TYPE_CHECKING:
 READY = "Profiling"
 ROWS = "profiles.jsonl"
 LOAD = "load"  # name of the file that is created to signal the start of the load
-STEADY = "steady"  # name of the file that is created to signal that all containers run
-PAGE_PATIENCE = 1.0  # timeout in seconds for the metrics page that gives the service and container counts
+STEADY = "steady"  # name of the file that is created to signal that all containers are running
+PAGE_PATIENCE = 1.0  # timeout in seconds for fetching the service and container counts from the metrics endpoint
 IDLE = 0.25  # seconds for which a process's background CPU use is measured before a capture
 LOOK = 0.2  # seconds between checks for a capture that is due
-SOON = 2.0  # seconds from the start of the load to the first memory profiles; early enough for short loads
+# Seconds from the start of the load to the first memory profiles; small, because a load may be brief.
+SOON = 2.0
 # Seconds until the first periodic capture.
 # The delay between captures doubles for the first few captures, but never exceeds the configured interval.
 FIRST = 4.0
@@ -55,7 +56,7 @@ SERVED = {
     "block": "block",
 }
 MEMORY = ("goroutine", "heap", "allocs")
-# The profiles to capture at each "moment": a named point in a run, such as before, during or after the load.
+# The kinds of profile to capture at each stage ("moment") of a run.
 MOMENTS: dict[str, tuple[str, ...]] = {
     "baseline": MEMORY,
     "load": ("cpu", *MEMORY),
@@ -65,7 +66,7 @@ MOMENTS: dict[str, tuple[str, ...]] = {
     "after": MEMORY,
     "now": (*MEMORY, "cpu", "mutex", "block"),
 }
-# The points in a run at which a garbage collection is forced first, so that the heap profile shows only live memory.
+# The stages of a run at which a garbage collection is forced, so that the heap profile shows only live memory.
 # No garbage collection is forced during a load, because that would disturb the measurement.
 COLLECTED = ("baseline", "settled", "after", "now")
 PORTS = {"manager": 9090, "worker": 6060}
@@ -90,7 +91,7 @@ class ProfileRow(TypedDict, total=False):
     cpu: float | None
     cost: float | None
     load: dict[str, float | None]
-    silent: bool  # true if the process does not respond, so its other profiles are skipped; this key is not saved
+    silent: bool  # true if the process is unreachable, so that its other profiles are skipped; not written to disk
 
 
 def base_url(target: sampling.Target) -> str:
@@ -99,7 +100,7 @@ def base_url(target: sampling.Target) -> str:
 
 
 def cpu_of(pid: int) -> float | None:
-    """Return the CPU seconds that a process has used, from schedstat if available for precision; None if unknown."""
+    """Return the CPU seconds that a process has used, or None if unknown. Prefers schedstat, which is more precise."""
     total = 0
     folder = os.path.join(process_table.PROC, str(pid), "task")
     try:
@@ -174,10 +175,10 @@ class Taker:
         self._lock = threading.Lock()
 
     def take(self, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> list[ProfileRow]:
-        """Capture profiles, and return a row for each attempt, including failed ones. Raises OSError.
+        """Capture profiles, and return a record of each attempt, including failed ones. Raises OSError.
 
-        ``kind`` selects the processes (default: all). ``profiles`` defaults to the usual profiles for ``moment``, which
-        names a point in the run such as `baseline`.
+        ``moment`` is the stage of the run, such as `baseline`. ``kind`` limits the capture to managers or to
+        workers. ``profiles`` overrides the kinds of profile that are normally captured at that stage.
         """
         rows: list[ProfileRow] = []
         errors: list[OSError] = []
@@ -275,7 +276,7 @@ class Taker:
                 "rss_before": before.rss if before else None,
                 "rss_after": after.rss if after else None,
                 "cpu": None if cpu is None else round(cpu, 6),
-                # Report no capture cost for a CPU profile: its overhead cannot be separated from the measured load.
+                # The cost of capturing a CPU profile is unknown, because it cannot be separated from the load.
                 "cost": None if cpu is None or seconds else round(max(0.0, cpu - idle * spent), 6),
                 "load": load,
             }
@@ -315,7 +316,7 @@ def _safe_file_name(name: str) -> str:
 
 
 def read_rows(folder: str, damaged: list[str] | None = None) -> list[ProfileRow]:
-    """Return the rows that describe the folder's captures. Lines that cannot be parsed are added to ``damaged``."""
+    """Return the folder's capture records. Lines that cannot be parsed are appended to the list ``damaged``."""
     rows = []
     for line in process_table.read_text(os.path.join(folder, ROWS)).splitlines():
         try:
@@ -336,7 +337,7 @@ class _StopFlag:
 
 
 def wait(taken: int, interval: float) -> float:
-    """Return the seconds until the next periodic capture, after ``taken`` captures.
+    """Return the seconds until the next periodic capture, given that ``taken`` captures have been made so far.
 
     The first captures come quickly, because a load may be short. Later ones are further and further apart, so that a
     long run produces a manageable number of profiles.

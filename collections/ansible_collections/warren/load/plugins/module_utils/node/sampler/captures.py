@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Capture Go profiles of a process that misses an objective, while the problem lasts.
+"""Captures Go profiles of a process while it is violating a performance objective.
 
-The controller asks for a capture by appending a line to the file ``capture-requests``. The sampler itself captures the
-heap of a process that exceeds its memory limit. Profiles are saved as
-``captures/<process>/<reason>-<number>/<profile>.pb.gz``, where the reason names the groups of related objectives that
-were missed, joined by ``+``.
+The controller asks for a capture by appending a line to the file ``capture-requests``. The sampler also
+captures the heap of any process that exceeds its memory limit. Profiles are saved as
+``captures/<process>/<reason>-<number>/<profile>.pb.gz``. The reason lists the groups of objectives that were
+violated, joined by ``+``.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -26,17 +26,17 @@ from ansible_collections.warren.load.plugins.module_utils.files import replacing
 
 from . import metrics_page
 
-REQUESTS = "capture-requests"  # the controller appends a "<reason> <seconds>" line to request profiles
+REQUESTS = "capture-requests"  # the file to which the controller appends "<reason> <seconds>" to request profiles
 FOLDER = "captures"
 ERRORS = "errors"
-MEMORY, LEAKS = "memory", "leaks"  # the reasons recorded for profiles that the controller did not request
-CONTAINERS = "containers"  # the group of objectives that, when missed, causes workers to be profiled too
+MEMORY, LEAKS = "memory", "leaks"  # reasons for captures that the controller did not request
+CONTAINERS = "containers"  # a capture with this reason profiles the workers as well as the managers
 TIMEOUT = 10.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
 LARGEST = 16 << 20  # maximum size of one profile, in bytes
 LONGEST = 30.0  # maximum duration of a requested capture, in seconds
-DUMP_INTERVAL = 0.3  # seconds between goroutine dumps
+DUMP_INTERVAL = 0.3  # minimum seconds between goroutine dumps
 DUMP_PAUSE = 5  # after a slow goroutine dump, pause for this multiple of the dump's duration
-MEMORY_DUMPS = 2.0  # seconds of goroutine dumps that accompany a heap profile
+MEMORY_DUMPS = 2.0  # seconds for which goroutine dumps are taken alongside a heap profile
 GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
 MOST_CAPTURES = 12  # maximum number of captures per process
 MOST_BYTES = 128 << 20  # maximum total size of all saved profiles, in bytes
@@ -44,7 +44,10 @@ _REQUEST = re.compile(r"([a-z+]{1,80}) (\d+(?:\.\d+)?)\n")
 
 
 class Captures:
-    """Captures profiles into the sampler's ``folder``. ``memory_limits`` has the limit in MB by kind of process."""
+    """Captures profiles into the sampler's ``folder``.
+
+    ``memory_limits`` maps each kind of process to the memory use, in MB, above which its heap is captured.
+    """
 
     def __init__(self, folder: str, memory_limits: dict[str, float]) -> None:
         self._folder = folder
@@ -70,7 +73,7 @@ class Captures:
     def needs_heap(self, process: str, kind: str, rss: float) -> bool:
         """Return whether to capture a process's heap, given its resident memory ``rss`` in bytes.
 
-        The memory must exceed the process's limit, and must have grown by half since the previous capture, if any.
+        The memory must exceed the process's limit, and must have grown by 50% since the previous capture, if any.
         """
         limit = self._memory_limits.get(kind, float("inf")) * (1 << 20)
         if rss <= max(limit, GROWTH * self._captured_rss.get(process, 0)):
@@ -86,13 +89,16 @@ class Captures:
             self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, end))
 
     def start_heap(self, process: str, url: str) -> None:
-        """Start a heap profile in the background, and goroutine dumps that show which calls fill the Raft log."""
+        """Capture a heap profile and a series of goroutine dumps in the background.
+
+        The dumps show which calls are filling the Raft log.
+        """
         folder, end = self._new_folder(process, MEMORY), time.monotonic() + MEMORY_DUMPS
         self._in_background(process, "heap", lambda: self._save(process, url, folder, "heap"))
         self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, end))
 
     def close(self) -> None:
-        """Record the profiles that are lost because the sampler exits."""
+        """Record an error for each profile that is still incomplete when the sampler exits."""
         for (process, profile), thread in self._threads.items():
             if profile != "goroutine" and thread.is_alive():
                 self.note(process, f"the run ended before its {profile} profile was complete")
@@ -129,7 +135,7 @@ class Captures:
     def _in_background(self, process: str, profile: str, capture: Callable[[], object]) -> None:
         previous = self._threads.get((process, profile))
 
-        def after_previous() -> None:  # Go serves only one CPU profile at a time
+        def after_previous() -> None:  # wait for the previous capture: Go serves only one CPU profile at a time
             if previous:
                 previous.join()
             capture()

@@ -18,7 +18,10 @@ MOST_POINTS = 7200  # longer series are downsampled to about this many points
 
 
 def encode(readings: Mapping[float, float | None], restarts: Sequence[float]) -> str:
-    """Encode readings keyed by Unix time. A drop in value counts as a restart, even if not listed in ``restarts``."""
+    """Encode ``{Unix time: counter value}`` as one string, marking each restart of the process.
+
+    ``restarts`` lists the known restart times. Any drop in the counter is also treated as a restart.
+    """
     points = sorted((when, value) for when, value in readings.items() if value is not None)
     segments: list[list[tuple[float, float]]] = []
     for when, value in points:
@@ -31,6 +34,9 @@ def encode(readings: Mapping[float, float | None], restarts: Sequence[float]) ->
 
 
 def decode(text: str) -> list[list[tuple[float, float]]]:
-    """Return a list of ``(Unix time, value)`` for each period between restarts of the process. Raises ValueError."""
+    """Decode a string from encode() into lists of ``(Unix time, value)``, split at each restart of the process.
+
+    Raises ValueError if the string is malformed.
+    """
     segments = ([point.partition(":") for point in segment.split()] for segment in text.split("|") if segment)
     return [[(float(when), float(value)) for when, _colon, value in segment] for segment in segments]

@@ -26,12 +26,16 @@ MAX_WAIT_POINTS = 7200  # a manager's cpu_wait series is downsampled to at most 
 def add_disturbance(
     rows: list[ProcessRow], series: dict[str, Series], path: str, window: tuple[float | None, float | None]
 ) -> None:
-    """Add to each manager's row how long the manager waited for a CPU because of contention, or None if unknown.
+    """Add measurements of CPU contention to each manager's result row. Unknown values are None.
 
-    ``disturbed`` is the wait caused by other programs on the host, and ``stolen`` the wait caused by the hypervisor.
-    ``cpu_wait`` is their sum over time: space-separated ``Unix time:cumulative ms`` pairs, then ``@Unix time`` for each
-    sample at which the manager was idle. It is one string, which Ansible handles much faster than a list of numbers.
-    The row of a process that runs hollow workers gets only ``cpu_wait``.
+    The keys added are:
+        disturbed: The time spent waiting for a CPU because of other programs on the host, in ms per second.
+        stolen: The time spent waiting for a CPU because of the hypervisor, in ms per second.
+        cpu_wait: A time series of the total wait, as one string, which Ansible handles much faster than a list. It
+            has ``Unix time:cumulative ms`` pairs, followed by ``@Unix time`` for each sample at which the process was
+            idle, all separated by spaces.
+
+    A process that runs hollow (simulated) workers gets only ``cpu_wait``.
     """
     stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
     waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
@@ -60,8 +64,9 @@ def cpu_wait(
 ) -> list[tuple[float, float]]:
     """Estimate how long other programs and the hypervisor delayed a manager, as ``(Unix time, cumulative seconds)``.
 
-    ``waited``, ``stolen`` and ``busy`` are the manager's CPU wait, the steal time and the machine's CPU time, in
-    cumulative seconds by Unix time. ``own`` has the samples of Warren's processes.
+    ``waited`` is the manager's time spent waiting for a CPU, ``stolen`` is the machine's steal time, and
+    ``busy`` is the machine's CPU time. Each maps Unix time to cumulative seconds. ``own`` has the samples of
+    Warren's processes.
 
     All steal time between two samples counts as delay, because a stolen CPU stalls whatever runs on it. That delay is
     capped at elapsed time * steal time / (steal time + CPU time).
@@ -91,11 +96,11 @@ def disturbance(
     own: list[Series],
     window: tuple[float | None, float | None],
 ) -> float | None:
-    """Return the ms per second that a manager's threads waited for a CPU because of other programs; None if unknown.
+    """Return how long a manager waited for a CPU because of other programs, in ms per second; None if unknown.
 
-    ``waited`` is the manager's cumulative wait and ``busy`` the machine's cumulative CPU time, in seconds by Unix time.
-    Warren's processes (``own``) also wait for each other, so the wait is scaled by the other programs' share of the CPU
-    time.
+    ``waited`` is the manager's time spent waiting for a CPU, and ``busy`` is the machine's CPU time. Each maps
+    Unix time to cumulative seconds. ``own`` has the samples of Warren's processes. These also compete with each
+    other, so the wait is scaled by the share of CPU time that other programs used.
     """
     times = _shared_times(waited, busy, window)
     if len(times) < 2:
@@ -113,7 +118,7 @@ def steal(
     manager: Series,
     window: tuple[float | None, float | None],
 ) -> float | None:
-    """Return the ms per second that a manager waited because the hypervisor withheld the CPU; None if unknown.
+    """Return how long a manager waited because the hypervisor withheld the CPU, in ms per second; None if unknown.
 
     The kernel counts steal time only for the whole machine, and only while something is runnable. So the steal time is
     attributed to the manager in proportion to its share of the CPU time. However many cores the manager uses, its wait

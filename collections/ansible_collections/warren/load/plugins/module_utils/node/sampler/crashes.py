@@ -18,7 +18,10 @@ _RUNTIME = ("runtime.", "runtime/", "internal/", "panic(", "sync.", "created by 
 
 
 class Crash:
-    """Reads a log line by line. ``lines`` has the first crash's message, then frames as ``function (file:line)``."""
+    """Extracts the first Go crash from a log that is fed to it line by line.
+
+    ``lines`` holds the crash message, followed by the top stack frames as ``function (file:line)``.
+    """
 
     def __init__(self) -> None:
         self.lines: list[str] = []
@@ -27,7 +30,7 @@ class Crash:
 
     @property
     def reading(self) -> bool:
-        """Whether a crash has begun, and more of its stack is wanted."""
+        """Whether a crash message has been found and its stack frames are still being collected."""
         return 0 < len(self.lines) <= MOST_FRAMES and self._goroutines < 2
 
     def add(self, line: str) -> None:

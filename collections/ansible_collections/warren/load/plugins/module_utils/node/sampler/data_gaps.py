@@ -42,7 +42,7 @@ def no_data_message(target: sampling.Target) -> str:
 
 
 def is_hybrid(target: sampling.Target) -> bool:
-    """Return whether a manager also acts as a worker: its binary supports --manager-only, but runs without the flag."""
+    """Return whether a manager also acts as a worker, because it supports --manager-only but was started without it."""
     pid = sampling.find(target)[0] if target.kind == "manager" else None
     if pid is None or "--manager-only" in process_table.command_line(pid):
         return False
@@ -54,7 +54,10 @@ def is_hybrid(target: sampling.Target) -> bool:
 
 
 def missing_data_notes(target: sampling.Target, row: ProcessRow) -> list[str]:
-    """Return messages about the data that is missing from a process's row, with {} in place of the process name."""
+    """Return messages that explain which measurements of a process are missing.
+
+    Each message has the placeholder {} for the process name.
+    """
     notes = []
     if row["source"] == "metrics":
         notes.append(

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Measure the disk that holds a manager's data, and the round trip to the other managers.
+"""Measures the performance of a manager's data disk, and the round-trip time to the other managers.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -31,7 +31,7 @@ METRICS = (FREE, WRITTEN, *SIZES.values())
 SYNCS = 30
 PAGE = b"\x01" * 4096
 CONNECTS = 5
-TIME_LIMIT = 2.0  # maximum seconds to spend timing the disk syncs, or the connections to one manager
+TIME_LIMIT = 2.0  # maximum seconds to spend on one measurement of disk sync time or round-trip time
 
 
 def data_files(pid: int) -> dict[str, str]:
@@ -62,7 +62,10 @@ def usage(pid: int, files: Mapping[str, str]) -> dict[str, int]:
 
 
 def sync_times(pid: int) -> list[float]:
-    """Return the ms that it takes to write and sync a page beside the manager's database, as each commit does."""
+    """Time repeated one-page writes and syncs on the manager's data disk, and return the durations in ms.
+
+    This mimics what each database commit does.
+    """
     times: list[float] = []
     files = data_files(pid)
     if not files:
@@ -85,10 +88,10 @@ def parse_address(address: str) -> tuple[str, int]:
 
 
 def round_trip(address: str) -> float | None:
-    """Return the median ms of a TCP handshake with ``host:port``, or None if no connection succeeds."""
+    """Return the median duration in ms of a TCP handshake with ``host:port``, or None if no connection succeeds."""
     times: list[float] = []
     with contextlib.suppress(OSError, ValueError):
-        # A name can have several addresses, so find the one that answers before timing.
+        # A host name can resolve to several addresses, so find one that answers before starting the timing.
         with socket.create_connection(parse_address(address), TIME_LIMIT) as first:
             family, peer = first.family, first.getpeername()
         end = time.monotonic() + TIME_LIMIT

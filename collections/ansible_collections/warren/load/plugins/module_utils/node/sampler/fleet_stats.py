@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read the stats file of hollow workers, and count only what happened during a run.
+"""Reads the statistics file of the hollow (simulated) workers, and computes the statistics for a single run.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
@@ -24,9 +24,10 @@ def read(path: str) -> dict[str, object]:
 
 
 def since(before: dict[str, object], now: dict[str, object]) -> dict[str, object]:
-    """Return the stats ``now``, with the counters in ``before`` subtracted if both come from the same process.
+    """Return the statistics for the period between the snapshots ``before`` and ``now``.
 
-    One process can serve many runs, so its counters may include earlier runs.
+    One process can serve many runs, so the earlier counter values are subtracted. If the snapshots come from
+    different processes, ``now`` is returned unchanged.
     """
     if before.get("pid") != now.get("pid"):
         return now

@@ -21,22 +21,22 @@ if TYPE_CHECKING:
     from .row_types import Figure, Growth
 
 
-SHORTEST = 300.0  # minimum seconds for a memory trend: 2.5 times Go's longest gap between garbage collections
-SHORTEST_COUNT = 90.0  # minimum seconds for a trend in open files or goroutines, which GC does not affect
+SHORTEST = 300.0  # minimum seconds of data for a memory trend: 2.5 times Go's longest interval between GCs
+SHORTEST_COUNT = 90.0  # minimum seconds of data for a trend in open files or goroutines, which GC does not affect
 # The confidence level of each process's trend. It is high because a run is judged by the worst of several processes.
 CONFIDENCE = 0.99
 # Memory growth limits in MB/min for short and for sustained loads (roles/load/files/objectives.yml).
 LIMITS = (4.0, 1.0)
-# A growth rate is too uncertain to report if its confidence interval includes both 0 and this many MB/min.
+# A growth rate is too uncertain to report if its confidence interval includes both 0 and this value (MB/min).
 RESOLUTION = LIMITS[0]
 
 
 def growth(series: Series, window: tuple[float | None, float | None], shortest: float = SHORTEST) -> Growth:
-    """Return the growth rate of a process's anonymous memory under steady load, or ``why`` the rate is unknown.
+    """Estimate how fast a process's anonymous memory grows under steady load.
 
-    ``rate`` is in MB/min, and comes from the half of the window with the slower growth (see stats/trends.py). If the
-    window was too short, ``needs`` is the number of seconds required to detect growth as slow as the objectives'
-    limits.
+    In the result, ``rate`` is in MB/min. It is measured in each half of the window, and the slower half is used
+    (see stats/trends.py). If the rate is unknown, ``why`` gives the reason. If the window was too short,
+    ``needs`` is the number of seconds of steady load that a usable estimate would take.
     """
     result: Growth = {"rate": None, "window": None, "needs": None, "why": ""}
     begin, end = window
@@ -58,7 +58,7 @@ def growth(series: Series, window: tuple[float | None, float | None], shortest: 
     if found.high is None and gap > span / trends.BLOCKS:
         return {**result, "why": f"nothing was sampled for {gap:.0f} of the {span:.0f} s of steady load"}
     if found.high is None or (found.high >= RESOLUTION and (found.low is None or found.low <= 0)):
-        # Estimate the observation time needed: a slope's confidence interval narrows with time ** 1.5.
+        # Estimate the observation time needed. The width of a slope's confidence interval is proportional to t ** -1.5.
         reach = found.high - found.slope if found.high is not None else 0.0
         first, longest = (-(-span * max(1.5, (reach / limit) ** (2 / 3)) // 30) * 30 for limit in LIMITS)
         needs = f"about {first:.0f} s to detect"
@@ -91,7 +91,7 @@ def count_growth(
     if found.low is None or found.high is None:
         return None
     if 2 * len(kept) < len(steady) and found.low <= 0:
-        return None  # most values are missing, which is too little evidence to rule out growth
+        return None  # most samples are missing, so there is too little evidence to rule out growth
     value, low, high = (round(part, 3) for part in (found.slope, found.low, found.high))
     return {"value": value, "unit": "1/min", "low": low, "high": high, "n": int(found.effective)}
 
