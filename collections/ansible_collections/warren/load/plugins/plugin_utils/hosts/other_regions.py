@@ -20,7 +20,7 @@ def own_hosts(facts: Facts) -> list[Row]:
 
 
 def refusal(facts: Facts) -> list[str]:
-    """Return an error if the cluster already has hosts in another region, so that hosts-up does not create it twice."""
+    """Return an error message if the cluster has hosts in another region, to keep hosts-up from duplicating it."""
     if not (hosts := own_hosts(facts)):
         return []
     return [
@@ -47,7 +47,7 @@ def notes(facts: Facts) -> list[str]:
 
 
 def unsearched(facts: Facts) -> list[str]:
-    """Return a line that names the regions that could not be searched, if there are any."""
+    """Return a one-line list that names the regions that could not be searched, or [] if all were searched."""
     errors = facts["unsearched"]
     groups = [
         f"{', '.join(region for region in errors if errors[region] == code)} ({clean(code)})"

@@ -20,7 +20,7 @@ Row = t.Mapping[str, str]  # one host, as Provider.row() returns it
 
 
 class IntendedUse(t.TypedDict):
-    """The cluster and the load that the new hosts are for."""
+    """The planned cluster and load, against which the hosts are checked before they are created."""
 
     binary: str
     one_manager: bool
@@ -33,7 +33,7 @@ class IntendedUse(t.TypedDict):
 
 
 class Choices(t.TypedDict, total=False):
-    """The values, such as zone and image, that the checks chose for the Ansible role that creates the hosts."""
+    """The values, such as zone and image, that are selected during validation and then used to create the hosts."""
 
     user_data: str
     image: str
@@ -66,7 +66,7 @@ class RemovalReport(t.TypedDict):
 
 
 class Facts(t.TypedDict):
-    """The result of lookup `cloud_hosts`. The optional keys depend on the options of the lookup."""
+    """The result of the `cloud_hosts` lookup plugin. The optional keys are present only with certain lookup options."""
 
     provider: str
     title: str
@@ -112,7 +112,7 @@ class MachineType(t.NamedTuple):
 
 @dataclass
 class Findings:
-    """The result of checks: errors, (label, text) lines for the plan, values for the role, and warnings."""
+    """The outcome of validating a plan: errors, warnings, (label, text) lines, and values for creating hosts."""
 
     errors: list[str] = field(default_factory=list)
     lines: list[tuple[str, str]] = field(default_factory=list)
@@ -121,9 +121,10 @@ class Findings:
 
 
 class Provider(abc.ABC):
-    """The behaviour that differs between clouds.
+    """Base class for the behaviour that differs between cloud providers.
 
-    A ``limits`` argument holds the machine types and limits that the provider's role read from the account.
+    In its methods, ``limits`` holds the machine types and quotas that the provider's Ansible role read from the
+    account.
     """
 
     title: str
@@ -139,17 +140,17 @@ class Provider(abc.ABC):
     prices: t.ClassVar[t.Mapping[str, float]] = {}  # hourly price by machine type; empty if the API provides prices
     has_spot = False
     key_types: tuple[str, ...] = ()  # the SSH key types that the cloud accepts, as ssh-keygen names them; empty for all
-    names_hosts = False  # whether hosts have names such as worker-1 instead of ids
+    names_hosts = False  # whether hosts are identified by names such as worker-1, rather than by ids
     terminates = False  # whether expired hosts terminate themselves
     at_expiry: str
 
     @abc.abstractmethod
     def run_name(self, inventory: t.Mapping[str, object]) -> str:
-        """Return the cluster name that the inventory file filters by."""
+        """Return the cluster name by which the inventory file selects its hosts."""
 
     @abc.abstractmethod
     def row(self, machine: t.Mapping[str, object]) -> dict[str, str]:
-        """Convert one machine from the provider's info module to a row of strings."""
+        """Convert one machine, as the provider's Ansible info module returns it, to a dictionary of strings."""
 
     @abc.abstractmethod
     def machine_types(self, limits: t.Mapping[str, object]) -> dict[str, MachineType]:
@@ -157,7 +158,7 @@ class Provider(abc.ABC):
 
     @abc.abstractmethod
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
-        """Check the missing hosts against the provider's limits, which are in ``facts["capacity"]``."""
+        """Check that creating the missing hosts would not exceed the account's quotas in ``facts["capacity"]``."""
 
     @abc.abstractmethod
     def cost_note(self, facts: Facts) -> str:
@@ -173,7 +174,7 @@ class Provider(abc.ABC):
 
 
 def tagged(tags: t.Mapping[str, object]) -> dict[str, str]:
-    """Return the fields of a host's row that come from the tags that hosts-up sets: run, role, owner and expires."""
+    """Extract a host's run, role, owner and expiry time from the tags that hosts-up put on it."""
     return {key: str(tags.get(f"{TAG}-{key}", "")) for key in ("run", "role", "owner", "expires")}
 
 

@@ -37,7 +37,7 @@ LARGEST_SCALE = max((name for name in CONTAINERS if CONTAINERS[name] <= HEAVY_NO
 
 
 def intended_use(public: Public, read_services: t.Callable[[str], str]) -> IntendedUse:
-    """Return the cluster and load that the settings plan for. ``containers`` is 0 if the settings name no load."""
+    """Return the planned cluster and load. ``containers`` is 0 if the settings do not specify a load."""
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
     kind = public.get("worker_kind")
     return {
@@ -94,7 +94,7 @@ def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Ma
 
 
 def _inspect_binary(source: str, architectures: t.Collection[str], found: Findings) -> str:
-    """Check that the binary can run on these architectures, and return its dialect if that is known."""
+    """Check that the binary can run on these architectures. Return its Warren dialect, or "" if that is unknown."""
     if not source or is_url(source):
         return dialect_of(source)
     dialect = ""
@@ -128,9 +128,9 @@ def _check_managers(count: int, dialect: str, found: Findings) -> None:
 
 
 def _check_size(containers: int, workers: int, found: Findings) -> None:
-    """Warn if the load has more containers than Warren v1.6.0 is likely to hold.
+    """Warn if the load has more containers than Warren v1.6.0 is likely to handle.
 
-    If the settings name no load, warn if the number of workers suggests such a large load.
+    If the settings do not specify a load, warn if the number of workers suggests that such a large load is planned.
     """
     limit = f"with more than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline"
     remedy = (

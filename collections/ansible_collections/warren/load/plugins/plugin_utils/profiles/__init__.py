@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Analysis of the Go profiles that a run has fetched.
 
-This package replaces the module profiles.py, and the names that it defined can still be imported from here.
+This package replaces the former module profiles.py. That module's names can still be imported from here.
 """
 
 from __future__ import annotations
@@ -12,8 +12,8 @@ import importlib.util
 
 
 def __getattr__(name: str) -> object:
-    # For the name of a submodule, raise AttributeError, which makes Python import that submodule itself.
-    # Searching summary.py for a submodule's name could cause a circular import.
+    # If `name` is a submodule of this package, raise AttributeError, so that Python goes on to import it.
+    # Looking up a submodule's name in summary.py could cause a circular import.
     if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
         raise AttributeError(name)
     return getattr(importlib.import_module(f"{__name__}.summary"), name)

@@ -42,9 +42,9 @@ KNOWN: remarks.Known = (
     (r"^runtime\.mcall", "This is the Go scheduler, switching between goroutines that often block and wake up."),
 )
 
-# Matches functions whose memory is caused by our own observation: profiling and metrics scrapes.
+# Matches the functions that allocate memory only because of the load test's own profiling and metrics scrapes.
 LOOKING = r"^(net/http|runtime)/pprof\.|prometheus\.\(\*Registry\)\.Gather|^github\.com/prometheus/.*/promhttp\."
-SAID = 5  # maximum findings of one kind
+SAID = 5  # maximum number of findings of each kind to report
 STACKS = 50  # maximum rows in the table of goroutine stacks
 DRAWN = 12  # maximum number of processes that get flame graphs
 DURING = re.compile(r"-during-\d{6}-")
@@ -55,8 +55,8 @@ MODULE = "github.com/cuemby/warren/"
 class Found(t.NamedTuple):
     """The results of analysing a folder of profiles.
 
-    ``pages`` maps file names to HTML. ``growth`` is heap growth by function, per service or per hour. ``stacks`` is
-    goroutine growth by stack, per service.
+    ``pages`` has the HTML of each flame graph, by file name. ``growth`` has each function's heap growth, per service or
+    per hour. ``stacks`` has each stack's goroutine growth per service.
     """
 
     findings: list[dict[str, str]]
@@ -67,7 +67,7 @@ class Found(t.NamedTuple):
 
 
 class Held(t.NamedTuple):
-    """The start and end, in Unix seconds, of a period of steady load, and the number of services replaced in it."""
+    """A period of steady load: its start and end in Unix seconds, and the number of services replaced during it."""
 
     began: float
     ended: float
@@ -84,10 +84,13 @@ def study(
 ) -> Found:
     """Analyse the profiles of all processes, and return findings and flame graphs.
 
-    ``services`` is the number of services created and removed between the ``baseline`` and ``after`` captures. If it is
-    0, these two captures had different loads and are not compared. Heaps are also compared after each round of a load,
-    and during the period of steady load, ``held``. Heaps and goroutines captured at the moment "now" are compared with
-    the capture ``earlier`` of the same process. Captures from before ``first_create`` do not count as under load.
+    Growth is measured across the rounds of a load, across the period of steady load ``held``, between the ``baseline``
+    and ``after`` captures, or from an ``earlier`` capture of the same process to the ``now`` capture.
+
+    ``services`` is the number of services created and removed between ``baseline`` and ``after``. Pass 0 if those
+    captures had different loads and must not be compared.
+
+    Profiles captured before the time ``first_create`` are not treated as profiles under load.
     """
     growth: list[Measurements] = []
     stacks: list[Measurements] = []
@@ -122,10 +125,11 @@ def study(
 class _Process:
     """The loaded profiles of one process.
 
-    ``heaps`` and ``goroutines`` each list profiles in time order, to measure growth. ``services`` counts the services
-    created and removed over the span of ``heaps``, and ``churned`` does so for ``goroutines``. ``hours`` is the span of
-    ``heaps`` if the load was steady, or else 0. ``own`` has the process's index entries by capture moment and profile
-    type.
+    ``heaps`` and ``goroutines`` are series of profiles in time order, from which growth is measured.
+    ``services`` is the number of services created and removed during the heap series.
+    ``churned`` is the number of services created and removed during the goroutine series.
+    ``hours`` is the duration of the heap series if the load was steady, or else 0.
+    ``own`` maps (capture moment, profile type) to the process's entry in the profile index.
     """
 
     def __init__(self, first: Row, own: dict[tuple[str, str], Row], folder: Path) -> None:
@@ -140,7 +144,7 @@ class _Process:
         self.hours = 0.0
 
     def read(self) -> None:
-        """Load the CPU and heap profiles that are analysed without a comparison. Raises ProfileError."""
+        """Load the CPU and heap profiles that are analysed individually, not as a series. Raises ProfileError."""
         self.cpu = _read(self.own, self.folder, "cpu", "load", "now")
         self.steady_cpu = _read(self.own, self.folder, "cpu", "steady")
         self.heap = _read(self.own, self.folder, "heap", "load", "now")
@@ -180,13 +184,16 @@ def _rows_of_process(rows: list[Row], process: _Process, profile: str) -> list[R
 
 
 def _steady_load_rows(rows: list[Row], process: _Process, held: Held) -> list[Row]:
-    """Return the index entries of the heap profiles that were taken of a process under steady load, in order."""
+    """Return the index entries of a process's heap profiles that were captured under steady load, in time order."""
     heaps = _rows_of_process(rows, process, "heap")
     return [row for row in heaps if row["moment"] == "during" and held.began <= row["began"] <= held.ended]
 
 
 def _settled_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]:
-    """Return the index entries of a process's profiles from before the load and after each round; [] without rounds."""
+    """Return the index entries of a process's baseline profile and of its profile after each round.
+
+    Return [] if the load did not run in rounds.
+    """
     own = _rows_of_process(rows, process, profile)
     settled = [row for row in own if row["moment"] == "settled"]
     return [*(row for row in own if row["moment"] == "baseline"), *settled] if settled else []
@@ -228,7 +235,7 @@ def _goroutine_growth(process: _Process) -> Iterator[Measurements]:
 
 
 def _earlier_profiles(process: _Process, earlier: Earlier | None) -> dict[str, Path]:
-    """Return the paths of the process's latest earlier profiles, by profile type."""
+    """Return the paths of the process's most recent profiles in the ``earlier`` capture, by profile type."""
     rows = sorted(earlier.rows, key=lambda row: float(row["began"])) if earlier else []
     return {
         row["profile"]: earlier.folder / row["file"]
@@ -240,8 +247,8 @@ def _earlier_profiles(process: _Process, earlier: Earlier | None) -> dict[str, P
 def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple[Row, dict[tuple[str, str], Row]]]:
     """Group the entries of a profile index by process, managers first.
 
-    For each process, return its first entry, and its last entry for each capture moment and profile type. Of the
-    captures taken under load, the one with the most services is stored under the moment ``load``.
+    Return one pair per process: its first entry, and a mapping from (capture moment, profile type) to its latest entry.
+    For the moment ``load``, the mapping holds the entry captured when the cluster had the most services.
     """
     processes: dict[tuple[str, str], tuple[Row, dict[tuple[str, str], Row]]] = {}
     for row in rows:
@@ -255,7 +262,7 @@ def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple
 
 
 def _read(own: dict[tuple[str, str], Row], folder: Path, profile: str, *moments: str) -> Profile | None:
-    """Load the profile of type ``profile`` for the first of ``moments`` that has one, or return None."""
+    """Load a profile of the given type from the first capture moment in ``moments`` that has one, or return None."""
     for moment in moments:
         if (moment, profile) in own:
             return reading.read(folder / own[moment, profile]["file"])

@@ -30,9 +30,9 @@ MOST_FILES = 2000
 
 
 def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]:
-    """Analyse an archive of profiles. Return the Warren functions that stand out, and error messages.
+    """Analyse an archive of profiles. Return (hot spots in Warren's code, error messages).
 
-    Each profile in which a function stands out is saved in ``folder``. Raises OSError.
+    Each profile that shows a hot spot is saved in ``folder``. Raises OSError.
     """
     rows: list[Measurements] = []
     errors: list[str] = []
@@ -55,7 +55,7 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
 
 
 def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[sites.Site, bytes]]:
-    """Yield each Warren function that stands out, with the profile that shows it. Raises ProfileError."""
+    """Yield each hot spot in Warren's code, with the raw profile that shows it. Raises ProfileError."""
     profiles = [reading.parse(content, "It") for content in contents]
     if kind == "goroutine" and reason != LEAKS:
         yield from ((site, contents[site.get("dump", 0)]) for site in sites.of_dumps(profiles))
@@ -65,7 +65,7 @@ def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[site
 
 
 def _read(archive: Path) -> dict[tuple[str, ...], list[bytes]]:
-    """Return the content of the profiles by process, reason, number of the capture, and kind of profile."""
+    """Read the raw profiles from an archive, grouped by (process, capture reason, capture number, profile type)."""
     found = defaultdict(list)
     try:
         with tarfile.open(archive, mode="r:") as packed:

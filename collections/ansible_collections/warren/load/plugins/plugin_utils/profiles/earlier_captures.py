@@ -30,14 +30,14 @@ COMPARABLE = ("baseline", "settled", "after", "now")
 
 
 class Earlier(t.NamedTuple):
-    """An earlier capture of the same processes: its folder, and the matching ``captures`` rows of its index."""
+    """An earlier capture of the same processes: its folder, and those processes' entries in its profile index."""
 
     folder: Path
     rows: list[Row]
 
 
 def earlier_of(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
-    """Return the latest earlier capture in ``folders`` with a post-GC heap profile of one of the same processes."""
+    """Find the most recent earlier capture that has a post-GC heap profile of one of the processes in ``rows``."""
     pids = {(row["process"], row["host"]): row["pid"] for row in rows if row.get("pid")}
     began = min((row["began"] for row in rows), default=0.0)
     found: list[tuple[float, Earlier]] = []
@@ -63,9 +63,9 @@ def earlier_of(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
 
 
 def since(rows: list[Row], earlier: Earlier) -> str:
-    """Return a sentence that says which earlier heap profiles the new ones are compared with, and at what load.
+    """Return a message that identifies the earlier heap profiles used for comparison, and the load then and now.
 
-    Return "" if the new profiles, ``rows``, include no heap profile.
+    Return "" if ``rows``, the new profiles, include no heap profile.
     """
     now = [row for row in rows if row["profile"] == "heap"]
     old = [row for row in earlier.rows if row["profile"] == "heap"]
@@ -81,8 +81,8 @@ def since(rows: list[Row], earlier: Earlier) -> str:
 def _describe_load(rows: list[Row]) -> str:
     for row in reversed(rows):
         if (services := count_at(row, "load.services")) is not None:
-            # Warren's container gauge keeps its last value when no containers are left.
-            # The container count is therefore shown only if the cluster has services.
+            # Warren's container gauge keeps its last value after the last container is gone.
+            # To avoid a stale container count, show it only if the cluster has services.
             containers = count_at(row, "load.containers")
             running = f", {many(containers, 'running container')}" if services and containers else ""
             return many(services, "service") + running

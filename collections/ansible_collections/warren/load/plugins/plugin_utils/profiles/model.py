@@ -24,29 +24,29 @@ class ClusterLoad(t.TypedDict, total=False):
 
 
 class Capture(t.TypedDict, total=False):
-    """One profile of one process, as the ``profile`` module describes it."""
+    """The metadata of one captured profile of one process, as the ``profile`` module returns it."""
 
     process: str
     kind: str  # manager or worker
     host: str
     pid: int | None
-    moment: str  # baseline, load, during, settled, after or now
+    moment: str  # when the profile was captured: baseline, load, during, settled, after or now
     profile: str  # heap, allocs, goroutine, cpu, mutex or block
     file: str
     began: float  # Unix time
-    at: float | None  # seconds since the first create
+    at: float | None  # seconds since the run's first create call
     seconds: float
     bytes: int
     rss_before: int | None
     rss_after: int | None
     cpu: float | None  # CPU seconds that the process used during the capture
-    cost: float | None  # CPU seconds that the capture cost the process
+    cost: float | None  # CPU seconds of overhead that the capture caused in the process
     load: ClusterLoad
     top: Top | None
 
 
 class Overhead(t.TypedDict):
-    """What profiling cost one process."""
+    """The profiling overhead of one process."""
 
     process: str
     captures: int

@@ -25,16 +25,17 @@ if t.TYPE_CHECKING:
 Row = Capture
 
 SUMMARIZED = 5  # maximum number of processes that get a summary line
-BESIDE = ("load", "during")  # capture moments at which the cluster may be under load
+BESIDE = ("load", "during")  # the capture moments at which the cluster may be under load
 # A process's summary uses the first of these capture moments that has a profile.
 # Among several profiles taken under load, the one with the most services in the cluster is used.
 ORDER = ("load", "during", "steady", "now", "settled", "after", "baseline")
 
 
 def fullness(row: Row) -> tuple[float, bool]:
-    """Return a sort key that ranks profile captures by the number of services in the cluster.
+    """Return a sort key that ranks profiles by the number of services that the cluster had when they were captured.
 
-    In a tie, the capture at the moment `load` wins, because it is certain to precede the deletion of the services.
+    In a tie, the profile whose capture moment is `load` ranks higher, because it was certainly captured before the
+    services were deleted.
     """
     return (row.get("load") or {}).get("services") or 0.0, row["moment"] == "load"
 
@@ -45,7 +46,10 @@ def _preference(row: Row) -> tuple[float, ...]:
 
 
 def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
-    """Yield the name and a summary, like ``2.9 s of CPU in 30 s (9.7 % of a core), …``, of the busiest processes."""
+    """Yield (process name, summary text) for the busiest processes.
+
+    An example of the text is ``2.9 s of CPU in 30 s (9.7 % of a core), …``.
+    """
     by_process: dict[tuple[str, str], dict[str, Row]] = {}
     for row in sorted(t.cast("list[Capture]", profiles["captures"]), key=_preference):
         kinds = by_process.setdefault((row["kind"], row["process"]), {})
@@ -80,7 +84,7 @@ def pages_text(pages: list[str], folder: str = "") -> str:
 
 
 def cost(profiles: Mapping[str, object]) -> str:
-    """Describe how many profiles were captured, and the most CPU time that capturing cost any one process."""
+    """Describe how many profiles were captured, and the largest CPU overhead that they caused in any process."""
     overhead = rows_at(profiles, "overhead")
     text = many(len(rows_at(profiles, "captures")), "profile") + " of " + many(len(overhead), "process", "processes")
     measured = [one for one in overhead if count_at(one, "cpu.n")]

@@ -44,7 +44,7 @@ INTERVAL = 22  # width of the confidence interval column, in characters
 
 @dataclasses.dataclass(frozen=True)
 class Question:
-    """A request for a ``view`` of the profile ``file``, limited to ``rows`` rows (0 for all).
+    """A request to show a view of a profile file. ``rows`` limits the number of rows; 0 means no limit.
 
     ``base`` or ``diff_base`` names a profile to subtract. With ``diff_base``, percentages are relative to that profile.
     """
@@ -122,12 +122,13 @@ class _ErrorBars:
         except sampling.DeltaError as error:
             self.available, self.why = False, str(error)
         except ProfileError:
-            self.available = False  # not a heap profile, or two heaps with different sampling rates
+            self.available = False  # the profile is not a heap profile, or the two sampling rates differ
 
     def of(self, places: sampling.Places, *, tested: bool = False) -> dict[Hashable, Measurements]:
         """Return each code location's value and confidence interval.
 
-        For a diff of two heaps, ``tested`` also adds whether the location's growth is statistically significant.
+        If ``tested`` is true and two heaps are compared, also report whether each location's growth is statistically
+        significant.
         """
         if self.before is None:
             figures = sampling.live(self.profile, self.kind, places)
@@ -147,10 +148,10 @@ class _Intervals:
         self.prefix = prefix
 
     def of(self, place: Hashable, value: int) -> Measurements:
-        """Return the confidence interval for the table row of a code location, ``place``, or {} if it has none.
+        """Return the confidence interval of the code location ``place``, or {} if it has none.
 
-        An interval is used only if it was computed for the ``value`` that the row shows. A recursive function therefore
-        gets none, because its value is not the sum of its lines.
+        The interval is returned only if it was computed for ``value``, the number shown in the table. A recursive
+        function has no interval, because its value is not the sum of its lines' values.
         """
         one = self.found.get(place)
         if one is None or one["value"] != value:

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Find the place in Warren's code that a profile points to. Pure functions. PRIVATE to the collection.
+"""Find the hot spots in Warren's code that a profile shows. Pure functions. PRIVATE to the collection.
 
-A sample belongs to the innermost Warren function on its stack, which is called its site.
+Each sample is attributed to the innermost Warren function on its stack, which is called the sample's site.
 """
 
 from __future__ import annotations
@@ -23,7 +23,7 @@ APPLIER = re.compile(r"raft\.\(\*Raft\)\.runFSM")  # the goroutine that applies 
 FORWARDING = ("storage", "manager")  # Warren packages that mostly forward calls, so their callers are shown too
 CLOSURE = re.compile(r"(\.(func|gowrap|deferwrap)?\d+|-range\d+)+$")
 RUNNING, SLEEPING, LOCK, RAFT, DISK, IDLE = "running", "sleeping", "lock", "raft", "disk", "blocked"
-# A goroutine's state is the first one below whose pattern matches a function that Warren's innermost frame is calling.
+# A goroutine's state is determined by matching these patterns, in order, against the calls below its last Warren frame.
 STATES = (
     (SLEEPING, re.compile(r"time\.Sleep$")),
     (LOCK, re.compile(r"(internal/)?sync\.\(\*(RW)?Mutex\)\.R?Lock$")),
@@ -33,7 +33,7 @@ STATES = (
 )
 LEAST_SHARE = 0.15
 LEAST_CPU_SAMPLES = 30
-LEAST_GOROUTINES = 3  # the fewest matching goroutines, summed over all dumps, that count as evidence
+LEAST_GOROUTINES = 3  # minimum number of matching goroutines, over all dumps, needed to report a function
 LEAST_FREE_DUMPS = 3
 LEAKED_GOROUTINES = 15
 MOST_SITES = 2  # the maximum number of functions to report from one CPU or heap profile
@@ -49,13 +49,13 @@ class Holder(t.TypedDict):
 
 
 class Site(t.TypedDict):
-    """A function that accounts for ``share`` percent of a profile, or of an RPC's calls in progress."""
+    """A hot spot: a function that accounts for a large share of a profile, or of an RPC's calls in progress."""
 
     kind: str  # cpu, heap, goroutines, calls, scheduler, worker or disk
     function: str
     frames: list[str]  # the function and up to two callers, as "name (file:line)"
     share: float
-    total: float  # the amount that `share` is a percentage of: CPU cores, heap MB, or mean goroutines
+    total: float  # the profile's total (CPU cores, heap MB or mean goroutine count); `share` is a percentage of it
     state: t.NotRequired[str]
     rpc: t.NotRequired[str]
     holder: t.NotRequired[Holder]
@@ -90,17 +90,17 @@ def of_heap(profile: Profile) -> list[Site]:
 
 
 def of_leak(dump: Profile) -> list[Site]:
-    """Return the function that holds the most goroutines, if it holds enough of them to suggest a leak."""
+    """Return the function with the most goroutines, or [] if it has too few of them to suggest a leak."""
     stacks = _stacks(dump)
     found = _largest("goroutines", stacks, stacks.total())[:1]
     return [site for site in found if site["share"] * site["total"] / 100 >= LEAKED_GOROUTINES]
 
 
 def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
-    """Yield the function in which each kind of goroutine was seen most often in a series of goroutine dumps.
+    """Analyse a series of goroutine dumps, and yield the function where each kind of goroutine was most often found.
 
-    The kinds are the handlers of each RPC, the scheduler, and the worker. Also yield the percentage of the dumps in
-    which a goroutine was syncing the disk.
+    The kinds are the handlers of each RPC, the scheduler, and the worker. A final item gives the percentage of dumps in
+    which some goroutine was syncing to disk.
     """
     dumps = [_stacks(profile) for profile in profiles]
     calls = Counter[str]()
@@ -120,14 +120,14 @@ def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
 
 
 def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable[[_Stack], bool]) -> Iterator[Site]:
-    """Yield the function and state in which the ``wanted`` goroutines were seen most often."""
+    """Yield the most common function and state of the goroutines that match the predicate ``wanted``."""
     stacks = Counter[_Stack]()
     for dump in dumps:
         stacks.update({stack: count for stack, count in dump.items() if stack.own and wanted(stack)})
     groups = _grouped(stacks, lambda stack: stack.key)
     if stacks.total() < LEAST_GOROUTINES:
         return
-    # The scheduler is idle most of the time, even if some of its passes stall.
+    # For the scheduler, prefer a stalled state to the most common one, because it is mostly idle even if it stalls.
     top = (kind == "scheduler" and _stalled(groups, stacks.total())) or groups[0]
     counts = [sum(dump[stack] for stack in top) for dump in dumps]
     site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
@@ -145,14 +145,14 @@ def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable
 
 
 def _stalled(groups: Sequence[Counter[_Stack]], total: int) -> Counter[_Stack] | None:
-    """Return the largest group that is neither idle nor running, if it is large enough to count as evidence."""
+    """Return the largest group of goroutines that are neither idle nor running, or None if it is too small."""
     least = max(LEAST_GOROUTINES, LEAST_SHARE * total)
     stalls = (group for group in groups if next(iter(group)).state not in (IDLE, RUNNING))
     return next((group for group in stalls if group.total() >= least), None)
 
 
 def _applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
-    """Return the usual stack of the goroutine that applies Raft commits, ignoring its disk syncs, which are normal."""
+    """Return the most common stack of the goroutine that applies Raft commits. Its routine disk syncs are ignored."""
     stacks = Counter(stack for dump in dumps for stack in dump if stack.applies and stack.own and stack.state != DISK)
     group = next(iter(_grouped(stacks, lambda stack: stack.key)), None)
     if group is None or group.total() < len(dumps) / 2:
@@ -161,14 +161,14 @@ def _applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
 
 
 def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: tuple[str, str]) -> Holder | None:
-    """Guess which goroutine holds a lock: the one that appears mainly in dumps in which others wait for the lock."""
+    """Guess which goroutine holds a lock: the one that appears mainly in dumps where others are waiting for it."""
     locked = [dump for dump, count in zip(dumps, waiting, strict=True) if count]
     free = [dump for dump, count in zip(dumps, waiting, strict=True) if not count]
 
     def presence(key: tuple[str, str], among: Sequence[Counter[_Stack]]) -> float:
         return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
 
-    # Without enough uncontended dumps to compare with, a blocked lock holder looks like an idle goroutine: skip both.
+    # Skip idle goroutines unless there are enough dumps without contention to distinguish them from a lock holder.
     passive = (LOCK,) if len(free) >= LEAST_FREE_DUMPS else (LOCK, IDLE)
     candidates = Counter[_Stack]()
     for dump in locked:
@@ -203,9 +203,9 @@ def _site(kind: str, group: Counter[_Stack], whole: int, total: float) -> Site:
 
 
 def _frames(group: Counter[_Stack]) -> list[str]:
-    """Format the innermost Warren function of the stack with the most samples, and up to two of its callers.
+    """Format the most common stack in a group as its innermost Warren function and up to two callers.
 
-    The second caller shown is the nearest one outside the packages that mostly forward calls (FORWARDING).
+    The first caller shown is the direct one. The second is the nearest caller outside the FORWARDING packages.
     """
     site, *outer = group.most_common(1)[0][0].own
     callers = [frame for frame in outer if _name(frame) != _name(site)]

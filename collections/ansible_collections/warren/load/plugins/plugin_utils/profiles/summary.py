@@ -2,9 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build the index of a run's profiles, and its terminal table.
+"""Build the index of a run's profiles, and its summary for the terminal.
 
-A row is the ``profile`` module's description of one profile.
+A row is the metadata of one profile, as the ``profile`` module returns it.
 """
 
 from __future__ import annotations

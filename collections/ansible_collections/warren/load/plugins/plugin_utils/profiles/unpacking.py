@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Unpack the profiles that hosts sent, and merge their rows. PRIVATE to the collection."""
+"""Unpack the profile archives fetched from the hosts, and merge the profiles' metadata. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -32,9 +32,10 @@ if t.TYPE_CHECKING:
 
 
 def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], list[str]]:
-    """Extract an archive's profiles into ``folder`` with mode 0600. Return their rows, with ``top`` added, and notes.
+    """Extract an archive's profiles into ``folder`` with mode 0600. Return (metadata rows, error messages).
 
-    Unreadable profiles and empty mutex or block profiles are discarded. Raises OSError.
+    Each returned row gains the key ``top``, the profile's top function. Unreadable profiles are discarded, as are empty
+    mutex and block profiles. Raises OSError.
     """
     kept: list[Row] = []
     notes: list[str] = []
@@ -93,7 +94,7 @@ def top_of(profile: Profile, kind: str) -> Top | None:
 
 
 def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[str]]:
-    """Merge the looped ``profile`` module results of all hosts into profile rows, and notes on missing profiles."""
+    """Merge the ``profile`` module's results from all hosts. Return (metadata rows, notes on missing profiles)."""
     rows: list[Row] = []
     notes: list[str] = []
     for result in results:
@@ -114,7 +115,10 @@ def rows_of(results: Iterable[Mapping[str, object]]) -> tuple[list[Row], list[st
 
 
 def _add_worker_load(rows: list[Row]) -> list[Row]:
-    """Copy the cluster's load to each worker profile from the manager profile nearest in time. Workers report none."""
+    """Label each worker profile with the cluster's load, such as its service count, at the time of capture.
+
+    Workers do not report the load, so it is copied from the manager profile that is nearest in time.
+    """
     with_load = [row for row in rows if (row.get("load") or {}).get("services") is not None]
     for row in rows:
         if with_load and row["kind"] == "worker":

@@ -40,7 +40,7 @@ MOST_TICKS = await_containers.MOST_TICKS
 EDGE = 80  # maximum width of a table, in columns
 
 STYLES = {
-    # The colors follow Warren's load testing guide, except for the level "missed", which the guide lacks.
+    # The colors follow Warren's load testing guide. The level "missed" is not in the guide and has its own color.
     "target": "green",
     "acceptable": "yellow",
     "missed": "magenta",
@@ -93,7 +93,7 @@ def _caveats(report: Report) -> Iterator[Line]:
 
 
 def figure_lines(document: Results) -> list[Line]:
-    """Return the measured figures of a run, without the objectives and the verdict."""
+    """Return a run's metrics as report lines, without the objectives and the verdict."""
     return [line for one in content(document).figures if one.id != "configuration" for line in section_lines(one)]
 
 
@@ -105,7 +105,7 @@ def render(lines: list[Line], paint: Callable[[str, str], str] | None = None) ->
 
 
 def plan_lines(facts: list[tuple[str, str]], notes: list[str], marks: list[str], title: str) -> list[Line]:
-    """Return the lines of a plan: the title, the caveats, the facts in two columns, and the notes."""
+    """Format a run's plan as lines: the title, the caveats, a two-column list of facts, and the notes."""
     lines: list[Line] = [[(title, "title")]]
     for mark in marks:
         lines += wrapped(MARK_SENTENCES.get(mark, mark), "  ", style="mark")
@@ -155,7 +155,10 @@ def _fixed_table(table: Table) -> Iterator[Line]:
 
 
 def _fitted_table(table: Table) -> Iterator[Line]:
-    """Yield a table of labels, right-aligned numbers and a styled last column, fitted to the maximum table width."""
+    """Yield the lines of a table, fitted to the maximum width.
+
+    Each row has a label, right-aligned numbers, and a styled last column.
+    """
     rows = [[clean(cell) for cell in row] for row in (table.columns, *table.rows)]
     styles = ["dim", *(row[-1].style if isinstance(row[-1], Note) else "" for row in table.rows)]
     label, *numbers, last = (max(map(width, column)) for column in zip(*rows, strict=True))

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The command that repeats a run. PRIVATE to the collection."""
+"""Build the shell command that repeats a run. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import C
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Command, RunInfo
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 
-_NOT_REPEATED = ("resume", "confirm", "wipe")  # settings that are unsafe to repeat without the user noticing
+_NOT_REPEATED = ("resume", "confirm", "wipe")  # settings left out of the rerun command, because they are risky
 _NEEDS_NO_QUOTES = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
 

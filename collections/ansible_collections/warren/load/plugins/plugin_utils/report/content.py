@@ -87,8 +87,8 @@ def _trust(document: Results) -> Trust:
 
 def _finding(one: FindingRow) -> Finding:
     name = str(one.get("id"))
-    # The shared-host finding needs no action, because the report already shows it among the run's caveats.
-    # Findings passed to the report module (id "given") always need action, because they may report a lost file.
+    # The "shared-host" finding needs no action, because the report already lists it as a caveat.
+    # Findings that the caller supplied (id "given") always need action, because they may report a lost file.
     needs_action = (one["severity"] != "note" and name != "shared-host") or name == "given"
     return Finding(name, one["severity"], one["sentence"], one["because"], needs_action)
 
@@ -121,7 +121,7 @@ def _objective(entry: Judgement) -> Objective:
 
 
 def _anatomy(steps: t.Sequence[AnatomyRow]) -> Table | None:
-    """Return the table of the mean time of each stage between a create call and its containers running."""
+    """Return a table that splits the mean time from a create call to running containers into stages."""
     rows = tuple(
         (
             row["step"],
@@ -135,7 +135,7 @@ def _anatomy(steps: t.Sequence[AnatomyRow]) -> Table | None:
 
 
 def _slowest(calls: t.Sequence[t.Mapping[str, object]]) -> Table | None:
-    """Return the table of the slowest calls, with their planned send times for searching the server's logs."""
+    """Return a table of the slowest calls. Their planned send times help to find them in the server's logs."""
     rows = tuple(
         (
             datetime.datetime.fromtimestamp(require(call, "due"), datetime.UTC).isoformat(timespec="milliseconds"),

@@ -2,11 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render JUnit XML that CI servers accept, including Jenkins' strict junit-10.xsd.
+"""Render JUnit XML that CI servers accept and that conforms to Jenkins' strict junit-10.xsd.
 
-The junit callback writes a run's file if it is enabled, and module ``report`` does otherwise. Neither reads the
-other's file. ``failure`` is a missed objective, ``error`` is something that could not be measured or done, and
-``skipped`` is not judged or inconclusive. Case names are stable across runs: they contain no values and no run id.
+A run's junit.xml is written by the junit callback if that is enabled, and by the ``report`` module otherwise. Neither
+reads what the other wrote.
+
+A ``failure`` is a missed objective. An ``error`` is something that could not be measured or done. A ``skipped`` case
+was not judged or was inconclusive. Case names contain no values and no run id, so they are stable across runs.
 """
 
 from __future__ import annotations
@@ -82,7 +84,7 @@ _STATE_OF_VERDICT = {
 
 
 class StrictSuite(TestSuite):
-    """A junit-xml suite that is valid for junit-10.xsd and has a time on every case, which some readers need."""
+    """A test suite whose XML conforms to junit-10.xsd. Every case has a time attribute, which some CI tools require."""
 
     def build_xml_doc(self, encoding: str | None = None) -> ET.Element:
         """Return the suite as an XML element."""
@@ -95,7 +97,10 @@ class StrictSuite(TestSuite):
 
 
 def callback_writes() -> bool:
-    """Return whether the junit callback writes junit.xml. Only the callback sees failed tasks and unreachable hosts."""
+    """Return whether the junit callback is responsible for writing junit.xml.
+
+    The callback is preferred, because only it sees failed tasks and unreachable hosts.
+    """
     return not MISSING and CALLBACK in C.CALLBACKS_ENABLED
 
 
@@ -110,7 +115,7 @@ def build(
 ) -> bytes:
     """Return the XML document. Raises RuntimeError if junit-xml is not installed.
 
-    ``case_properties`` adds properties to each case, which newer readers show but junit-10.xsd rejects.
+    ``case_properties`` adds properties to each case. Newer CI tools show them, but junit-10.xsd rejects them.
     """
     if MISSING:
         raise RuntimeError(MISSING)
@@ -158,7 +163,7 @@ def current_suite(cases: t.Sequence[Case], **properties: str) -> Suite:
 
 
 def suite_name(run: t.Mapping[str, object]) -> str:
-    """Return the suite name of a run: its scenario, or its scale for the default load test."""
+    """Return a run's JUnit suite name. It is based on the scenario, or on the scale if the default scenario was run."""
     scenario = str(run.get("scenario") or "load")
     return f"warren.load.{run.get('scale') or 'custom'}" if scenario == "load" else f"warren.load.{scenario}"
 
@@ -209,7 +214,7 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
     judge = Case(PHASES, "judge")
     red = any(case.state in RED for case in (*cases, *objectives))
     if not objectives or not (red or judgement["green"]):
-        # A run that exits with code 2 must have at least one failing case.
+        # Add an error case, so that CI never shows only passing tests for a run that exits with code 2.
         judge = Case(PHASES, "judge", "error", 0.0, judgement["verdict"], judgement["summary"])
     return [*cases, judge, Case(PHASES, "report", output=report_output(document, folder)), *objectives]
 
@@ -242,7 +247,7 @@ def _attach_report(cases: t.Sequence[Case]) -> t.Sequence[Case]:
 
 
 def objective_case(judgement: Judgement) -> Case:
-    """Return the test case of a judged objective. Values go into the message and the text, never into the name."""
+    """Return the JUnit test case of a judged objective. Its name omits values, so it is stable across runs."""
     verdict = str(judgement.get("verdict"))
     state = _STATE_OF_VERDICT.get(verdict, "error")
     value, unit, limit = judgement.get("value"), str(judgement.get("unit", "")), judgement.get("limit")
@@ -288,7 +293,7 @@ def objective_case(judgement: Judgement) -> Case:
 
 
 def foreign_cases(content: bytes) -> list[Case]:
-    """Deprecated. Return the playbook, task and host cases of a junit.xml, which only the callback writes."""
+    """Deprecated. Return the test cases in a junit.xml that only the callback writes: playbook, task and host cases."""
     try:
         elements = list(ET.fromstring(content).iter("testcase"))
     except ET.ParseError:

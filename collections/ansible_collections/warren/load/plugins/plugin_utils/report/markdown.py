@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
 
     from .model import Finding, Objective, Problem, Report
 
-LIMIT = 60_000  # characters; a GitHub comment can have 65536
+LIMIT = 60_000  # maximum report length in characters; GitHub allows 65536 in a comment
 MOST_FINDINGS = 15
 MOST_PROBLEMS = 5
 _MAX_TEXT = 600  # maximum characters in one escaped text
@@ -42,7 +42,7 @@ def markdown(document: Results) -> str:
 
 
 def report_markdown(report: Report) -> str:
-    """Return any report as Markdown. The figures and the environment of a run are collapsed."""
+    """Return any report as Markdown. A run's metrics and environment are put in collapsed sections."""
     lines = [*_head(report), *_problems(report.problems), *_objectives(report.objectives), *_findings(report.findings)]
     for section in report.sections:
         lines += _section(section)

@@ -68,7 +68,7 @@ class Problem:
 
 @dataclasses.dataclass(frozen=True)
 class Trust:
-    """The evidence on whether a run's measurements can be trusted."""
+    """The information needed to decide whether a run's measurements are reliable."""
 
     fit: bool | None
     """Whether the load generator passed its audit. None if it was not audited."""
@@ -81,7 +81,11 @@ class Trust:
 
 @dataclasses.dataclass
 class Case:
-    """A JUnit test case. ``kind`` is the type attribute of a failure or error. Strict XML omits ``properties``."""
+    """A JUnit test case.
+
+    ``kind`` is the ``type`` attribute of its failure or error element. ``properties`` is not written if the XML must
+    conform to junit-10.xsd.
+    """
 
     classname: str
     name: str

@@ -26,7 +26,7 @@ REGISTERED = "load_junit"
 
 
 def begin(path: Path) -> None:
-    """Write a failing report, which the run replaces when it has results."""
+    """Write a placeholder junit.xml with one error case. The run replaces it once there are results."""
     _write(path, PENDING, "The run ended without a verdict, or is still running.")
 
 
@@ -38,9 +38,10 @@ def refuse(path: Path, reason: str) -> None:
 
 
 def path_of(task_vars: Variables) -> Path | None:
-    """Return the path of this playbook's placeholder junit.xml, or None.
+    """Return the path of this playbook's placeholder junit.xml, or None if there is none.
 
-    A host that was added after the placeholder was written reads the path from localhost's variables.
+    The path is normally a variable of the current host. Hosts that were added to the inventory later lack it, so
+    localhost's variable is the fallback.
     """
     begun = task_vars.get(REGISTERED)
     if begun is None:
@@ -55,7 +56,7 @@ def _write(path: Path, kind: str, text: str) -> None:
     playbook = Path(next(iter(context.CLIARGS.get("args") or ()), "playbook")).name
     name = playbook.removesuffix(".yml").removesuffix(".yaml").removeprefix("warren.load.").replace("_", "-")
     case = Case(PLAYBOOK, f"{name} runs to its end", "error", kind=kind, message=" ".join(text.split()), text=text)
-    # Ignore write errors here: module `beforehand` reports an unwritable results folder, and gives the remedy.
+    # Ignore write errors here, because the `beforehand` module reports an unwritable results folder with advice.
     with contextlib.suppress(OSError):
         path.parent.mkdir(parents=True, exist_ok=True)
         write_whole(path, render(current_suite([case])))

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import R
 from .model import Finding, Problem
 from .wording import limit_text, value_text
 
-# For each family of objectives, the id prefixes of the findings that count as evidence.
+# Maps each family of objectives to the findings that can explain a failure in it, given as id prefixes.
 _EVIDENCE = {
     "crash": ("process-", "log-"),
     "replies": ("wrong-replies",),
@@ -45,11 +45,11 @@ _EVIDENCE = {
     "leaks": ("leak",),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
-# Maps an objective to the id of the "phase failed" finding that usually accompanies a miss of that objective.
+# Maps an objective to the id of the "phase failed" finding that usually appears when that objective fails.
 _FAILS_PHASE = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
 DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
 MOST_STEPS = 3  # the maximum number of recommended next steps, over all problems in the report
-_PREMISES = ("memory-mapped",)  # findings that are listed before the causes, because they explain why those matter
+_PREMISES = ("memory-mapped",)  # ids of findings that are listed first, as context for the causes
 SLOW_HARDWARE = ("slow-disk", "slow-network")
 _WAIT_FOR_COMMITS = {
     "creates",
@@ -58,8 +58,8 @@ _WAIT_FOR_COMMITS = {
     "rollout",
     "cleanup",
 }  # the families of objectives that depend on Raft commits, and so on the speed of disks and the network
-# Findings whose ids have these suffixes report waits that slow hardware can explain, or sleeps in Warren's own code.
-# A busy host is never the cause of such a sleep.
+# _WAITS_FOR_HARDWARE has the id suffixes of findings about waits that slow hardware can explain.
+# _WAITS_IN_CODE has the id suffixes of findings about sleeps in Warren's code, which a busy host cannot explain.
 _WAITS_FOR_HARDWARE, _WAITS_IN_CODE = ("-raft", "-disk"), ("-sleeping",)
 _CLEANUP = "ansible-playbook warren.load.cleanup"
 _NEXT_STEPS = {
@@ -104,13 +104,13 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         left = [finding for finding in left if finding not in problem.findings]
         found.setdefault(problem.verdict, []).append(problem)
     if found.get("fail") and any(causes.breaks_off(entry) for entry in rows if entry["verdict"] == "fail"):
-        # A crash or a lost write also makes other objectives invalid or inconclusive, so give no advice for those.
+        # After a crash or a lost write, invalid and inconclusive objectives are side effects and get no advice.
         first, *others = found["fail"]
         failed = [finding for finding in findings if finding.id.startswith("phase-failed")]
         undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]
         covered = (*first.objectives, *(name for one in undecided for name in one.objectives))
         return (dataclasses.replace(first, objectives=covered, findings=(*first.findings, *failed)), *others)
-    # Invalid and inconclusive objectives advise another run, which is pointless if a different objective failed.
+    # If any objective failed, drop the advice to rerun for invalid and inconclusive ones, because it is pointless.
     for verdict in ("invalid", "inconclusive") if found.get("fail") else ():
         found[verdict] = [dataclasses.replace(one, next_steps=()) for one in found.get(verdict, ())]
     found["fail"] = [_with_failed_phase(problem, findings) for problem in found.get("fail", ())]
@@ -136,7 +136,7 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
 
 
 def _with_failed_phase(problem: Problem, findings: t.Sequence[Finding]) -> Problem:
-    """Add the errors of the phases that failed because of the problem to its evidence."""
+    """Return a copy of the problem whose evidence includes the errors of the phases that it caused to fail."""
     names = {_FAILS_PHASE.get(name) for name in problem.objectives}
     failed = [finding for finding in findings if finding.id in names]
     evidence = (*problem.evidence, *(finding.sentence for finding in failed))
@@ -144,7 +144,7 @@ def _with_failed_phase(problem: Problem, findings: t.Sequence[Finding]) -> Probl
 
 
 def deciding_limit(entry: Judgement) -> str:
-    """Return the limit that decides an objective's verdict, such as ``< 100``."""
+    """Format the limit that an objective must meet in order to pass, such as ``< 100``."""
     limit = entry.get("limit")
     return "" if limit is None else limit_text(entry | {"limits": {"deciding": limit}}, "deciding")
 
@@ -157,7 +157,7 @@ def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> l
     commits = families & _WAIT_FOR_COMMITS or any(entry["id"].startswith("write-latency") for entry in group)
     hardware = [one for one in findings if one.id in SLOW_HARDWARE and commits]
     sites = [one for one in findings if families & _explained_families(one)]
-    sites.sort(key=lambda one: causes.family(group[0]) not in _explained_families(one))  # the root's causes first
+    sites.sort(key=lambda one: causes.family(group[0]) not in _explained_families(one))  # main objective's causes first
     return hardware + sites if all(one.id.endswith(_WAITS_FOR_HARDWARE) for one in sites[:1]) else sites + hardware
 
 
@@ -166,7 +166,7 @@ def _explained_families(finding: Finding) -> set[str]:
 
 
 def _merged(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
-    """Merge each group of objectives into the first failed group that has the same most likely cause."""
+    """Merge groups of objectives that have the same most likely cause. Groups are merged only into a failed group."""
     merged: dict[object, list[Judgement]] = {}
     for place, group in enumerate(groups):
         cause = next(iter(_causes_of(group, findings)), place)
@@ -191,7 +191,7 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
         evidence.insert(0, note)
     named = _causes_of(group, findings)
     sentences = [one.sentence for one in named]
-    # List a busy host before causes in Warren's code only if the busy host is why the objective is invalid.
+    # List evidence of a busy host before causes in Warren's code only if the busy host invalidated the objective.
     in_code = bool(named) and named[0].id.endswith(_WAITS_IN_CODE)
     evidence = [*evidence, *sentences] if verdict == "invalid" and not in_code else [*sentences, *evidence]
     evidence.sort(key=lambda text: text not in premises)

@@ -65,14 +65,21 @@ def files(document: Results, folder: Path, *, junit: bool = True) -> dict[str, b
 
 
 def text_files(report: Report, text: str) -> dict[str, bytes]:
-    """Return report.txt with ``text``, report.md, and junit.xml if the report has cases and junit-xml is installed."""
+    """Return the contents of report.txt, report.md and junit.xml, by file name.
+
+    ``text`` is the content of report.txt. junit.xml is left out if the report has no test cases or junit-xml is not
+    installed.
+    """
     texts = {"report.txt": f"{text}\n", "report.md": report_markdown(report)}
     made = {name: text.encode("utf-8", "replace") for name, text in texts.items()}
     return made | ({"junit.xml": render_junit(report.suite)} if report.suite.cases and not MISSING else {})
 
 
 def write_all(folder: Path, made: dict[str, bytes], write: t.Callable[[Path, bytes], None]) -> t.Iterator[str]:
-    """Write the reports and yield each name. Raises ResultsError, but only warns if report.html cannot be written."""
+    """Write the report files, and yield the name of each one written.
+
+    A write error raises ResultsError, except for report.html, where it only prints a warning.
+    """
     for name, data in made.items():
         try:
             write(folder / name, data)

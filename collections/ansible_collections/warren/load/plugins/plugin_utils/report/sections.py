@@ -40,14 +40,14 @@ from .wording import audit_text, seconds_text, touching
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-# The figures shown for a built-in step. A step that runs the user's tasks shows all its figures.
+# The metrics shown for a built-in step. For a step that runs the user's own tasks, all metrics are shown.
 STEP_FIGURES = ("created", "running", "deleted", "duration")
 
 
 def sections(document: Results) -> tuple[Section, ...]:
-    """Return the sections that the run has figures for."""
+    """Return the report sections for which the run has data."""
     sources: dict[str, Callable[[Results], Iterator[Entry]]]
-    if standalone := standalone_phase(document):  # such a phase varies the load, so the usual sections do not apply
+    if standalone := standalone_phase(document):  # a standalone phase varies the load and has its own sections
         sources = {**standalone.sections, "steps": _steps, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
     else:
         sources = {"configuration": _configuration, "results": _results, "steps": _steps}
@@ -101,7 +101,7 @@ def _results(document: Results) -> Iterator[Entry]:
     expected, running = count_at(measured, "await.expected"), count_at(measured, "await.running")
     if expected is not None and running is not None:
         first, last = value_at(measured, "create.first_sent"), value_at(measured, "await.last_running")
-        if running < expected:  # showing only the time of the last start would hide that some containers never started
+        if running < expected:  # some containers never started, so report the time waited instead of the last start
             waited = value_at(measured, "await.duration")
             text = f" in the end, after {number(waited)}s of waiting" if waited else ""
         else:
@@ -205,9 +205,9 @@ def _latency(measured: Measurements) -> Iterator[Entry]:
 
 
 def _steps(document: Results) -> Iterator[Entry]:
-    """Yield the main figures of each step of the scenario.
+    """Yield the main metrics of each step of the scenario.
 
-    The report's Results section is not enough: it adds up all create steps, and shows only the last step's latency.
+    They supplement the report's Results section, which sums all create steps and shows only the last step's latency.
     """
     shown_apart = rollouts.rollouts(document["measurements"])
     recorded = tree_at(document["measurements"], "steps")
@@ -263,7 +263,7 @@ def _memory(document: Results) -> Iterator[Entry]:
 
 
 def _disks(document: Results) -> Iterator[Entry]:
-    """Yield the figures of each manager's disk, its Raft commits, and its round trips to the other managers."""
+    """Yield each manager's disk metrics, Raft commit times, and round-trip times to the other managers."""
     managers = rows_at(document["measurements"], "resources.managers")
     rows = [row for row in managers if row.get("disk") or row.get("round_trips")]
     if rows:
@@ -283,7 +283,7 @@ def _disks(document: Results) -> Iterator[Entry]:
 
 
 def _rpcs(document: Results) -> Iterator[Entry]:
-    """Yield the table of all calls of the run and of its hollow workers."""
+    """Yield a table of all RPCs that the load generator and the hollow workers made."""
     rows = rows_at(document["measurements"], "rpcs.rows")
     if not rows:
         return
@@ -311,7 +311,7 @@ def _profiles(document: Results) -> Iterator[Entry]:
 
 
 def _usage_text(row: Measurements) -> str:
-    """Describe a process's other resource use, such as ``; 58MB at the end, CPU 4.4%, peak 21% of a core``."""
+    """Format a process's final memory and CPU use, such as ``; 58MB at the end, CPU 4.4%, peak 21% of a core``."""
     end, mean, peak = (value_at(row, path) for path in ("rss", "cpu_share", "cpu_share_peak"))
     parts = [f"{end:.0f}MB at the end"] if end is not None else []
     if mean is not None:

@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Render the summary that a run prints, which fits one screen if the run passed. PRIVATE to the collection."""
+"""Render the summary that is printed at the end of a run. It fits on one screen if the run passed.
+
+PRIVATE to the collection.
+"""
 
 from __future__ import annotations
 
@@ -30,9 +33,9 @@ if t.TYPE_CHECKING:
 
 SCREEN = 40  # the number of lines on one screen
 MOST_EVIDENCE = 4
-MOST_FINDINGS = 3  # maximum findings shown for a failed run, whose findings mostly just follow from the failure
-CELL = (WIDTH - 2) // 2  # columns for an objective's label, value and limit
-# The facts that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
+MOST_FINDINGS = 3  # maximum findings shown for a failed run; most of them are just symptoms of the failure
+CELL = (WIDTH - 2) // 2  # width in characters of one objective when two share a line
+# The facts that the summary always shows, as in the sample output in Warren's guide. Maps a section to name prefixes.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
@@ -44,7 +47,10 @@ _ALL_FACTS |= {section: prefixes for phase in PHASES.values() for section, prefi
 
 
 def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
-    """Return the problems, main figures, judged objectives, urgent findings, verdict, and the report's ``path``."""
+    """Return the lines of a run's summary.
+
+    It shows the problems, main metrics, judged objectives, urgent findings, verdict, and the report's ``path``.
+    """
     lines = _summary(report, path, columns, _ALL_FACTS)
     return (
         _summary(report, path, columns, _REQUIRED_FACTS) if report.verdict == "pass" and len(lines) > SCREEN else lines
@@ -127,7 +133,7 @@ def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> 
 
 
 def _objectives(report: Report, columns: int) -> list[Line]:
-    """Return a line for each judged objective. Two objectives share a line if both are on target with no interval."""
+    """Format the judged objectives, one per line. Those that met their target and have no interval go two to a line."""
     rows = [row for row in report.objectives if row.kind == "judged"]
     if not rows:
         return []
@@ -153,7 +159,7 @@ def _unpadded(row: Objective) -> str:
 
 
 def _cell(row: Objective, limits: int) -> Line:
-    """Return the label, value and limit in CELL columns. The limits are aligned if the label leaves room."""
+    """Format an objective's label, value and limit in CELL characters. Limits are aligned if there is room."""
     label = _label(row)
     spare = CELL - width(_unpadded(row))
     after = max(0, min(spare, limits - width(row.limit)))
@@ -173,7 +179,7 @@ def _row(row: Objective, limits: int, columns: int) -> list[Line]:
 
 
 def _findings(report: Report, columns: int, room: int) -> list[Line]:
-    """Return the findings that need action and were not shown with a problem, in at most ``room`` lines."""
+    """Format the actionable findings that no problem already lists, in at most ``room`` lines."""
     wanted = [one for one in _unexplained(report) if one.id not in SLOW_HARDWARE]
     # In a run that passed, list the findings about a busy host last, because they did not change the verdict.
     if report.verdict == "pass":
@@ -188,7 +194,7 @@ def _findings(report: Report, columns: int, room: int) -> list[Line]:
 
 
 def _unexplained(report: Report) -> list[Finding]:
-    """Return the findings that need action and are not shown with a problem."""
+    """Return the actionable findings that are not already listed as part of a problem."""
     shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MOST_EVIDENCE])]
     shown += [one.sentence for problem in report.problems for one in problem.findings if one.id.startswith("phase-")]
     return [one for one in report.findings if one.needs_action and not any(one.sentence in text for text in shown)]

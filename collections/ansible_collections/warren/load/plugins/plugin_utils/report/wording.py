@@ -55,7 +55,7 @@ def value_text(entry: Judgement) -> str:
     for limit in (entry.get("limits") or {}).values():
         if value != limit and number(value) == number(
             limit
-        ):  # add digits, or 4.999 s would be shown as "5 s" although it passes "< 5"
+        ):  # show more digits, so that 4.999 s is not rounded to "5 s" next to a limit of "< 5"
             digits = next((digits for digits in range(1, 9) if round(value, digits) != round(limit, digits)), 9)
             text = text.replace(number(value), f"{value:.{digits}f}", 1)
             break
@@ -63,16 +63,19 @@ def value_text(entry: Judgement) -> str:
 
 
 def worth_text(entry: Judgement) -> str:
-    """Format a value with its confidence interval and effective sample size. Return "" if it has no uncertainty.
+    """Return a value as text with its confidence interval and effective sample size, or "" if it has neither.
 
-    For example: ``164 ms (96 to –, worth 102 calls)``.
+    For example, ``164 ms (96 to –, worth 102 calls)`` has no upper bound and an effective sample size of 102.
     """
     text = str(entry.get("shown") or "")
     return text if "(" in text else ""
 
 
 def decided_text(entry: Judgement) -> str:
-    """Return the verdict and, if the value has an interval, its basis: ``pass, judged by the whole interval``."""
+    """Format an objective's verdict and how it was reached, such as ``pass, judged by the whole interval``.
+
+    If the value has no confidence interval, return only the verdict.
+    """
     verdict = str(entry["verdict"])
     by = {"point": "the value alone", "interval": "the whole interval"}.get(str(entry.get("by")))
     sampled = entry.get("low") is not None or entry.get("high") is not None
@@ -80,7 +83,7 @@ def decided_text(entry: Judgement) -> str:
 
 
 def audit_text(document: Results) -> str:
-    """Describe the audit of the load generator in one line."""
+    """Describe in one line whether the load generator performed well enough for its measurements to be valid."""
     found = (document.get("audit") or {}).get("generator")
     if standalone_phase(document):
         return "audited at each size; the result of the search says if the generator was the limit"

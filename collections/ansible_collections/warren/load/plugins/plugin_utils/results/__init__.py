@@ -13,7 +13,7 @@ import importlib.util
 
 def __getattr__(name: str) -> object:
     # If `name` is a submodule of this package, raise AttributeError at once, so that Python goes on to import it.
-    # Searching _released.document for a submodule's name could cause a circular import.
+    # Looking up a submodule's name in _released.document could cause a circular import.
     if name.startswith("__") or importlib.util.find_spec(f"{__name__}.{name}"):
         raise AttributeError(name)
     return getattr(importlib.import_module(f"{__package__.rpartition('.')[0]}._released.document"), name)

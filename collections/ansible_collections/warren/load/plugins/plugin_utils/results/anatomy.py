@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Break the time from a create to its running containers into stages, and compare them with Warren's timers.
+"""Split the time from a create call to running containers into stages, and compare them with Warren's timers.
 
-Each stage is a mean over all containers, because means can be added. A stage whose start or end was not observed gets a
-lower and an upper bound instead. The bounds follow from two facts: the total of the stage and its neighbours was
-measured, and a wait for a timer lasts at most one period.
+Each stage's duration is a mean over all containers, because means can be added. If a stage's start or end was not
+observed, only a lower and an upper bound are given. The bounds follow from two facts: the combined duration of the
+stage and its neighbours was measured, and a wait for a timer lasts at most one period.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ Row = Measurements
 Span = tuple[float, float]
 
 STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "heartbeat", "look")
-WORST_RESOLUTION = "create_to_running_resolution_max"  # older results lack this key
+WORST_RESOLUTION = "create_to_running_resolution_max"  # this key is absent in results from older releases
 MEANING = {
     "commit": "the create is sent, committed and acknowledged",
     "scheduler tick": "the service waits for the scheduler's next pass",
@@ -44,12 +44,13 @@ MEANING = {
 
 
 def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> list[AnatomyRow]:
-    """Return the mean seconds of each stage from a create call to a running container.
+    """Return the mean duration in seconds of each stage between a create call and a running container.
 
-    Return [] unless the run waited exactly once for its containers.
+    Return [] unless the run waited for its containers exactly once.
 
-    ``low`` and ``high`` bound the mean, and are None if it is unknown. ``timer`` is the period of the timer that the
-    stage waits for, if any. The scheduler's period is measured; the workers are assumed to use Warren's defaults.
+    In each row, ``low`` and ``high`` are bounds on the mean, or None if it is unknown. ``timer`` is the period of the
+    Warren timer that the stage waits for, if any. The scheduler's period is measured. The workers' periods are assumed
+    to be Warren's defaults.
     """
 
     def mean(path: str) -> float | None:
@@ -107,7 +108,7 @@ def _clock_uncertainty(environment: Row) -> float:
 
 
 def _split_bounds(total: Span, most: t.Mapping[str, float]) -> dict[str, Span]:
-    """Return how short and how long each stage can have been, given their ``total`` time and each one's maximum."""
+    """Return the (shortest, longest) possible duration of each stage, given their total and each stage's maximum."""
     low, high = (max(0.0, end) for end in total)
     found = {}
     for name, limit in most.items():

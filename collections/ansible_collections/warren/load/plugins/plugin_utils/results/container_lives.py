@@ -2,12 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Compare what the hosts saw of a run's containers with Warren's records, for ``measurements.containers``.
+"""Build ``measurements.containers`` by comparing the containers observed on the hosts with Warren's records.
 
-If no host was watched, only Warren's records are used, and each number is labelled accordingly.
-
-A container has died if it ends before its service is deleted, unless a fault, a resize or a rolling update of the
-run ended it. The containers of probe services count only if they are left on a host after the cleanup.
+If no host was monitored, only Warren's records are used, and each number is labelled accordingly. A container counts as
+having died if it ends before its service is deleted, unless the run ended it with a fault, a resize or a rolling
+update. Containers of probe services are counted only if they remain on a host after the cleanup.
 """
 
 from __future__ import annotations
@@ -36,16 +35,16 @@ from .measurement import (
 from .model import Measurements
 
 Told = t.Mapping[str, object]
-Step = tuple[float, int]  # a Unix time, and a count or a change in the count
+Step = tuple[float, int]  # (Unix time, container count), or (Unix time, change in the container count)
 
 REPORTED = "as Warren reports"
 STATUS_CHECK = 5.0  # a worker polls the state of its containers at this interval, in seconds
-NOTICED = STATUS_CHECK + HEARTBEAT  # the longest time, in seconds, until Warren records a death
+NOTICED = STATUS_CHECK + HEARTBEAT  # maximum seconds that Warren takes to notice a dead container
 
 
 @dataclasses.dataclass(frozen=True)
 class Life:
-    """A container of the run, as its host saw it. Times are in Unix seconds, and ``end`` is None while it runs."""
+    """The lifetime of one container, as observed on its host. Times are Unix seconds; ``end`` is None while it runs."""
 
     id: str
     host: str
@@ -58,15 +57,15 @@ class Life:
 
 @dataclasses.dataclass(frozen=True)
 class Duty:
-    """The period, in Unix seconds, in which ``wanted`` containers of a service should be running."""
+    """The period, in Unix seconds, during which a service is expected to have ``wanted`` containers running."""
 
     wanted: int
     since: float
     until: float
-    rollouts: tuple[tuple[float, float, int], ...] = ()  # start, end, and the replica count afterwards
+    rollouts: tuple[tuple[float, float, int], ...] = ()  # each rollout's start, end and new replica count
 
     def periods(self) -> t.Iterator[tuple[int, float, float]]:
-        """Yield (wanted containers, start, end) for each period outside the resizes and rolling updates."""
+        """Yield (expected container count, start, end) for each period with no resize or rolling update in progress."""
         wanted, since = self.wanted, self.since
         for began, converged, replicas in self.rollouts:
             yield wanted, since, min(began, self.until)
@@ -84,12 +83,14 @@ def measured(
     generator: str = "",
     workers: t.Iterable[str] = (),
 ) -> Measurements:
-    """Return ``measurements.containers``, or {} if all workers are hollow.
+    """Return the run's container metrics, such as deaths and leftovers, or {} if all workers are hollow.
 
-    ``seen`` has the ``sampler`` module's result for each host. ``run`` is the ``containers`` value of the ``cleanup``
-    module. ``removed`` has the results of the ``containers`` module after the cleanup. ``hollow`` is true if some
-    workers run no containers. ``clocks`` is ``environment.hosts``, used to convert times to the clock of the
-    ``generator``. ``workers`` lists the hosts that should have been watched.
+    ``seen``: the ``sampler`` module's result for each host.
+    ``run``: Warren's records of the containers, from the ``cleanup`` module.
+    ``removed``: the ``containers`` module's results after the cleanup.
+    ``hollow``: whether some workers are hollow, that is, run no real containers.
+    ``clocks``: the rows of ``environment.hosts``, which give each host's clock offset from the ``generator`` host.
+    ``workers``: the hosts that should have been monitored.
     """
     hosts = {_host(result): t.cast("Watch", result["containerd"]) for result in seen if result.get("containerd")}
     if not run or (hollow and not hosts):
@@ -188,12 +189,12 @@ def _unreadable_on(hosts: set[str]) -> list[str]:
 
 
 def _saw_all(watch: Watch, first: float) -> bool:
-    """Return whether a host was watched from the time ``first``, on its own clock, until the end of the run."""
+    """Return whether a host was monitored from ``first`` until the end of the run. ``first`` is on the host's clock."""
     return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
 
 
 def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> int | Measurements | None:
-    """Return a count, with a note on where it comes from (``source``) and what was not observed (``gaps``), if any.
+    """Return a count, annotated with its ``source`` and with any ``gaps`` in the observations.
 
     A count with gaps is marked incomplete, so it can fail an objective but not pass it.
     """
@@ -208,7 +209,10 @@ def _shifted(when: float | None, by: float) -> float | None:
 
 
 def _with_clock_uncertainty(spread: dict[str, Number], within: float | None) -> dict[str, Number]:
-    """Widen the intervals of durations measured across two clocks by the offset's uncertainty, ``within``, if known."""
+    """Widen each duration's confidence interval by ``within``, the uncertainty in seconds of the clock offset.
+
+    If ``within`` is None, only note that the clocks were not compared.
+    """
     for one in spread.values():
         if one["value"] is not None:
             one["coverage"] = (
@@ -233,17 +237,17 @@ def _fault_period(measurements: Told) -> tuple[float, float]:
 
 
 def _unrecovered(measurements: Told) -> list[str]:
-    """Return the note "only before the fault" if the cluster never recovered from a fault, or else no note.
+    """Return ["only before the fault"] if the cluster never recovered from a fault, or else [].
 
-    The note tells the reader that the container counts stop at the fault. The objective replicas-missing judges the
-    failure to recover.
+    This caveat says that the container counts cover only the time up to the fault. The failure to recover is judged
+    separately, by the objective replicas-missing.
     """
     recovery = tree_at(measurements, "recovery")
     return ["only before the fault"] if recovery and not recovery.get("settled") else []
 
 
 def _is_unexplained(when: float | None, deleted: float | None, measurements: Told) -> bool:
-    """Return whether a container event at ``when`` is explained neither by its service's deletion nor by a fault."""
+    """Return whether a container event happened before its service was deleted and outside any fault period."""
     began, over = _fault_period(measurements)
     return when is not None and (deleted is None or when < deleted) and not began <= when <= over
 
@@ -279,8 +283,8 @@ def _recorded(
 ) -> set[str]:
     """Return the ids of the containers that unexpectedly appeared or ended after their service was fully running.
 
-    ``what`` selects the event in Warren's records: "came" or "ended". Changes that the run itself caused, by a delete,
-    a rollout or a fault, are left out.
+    ``what`` is "came" for containers that appeared, or "ended" for those that ended. Changes that the run itself caused
+    with a delete, a rollout or a fault are ignored.
     """
     return {
         one
@@ -296,9 +300,10 @@ def _recorded(
 def _least_running(
     lives: list[Life] | None, duties: dict[int, Duty], run: RunContainers, measurements: Told, slack: float = 0.0
 ) -> int | None:
-    """Return the fewest containers that ran at any moment. If Warren and the hosts disagree, use the lower count.
+    """Return the minimum number of containers running at any moment.
 
-    ``slack`` is the uncertainty, in seconds, of the times in ``lives``.
+    If Warren and the hosts disagree, the lower count is used. ``slack`` is the uncertainty, in seconds, of the times in
+    ``lives``.
     """
     waited = tree_at(measurements, "await")
     expected = count_at(measurements, "await.expected" if "expected" in waited else "recovery.expected")
@@ -310,7 +315,7 @@ def _least_running(
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
-            # If a container's record predates the period, a start just after the period began is a clock error.
+            # If Warren already had a record of the container, treat a slightly late start as clock error.
             # A replacement container that was created later keeps its measured start time.
             duty = duties.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
@@ -327,7 +332,7 @@ def _least_running(
 
 
 def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault: tuple[float, float]) -> int:
-    """Return the most containers that were missing at once, not counting the time from a fault to the recovery.
+    """Return the maximum number of containers missing at once. The time between a fault and the recovery is ignored.
 
     ``counts`` has each service's number of running containers over time.
     """
@@ -349,11 +354,13 @@ def _running_totals(steps: list[Step]) -> list[Step]:
 
 
 def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapping[str, float]) -> list[Measurements]:
-    """Return a row for each host and exit code with which containers died, most frequent first.
+    """Group the dead containers by host and exit code, and return one row per group, largest first.
 
-    A row has the median seconds that its containers lived, and that Warren took to notice and to replace them. By
-    container id, ``noticed`` has the Unix time at which Warren recorded the end, and ``replaced`` has the seconds until
-    the replacement started.
+    Each row has three medians in seconds: the containers' lifetime, the time until Warren noticed their deaths, and the
+    time until they were replaced.
+
+    ``noticed`` maps a container id to the Unix time at which Warren recorded its end. ``replaced`` maps a container id
+    to the seconds until its replacement started.
     """
     groups: dict[tuple[str, int | None, bool], list[Life]] = defaultdict(list)
     for life in deaths:
@@ -408,7 +415,7 @@ def _unnoticed(lives: list[Life], deaths: list[Life], run: RunContainers) -> int
 
 
 def _silent(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:
-    """Return a row for each time that containerd did not answer. ``seconds`` is None if it never answered again."""
+    """Return a row for each period in which containerd was unresponsive. ``seconds`` is None if it never recovered."""
     rows: list[Measurements] = [
         {"host": host, "seconds": None if end is None else round(end - start, 1), "reason": reason}
         for host, report in hosts.items()

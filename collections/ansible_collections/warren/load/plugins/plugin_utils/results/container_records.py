@@ -24,21 +24,25 @@ class Service(t.TypedDict):
 
 
 class RunContainers(t.TypedDict):
-    """Warren's view of the run's containers, as the cleanup module returns it."""
+    """Warren's view of the run's containers, as the cleanup module returns it.
 
-    time: float  # the time of the last poll
+    ``records`` has three events: "came" (the container's record appeared), "ran" (it was last reported as running), and
+    "ended" (it was reported as ended).
+    """
+
+    time: float  # the Unix time at which Warren was last polled
     services: list[Service]
-    running: list[str]  # the containers that ran at the last poll
-    records: dict[str, dict[str, float]]  # times by container id: when its record "came", last "ran" and "ended"
+    running: list[str]  # the ids of the containers that were running at the last poll
+    records: dict[str, dict[str, float]]  # times by event, then by container id
     unreadable: t.NotRequired[list[Measurements]]
 
 
 class Watch(t.TypedDict):
-    """What a sampler saw of containerd on its host. Times are on that host's clock."""
+    """What a sampler observed of containerd on its host. Times are on that host's clock."""
 
     since: float | None
-    until: float | None  # None if the watch lasted to the end
+    until: float | None  # when monitoring stopped; None if it lasted until the end of the run
     lives: list[tuple[str, float | None, float | None, int | None, bool]]  # id, start, end, exit code, out of memory
-    silent: list[tuple[float, float | None, str]]  # start, end and reason of each time that containerd did not answer
+    silent: list[tuple[float, float | None, str]]  # (start, end, reason) of each period containerd was unresponsive
     image_at_hand: bool | None
     unreadable: t.NotRequired[list[Measurements]]

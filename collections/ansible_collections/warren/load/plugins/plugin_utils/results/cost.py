@@ -26,29 +26,30 @@ from .model import Measurements
 Span = tuple[float, float]
 Offsets = Mapping[str, tuple[float, float]]
 
-# For each measurement: the sampler's counter, its name in messages, the unit, and the factor that converts to it.
+# Maps each metric to (sampler counter, counter name for messages, unit, factor that converts the counter to the unit).
 FIGURES = {
     "cpu_per_call": ("cpu", "CPU time", "ms", 1e3),
     "allocated_per_call": ("allocated", "allocation counter", "KB", 1 / 1024),
 }
-# The fewest calls needed between two readings, so that a call in flight at a reading causes at most 1 % error.
+# The minimum number of calls between two counter readings. It keeps the error from calls in flight to about 1 %.
 FEWEST_CALLS = 100
-LONGEST_GAP = 2.5  # the longest allowed gap, in sampling intervals, between a reading and the calls' start or end
+LONGEST_GAP = 2.5  # maximum unsampled time at the start or end of the load, in sampling intervals
 
 
 class Unknown(Exception):
-    """A figure cannot be computed. The message is a clause that gives the reason."""
+    """Raised if a per-call cost cannot be computed. The message gives the reason."""
 
 
 def measured(
     steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, offsets: Offsets
 ) -> Measurements:
-    """Return the CPU time and the allocations per call over all ``steps``, or {} if none recorded its ``answers``.
+    """Return the managers' CPU time and allocated bytes per call over all steps, or {} if no step recorded its replies.
 
-    ``managers`` has the samplers' rows, of which there should be ``expected``. ``offsets`` comes from
-    fault_figures.offsets(). An unknown figure has the value None, and its reason is stored under ``unknown``.
+    ``managers`` has one row of sampler data per manager, and ``expected`` is the number of managers in the cluster.
+    ``offsets`` has each host's clock offset. A metric that cannot be computed has the value None, and the reason is
+    stored under the key ``unknown``.
     """
-    if not any("answers" in step for step in steps):  # no calls, a killed step, or an older release
+    if not any("answers" in step for step in steps):  # no replies recorded: no calls, killed step or older release
         return {}
     recorded = [step.get("answers") for step in steps]
     found: Measurements = {}
@@ -76,9 +77,12 @@ def _answers(recorded: Sequence[object]) -> list[Answers]:
 def _per_call(
     steps: Sequence[Answers], managers: Sequence[Measurements], counter: str, words: str, offsets: Offsets
 ) -> tuple[float, float]:
-    """Return a counter's growth per call, summed over the managers, and the fewest calls counted for any manager."""
+    """Return (increase of a counter per call, number of calls that this is based on).
+
+    The increase is summed over all managers. The number of calls is the smallest for any manager.
+    """
     windows = _windows(steps)
-    # Weight each period of load by its total calls, because the number between two counter readings is arbitrary.
+    # Weight each period by all its calls, because the number of calls between its readings depends on sample timing.
     weights = [sum(step.between(*window) for step in steps) for window in windows]
     total, counted = 0.0, []
     for manager in managers:
@@ -109,7 +113,10 @@ def _windows(steps: Sequence[Answers]) -> list[Span]:
 
 
 def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets) -> tuple[list[list[Span]], float]:
-    """Return a counter's readings on the generator's clock, split at restarts, and their uncertainty in seconds."""
+    """Return (a counter's readings, uncertainty of their times in seconds).
+
+    The readings are on the generator's clock, in one list for each lifetime of the process between restarts.
+    """
     try:
         lives = counters.decode(text_at(manager, f"counters.{counter}"))
     except ValueError:

@@ -21,7 +21,7 @@ from .measurement import (
 )
 from .model import Measurements
 
-# A process counts as starved if its threads together wait this many seconds per second for a CPU.
+# A process counts as CPU-starved if its threads wait for a CPU for a total of this many seconds per second.
 STARVED = 0.5
 
 
@@ -59,7 +59,7 @@ def by_phase(measurements: Measurements) -> dict[str, str]:
 
 
 def _unfinished(phase: Measurements) -> cpu_waits.Span | None:
-    """Return the start and end of an await, rollout or cleanup that left work unfinished, or else None."""
+    """Return the (start, end) of an await, rollout or cleanup phase if it left work unfinished, or else None."""
     start, end, duration = phase.get("started", phase.get("first_delete")), phase.get("ended"), phase.get("duration")
     left = phase.get("settled") is False or any(map(phase.get, ("unconverged", "services_left", "containers_left")))
     if not (left and isinstance(duration, (int, float))):
@@ -73,8 +73,8 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
     window = _unfinished(phase)
     if window is None:
         return ""
-    # A brief CPU shortage can take workers down for good, even if the host is idle afterwards.
-    # If no worker is ready, judge by the worst period of CPU waits, and not by the mean over the phase.
+    # A brief CPU shortage can take workers down permanently, even if the host is idle afterwards.
+    # If no worker is ready, use the worst period of CPU waits instead of the mean over the phase.
     lost = phase.get("nodes_ready") == 0
     shares = {name: one.worst(window[1], NODE_DOWN_AFTER) if lost else one.mean(window) for name, one in waits.items()}
     starved = {name: share for name, share in shares.items() if share is not None and share >= STARVED}

@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Estimate how much of a measured time is explained by managers waiting for a CPU during the measurement.
+"""Estimate how much of a measured time was caused by managers waiting for a CPU. PRIVATE to the collection.
 
-PRIVATE to the collection. The result is a number's ``starved`` key: the fraction of its value that the judge may
-excuse. For a number without that key, the judge uses the run's average (``audit.managers``).
+The estimate is stored in the measurement's ``starved`` key, as the fraction of the value that may be discounted when it
+is judged. For a measurement without that key, the run's average (``audit.managers``) is used.
 
-A latency's tail comes from a few moments, so only the waits at those moments count. Waiting that also occurs while
-calls are fast does not explain the slow calls, so only the excess over that baseline counts.
+Tail latency arises in a few short periods, so only the CPU waits in those periods count. Waits that also occur while
+calls are fast cannot explain the slow calls, so only the excess over that baseline counts.
 """
 
 from __future__ import annotations
@@ -35,10 +35,10 @@ from .process_figures import DISTURBED_LIMIT
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
-# A baseline for CPU waits needs 5 or more samples without a slow call, and they must be 20 % or more of all samples.
+# The baseline of CPU waits is computed only if at least 5 samples, and at least 20 % of all, contain no slow call.
 MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2
 MIN_HEADROOM = 0.5
-READS_PER_CREATE = 10  # a create call is assumed to wait for a CPU for at most the duration of this many reads
+READS_PER_CREATE = 10  # a create call's CPU wait is assumed to be at most this multiple of the mean read time
 SLACK = 0.05  # seconds by which clocks may differ beyond their measured uncertainty
 
 Span = tuple[float, float]
@@ -53,7 +53,7 @@ class SlowSpan(t.TypedDict):
 
 
 class _Context(t.TypedDict, total=False):
-    """The time window of a group of measurements, the periods in which its calls were slow, and the manager called."""
+    """The context of a group of measurements: its time window, its periods of slow calls, and the manager it called."""
 
     window: Span
     spans: Sequence[SlowSpan]
@@ -61,9 +61,10 @@ class _Context(t.TypedDict, total=False):
 
 
 class Waits:
-    """The time that a process waited for a CPU (its ``cpu_wait`` series), converted to the generator's clock.
+    """A time series of how long one process waited for a CPU, converted to the generator's clock.
 
-    The clock of the process's host is ``ahead`` seconds ahead of the generator's, with an uncertainty of ``within``.
+    ``ahead`` is the clock offset of the process's host from the generator, and ``within`` is the uncertainty of that
+    offset. Both are in seconds.
     """
 
     def __init__(self, series: str, ahead: float = 0.0, within: float = 0.0) -> None:
@@ -86,7 +87,7 @@ class Waits:
         return range(max(0, first), min(len(self._times) - 1, bisect.bisect_left(self._times, end + self._slack)))
 
     def _sum(self, samples: range) -> tuple[float, float]:
-        """Return the seconds spent waiting and the seconds elapsed during the samples."""
+        """Return (seconds spent waiting for a CPU, seconds elapsed) for a range of samples."""
         first, last = samples.start, samples.stop
         return self._totals[last] - self._totals[first], self._times[last] - self._times[first]
 
@@ -99,14 +100,14 @@ class Waits:
         return waited / passed
 
     def worst(self, until: float, seconds: float) -> float | None:
-        """Return the largest mean() of any window of ``seconds`` that ends no later than ``until``."""
+        """Return the highest fraction of time spent waiting in any window of ``seconds`` that ends by ``until``."""
         ends = [end for end in self._times[1:] if self._times[0] + seconds <= end <= until] or [until]
         return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
 
     def of_tail(self, window: Span, spans: Sequence[SlowSpan]) -> float | None:
-        """Return the median fraction of a slow call's duration that waiting for a CPU explains, or None if unknown.
+        """Return the median fraction of a slow call's duration that is due to CPU waits, or None if unknown.
 
-        ``spans`` are the periods of the slow calls. The rest of ``window`` shows how much waiting is normal.
+        ``spans`` are the periods of the slow calls. The rest of ``window`` provides the baseline of normal waiting.
         """
         covering = [self._samples(span["start"], span["end"]) for span in spans]
         if not spans or not all(covering):
@@ -122,7 +123,7 @@ class Waits:
             waited, passed = self._sum(each)
             share = waited / passed
             if baseline is not None:
-                # Extra CPU waits fit only in the time that normal waits leave free, so divide by that time.
+                # Divide the extra wait by the part of the call's duration that normal waiting does not already use.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
             shares += [0.0 if self._slept(span) else share] * span.get("calls", 1)
@@ -130,12 +131,12 @@ class Waits:
 
 
 def of_managers(resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
-    """Return the CPU waits of each manager that has a series, by name. ``clocks`` is from fault_figures.offsets()."""
+    """Return each sampled manager's CPU waits, by name. ``clocks`` has each host's clock offset and uncertainty."""
     return of_rows(rows_at(resources, "managers"), clocks)
 
 
 def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
-    """Return the CPU waits of each process in ``rows`` that has a series, by name."""
+    """Return each process's CPU waits, by name. Processes without a ``cpu_wait`` series are skipped."""
     return {
         text_at(row, "name"): Waits(text_at(row, "cpu_wait"), *clocks.get(text_at(row, "host"), (0.0, 0.0)))
         for row in rows
@@ -146,8 +147,8 @@ def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, floa
 def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
     """Return a copy of the measurements in which times and rates have a ``starved`` key.
 
-    ``starved`` is the fraction of the value that managers spent waiting for a CPU. A fraction of 0 is stored only if
-    the host was ``busy``, because the judge would otherwise fall back to the run's average.
+    ``starved`` is the fraction of the value that managers spent waiting for a CPU. A fraction of 0 is omitted unless
+    the host was ``busy``. On a busy host it is needed, because a missing key stands for the run's average.
     """
     if not waits:
         return dict(measurements)
@@ -196,8 +197,8 @@ def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: b
 def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
     """Return the fraction of the probe services' create time that the managers spent waiting for a CPU.
 
-    Return None unless the judged create rate is that of the probe services. The fraction is capped for the manager that
-    was also answering reads, because long CPU waits would have made the reads slow too.
+    Return None unless the run's overall create rate was taken from the probe services. For the manager that also served
+    the reads, the fraction is capped, because longer CPU waits would have slowed the reads too.
     """
     latency = tree_at(measurements, "latency")
     create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
@@ -216,13 +217,13 @@ def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) ->
 
 
 def _scheduler_work(measurements: Measurements) -> float | None:
-    """Return an upper bound on the seconds of a service's scheduling latency in which the manager was working.
+    """Return an upper bound, in seconds, on the part of a scheduling latency that the manager spent working.
 
     Return None if no probe services or scheduler passes were measured.
 
-    A service waits for at most two scheduler passes. Each can take twice as long as the longest measured pass, which
-    saw only half of the containers on average. The bound is therefore 4 times that pass, plus the slowest API call to
-    cover a stall of the whole manager.
+    A service waits for at most two scheduler passes. Each can take twice as long as the longest measured pass, because
+    that pass handled only half of the containers on average. The bound is therefore 4 times the longest pass. The
+    slowest API call is added to allow for a stall of the whole manager.
     """
     waited = tree_at(measurements, "await")
     placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)
@@ -232,9 +233,9 @@ def _scheduler_work(measurements: Measurements) -> float | None:
 
 
 def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -> _Context:
-    """Return the time window and the answering manager for a part of the measurements.
+    """Return the context (time window, slow periods and manager) of a node in the measurement tree.
 
-    A part without its own time window inherits its parent's.
+    A node without its own time window inherits its parent's context.
     """
     ends = [(value_at(node, start), value_at(node, end)) for start, end in WINDOWS]
     ends.append((first_sent, value_at(node, "last_running")))
@@ -255,7 +256,10 @@ def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -
 
 
 def _shares(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
-    """Return the largest fraction of time that any manager waited, overall and during the slowest calls."""
+    """Return two fractions of time spent waiting for a CPU: overall, and during the slowest calls.
+
+    Each is the maximum over the managers that served the calls.
+    """
     managers = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
     means = [share for one in managers if (share := one.mean(context["window"])) is not None]
     spans = context.get("spans", ())

@@ -16,14 +16,15 @@ from .model import Results
 from .rounds import in_rounds
 from .run_folders import run_folder, runs_in
 
-LOOKED_AT = 20  # how many of the newest runs are searched
+LOOKED_AT = 20  # maximum number of recent runs to search
 TAKEN = 3
 
 
 def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> list[dict[str, float]]:
-    """Return a row for each recent run with real containers: their number, and the seconds of await and cleanup.
+    """Return the container count and the await and cleanup durations of recent runs that had real containers.
 
-    With ``at_hand=True``, use only runs whose image was already pulled. With False, use only the other runs.
+    If ``at_hand`` is True, use only runs whose image was already pulled. If it is False, use only runs that had to pull
+    it.
     """
     found: list[dict[str, float]] = []
     home = run_folder(results_dir, "")

@@ -20,9 +20,9 @@ def fact(name: str, text: object) -> Fact:
 
 
 def percentiles(name: str, spread: object, wanted: str = "p50 p95 p99") -> Iterator[Entry]:
-    """Yield a line such as ``p50 1.2ms, p99 3.4ms``, unless none of the ``wanted`` statistics was measured.
+    """Yield a report line such as ``p50 1.2ms, p99 3.4ms``, or nothing if no ``wanted`` statistic was measured.
 
-    The maximum takes the place of the percentiles that have too few samples.
+    If there are too few samples for a percentile, the maximum is shown instead.
     """
     statistics = dict.fromkeys("max" if read(spread, f"{name}.max") else name for name in wanted.split())
     parts = [

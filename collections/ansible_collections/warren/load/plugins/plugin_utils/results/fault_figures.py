@@ -33,9 +33,9 @@ if t.TYPE_CHECKING:
 
     Row = Mapping[str, object]
 
-# If a host's clock offset is unknown, a fault is also blamed for outages that end up to this many seconds earlier.
+# Tolerance in seconds for an unknown clock offset: an outage that ends this long before a fault may still be due to it.
 BEFORE = 0.5
-SOON = 2.0  # an outage that starts more than this many seconds after a manager's loss has another cause
+SOON = 2.0  # an outage is attributed to the loss of a manager only if it starts within this many seconds
 
 
 def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, float]]:
@@ -48,7 +48,7 @@ def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, floa
 
 
 def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]) -> list[Fault]:
-    """Convert the results of the ``fault`` task, each with its ``host``, to the generator's clock, and sort them."""
+    """Convert the times in the ``fault`` task's results to the generator's clock, and sort the faults by start time."""
     rows: list[Fault] = []
     for fault in faults:
         began = value_at(fault, "began")
@@ -69,12 +69,15 @@ def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]
 
 
 def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
-    """Return ``measurements.failover``: the effects of losing a manager. ``fault`` is a row from on_one_clock().
+    """Return ``measurements.failover``: the effects of losing a manager. ``fault`` must be on the generator's clock.
 
-    ``election`` is the time until another manager named a new leader, and ``first_write`` the time until that leader
-    acknowledged a write. ``write_outage`` is the longest outage that the fault caused, and ``later_outage`` the longest
-    unrelated one after it. A value is None if the event never happened. ``wrong_target`` is 1 if ``role`` is the leader
-    but another manager was hit because the leadership had just moved.
+    The result includes these keys. A duration is None if its event never happened.
+
+    ``election``: the time until another manager reported a new leader.
+    ``first_write``: the time until the new leader acknowledged a write.
+    ``write_outage``: the longest outage that the fault caused.
+    ``later_outage``: the longest unrelated outage after the fault.
+    ``wrong_target``: 1 if the fault was meant for the leader but missed it, because the leadership had just moved.
     """
     was, since = str(fault["target"]), float(fault["start"])
     seen = elected(((view["time"], view["manager"], view["leader"]) for view in probe["views"]), was, since)
@@ -111,8 +114,8 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
 def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
     """Return two lists: the outages that the fault caused, and later outages with another cause.
 
-    A fault that makes a manager stop answering causes an outage at once or not at all. Such a fault is therefore blamed
-    only for outages that start within SOON seconds.
+    A fault that makes a manager unresponsive causes an outage immediately or not at all. Only outages that start within
+    SOON seconds are therefore attributed to such a fault.
     """
     since, within = float(fault["start"]), fault.get("uncertainty")
     begin = since - (BEFORE if within is None else within + finest)
@@ -124,7 +127,8 @@ def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tu
 def _leader_at(probe: OutagePolls, moment: float) -> str:
     """Return the leader at a given time, or "" if it is unknown.
 
-    The latest evidence counts: either a manager acknowledged a write, or a manager named the leader.
+    The answer comes from the most recent evidence: a write that a manager acknowledged, or a manager's report of who
+    the leader is.
     """
     claims = [
         *((min(term["end"], moment), term["leader"]) for term in probe["terms"] if term["start"] <= moment),
@@ -141,7 +145,11 @@ def measured(
     recovery: Row | None = None,
     role: str = "",
 ) -> Measurements:
-    """Return ``faults``, plus ``failover`` if a polled manager was hit, plus ``loss`` if ``recovery`` is given."""
+    """Return the measurements of the injected faults and their effects.
+
+    The key ``faults`` is always present. ``failover`` is added if a fault targeted a manager that was being polled.
+    ``loss`` is added if ``recovery`` is given.
+    """
     rows = on_one_clock(faults, offsets(hosts, generator))
     found: Measurements = {"faults": {"count": len(rows), "faults": rows}}
     polled = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
@@ -156,11 +164,14 @@ def measured(
 
 
 def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = ()) -> Measurements:
-    """Return ``measurements.loss``: the effects of faults on workers and containers. ``faults`` is from on_one_clock().
+    """Return ``measurements.loss``: the effects of faults on workers and containers.
 
-    ``undetected`` counts the workers that were silent for NODE_DOWN_WITHIN but never marked down; it is None if no
-    worker was silent that long. Times count from the first fault, except that a targeted worker's ``detection`` counts
-    from its own fault. They are accurate to the recovery step's ``resolution``, and None if the event never happened.
+    ``faults`` must be on the generator's clock. Durations are measured from the first fault, except that a targeted
+    worker's ``detection`` time is measured from the fault on that worker. They are accurate to the recovery step's
+    ``resolution``, and are None if the event never happened.
+
+    ``undetected`` counts the workers that were unresponsive for NODE_DOWN_WITHIN but were never marked down. It is None
+    if no worker was unresponsive for that long.
     """
     began = min(float(fault["start"]) for fault in faults)
     down: dict[str, float] = {}
@@ -204,9 +215,10 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
 
 
 def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | None:
-    """Return a more precise (start, uncertainty) for a fault that silences a manager, or None if the polls give none.
+    """Use the outage polls to estimate more precisely when a fault made a manager unresponsive.
 
-    The fault must have started between the manager's last answer and the first poll that it did not answer.
+    The fault must have started between the manager's last reply and the first poll that it did not answer. Return
+    (start, uncertainty), or None if the polls do not improve the estimate.
     """
     within = fault["uncertainty"]
     if fault["kind"] not in SILENCING or within == 0.0:

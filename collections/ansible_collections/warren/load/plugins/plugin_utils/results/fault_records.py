@@ -42,7 +42,7 @@ class Term(t.TypedDict):
 
 
 class LeaderView(t.TypedDict):
-    """The leader that a manager named from ``time`` on."""
+    """A change in which node a manager reports as the leader."""
 
     time: float
     manager: str
@@ -61,7 +61,7 @@ class PolledWrites(t.TypedDict):
 
 
 class OutagePolls(t.TypedDict):
-    """The measurements of the phase ``probe``."""
+    """The results of polling the managers for outages, as the ``probe`` phase records them."""
 
     resolution: MeasuredValue  # in milliseconds
     writes: PolledWrites

@@ -18,7 +18,10 @@ TOTALS = (*COUNTERS, "nodes", "registered", "containers", "states", "rss_bytes")
 
 
 def merged(fleets: Sequence[Mapping[str, object]]) -> Measurements:
-    """Sum the counters of all hollow worker processes. Take other values from the one with most missed deadlines."""
+    """Merge the stats of all hollow worker processes.
+
+    Counters are summed. All other values come from the process that missed the most heartbeat deadlines.
+    """
     if not fleets:
         return {}
     worst = max(fleets, key=lambda stats: value_at(stats, "missed_deadlines") or 0.0)

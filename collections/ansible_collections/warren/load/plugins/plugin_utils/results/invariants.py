@@ -21,7 +21,7 @@ def measured(records: Iterable[Record], measurements: Measurements) -> Measureme
     if not count_at(last, "services"):
         return {}
     gap = {"complete": False, "coverage": "unreadable records in the run's journal"} if last.get("unreadable") else {}
-    # The cleanup may count more services as lost: it includes missing ones for which GetService gave no answer.
+    # Use the cleanup's count of lost services if higher: it also includes those for which GetService did not reply.
     lost = max(count_at(last, "creates_lost") or 0, count_at(steps[-1], "services_vanished") or 0)
     lost_writes = lost + (count_at(last, "deletes_lost") or 0)
     found = last | {"creates_lost": lost, "writes_lost": {"value": lost_writes, "unit": "services", **gap}}

@@ -4,13 +4,15 @@
 
 """Compute ``measurements.leaks``: the resources that a cluster keeps per deleted service.
 
-Records and containers are counted in full, so their figures are exact. Other resources also fluctuate, so their figure
-is the slope over the rounds, with a 95 % confidence interval. One round gives only the difference.
+Records and containers are counted exactly. Other resources fluctuate, so their leak is estimated as the slope over the
+rounds, with a 95 % confidence interval. With only one round, it is simply the difference between before and after.
 
-A leak is reported (``grew``) only if the growth is statistically significant. For each resource, the chance of a false
-alarm in any process is limited to 1 %, so the interval that must lie above 0 widens with the number of processes. The
-steps from round to round must also exceed those of a random walk. Finally, the growth must continue in the later
-rounds: a cache grows more and more slowly as it fills, which is reported as ``fills``.
+A leak is reported (``grew``) only if all of these conditions hold:
+
+- The slope is significantly positive. The false alarm rate is 1 % per resource over all processes together, so the
+  test is stricter with more processes.
+- The increases from round to round are larger than a random walk would produce.
+- The growth continues in the later rounds. Growth that slows down, like a filling cache, is reported as ``fills``.
 """
 
 from __future__ import annotations
@@ -42,10 +44,10 @@ Points = list[tuple[int, float]]
 
 
 class Thing(t.NamedTuple):
-    """A resource that the ``footprint`` module measures for each process.
+    """A kind of resource, such as heap or open files, that the ``footprint`` module measures for each process.
 
-    ``size`` is the divisor that converts a reading to ``unit``. ``grain`` is the step in which the resource changes,
-    such as one file or one page, or 0 if it varies continuously like a heap.
+    A raw reading is divided by ``size`` to convert it to ``unit``. ``grain`` is the smallest possible change, such as
+    one file or one page. It is 0 for a resource that varies continuously, like the heap.
     """
 
     name: str
@@ -66,9 +68,9 @@ HELD = (
     Thing("containers", "containers", 1, 1),
     Thing("containers_known", "containers", 1, 1),
 )
-# Containers are counted exactly, with no fitted trend, because each exists as long as Warren's record of it.
+# These resources are counted exactly instead of fitted to a trend, because a container lives as long as its record.
 COUNTED = ("containers", "containers_known")
-# Maps each judged leak figure to the resources that it covers. Stopped containers that containerd keeps count too.
+# Maps each judged leak metric to the resources that it covers. Stopped containers count while containerd keeps them.
 JUDGED = {
     "heap": ("heap",),
     "goroutines": ("goroutines",),
@@ -77,11 +79,11 @@ JUDGED = {
     "containers": COUNTED,
 }
 ALARM = 0.01  # the accepted chance of a false alarm, for each kind of resource
-# Growth counts as a leak only if its slope in the later rounds is at least this fraction of that in the earlier rounds.
+# Growth counts as a leak only if the slope over the later rounds is at least this fraction of the earlier slope.
 LATE = 0.6
-# To recognize a cache that is filling, the curve exp(-rate * fraction of the run) is fitted with each of these rates.
+# Candidate rates for fitting exp(-rate * fraction of the run), the curve by which a filling cache is recognized.
 FILLING = (1, 1.5, 2, 3, 4, 6, 10)
-WARM = 4  # if a run has at least this many rounds, ignore the first round, during which caches fill
+WARM = 4  # in runs with at least this many rounds, the first round is ignored as warm-up
 
 
 def leaks(
@@ -91,8 +93,8 @@ def leaks(
 ) -> Row:
     """Return ``measurements.leaks``, or {} if no round deleted a service.
 
-    ``rounds`` has the measurements of each settle step. ``footprints`` has the looped results of the ``footprint``
-    module, before the first round and after each round. ``goroutine_stacks`` is the goroutine growth found in profiles.
+    ``rounds`` has the measurements of each settle step. ``footprints`` has the ``footprint`` module's per-host results
+    from before the first round and after each round. ``goroutine_stacks`` is the goroutine growth found in profiles.
     """
     churned = [0]
     for one in rounds:
@@ -104,7 +106,7 @@ def leaks(
     found: Row = {
         "rounds": len(rounds),
         "churned": churned[-1],
-        # Leftover services do not accumulate, because the next round deletes them, so report the worst round.
+        # Report the worst round, because each round deletes the services that the previous round left behind.
         "service_records": _exact(max(require(one, "services_left") for one in rounds), churned[-1], "services"),
         "container_records": _exact(require(last, "orphans"), churned[-1], "records"),
         "still_running": last["running"],
@@ -172,9 +174,9 @@ def _expected(
 
 
 def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], footprints: int, *, of_managers: bool) -> Row:
-    """Return a ``{coverage, complete}`` note if some processes were not measured in every round, or else {}.
+    """Return the keys that mark a leak metric as incomplete, or {} if every process was measured in every round.
 
-    Workers are expected only if at least one worker reports the resource.
+    Unmeasured workers count as a gap only if some other worker reports this resource.
     """
     kinds = {row["kind"] for row in rows} | ({"manager"} if of_managers else set())
     wanted = sum(kind in kinds for kind in expected.values())
@@ -185,7 +187,7 @@ def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], footprints: int
 
 
 def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Iterator[Row]:
-    """Yield a row for each process and resource that was measured at least twice."""
+    """Yield a row with the growth of each resource in each process, if it was measured at least twice."""
     points = {(key, thing): _points(seen, thing) for key, seen in processes.items() for thing in HELD}
     points = {of: found for of, found in points.items() if len(found) > 1 and found[0][0] != found[-1][0]}
     for (key, thing), found in points.items():
@@ -254,9 +256,9 @@ def _levels_off(points: Points) -> bool:
 
 
 def _drifts(points: Points, confidence: float, grain: float) -> bool:
-    """Return whether the growth from one round to the next has a significantly positive mean.
+    """Return whether the mean increase from one round to the next is significantly positive.
 
-    A value that wanders randomly can pass the test for a slope by chance. This second test rejects such a value.
+    This rules out a random walk, which can have a significant slope by chance.
     """
     steps = [(y - before) / (x - last) for (last, before), (x, y) in pairwise(points)]
     mean = math.fsum(steps) / len(steps)
@@ -268,10 +270,10 @@ def _drifts(points: Points, confidence: float, grain: float) -> bool:
 
 
 def _worst(rows: list[Row]) -> Row | None:
-    """Return the largest growth per service of any process, with its bounds ``low`` and ``high``.
+    """Return the largest growth per service of any process, with its confidence bounds ``low`` and ``high``.
 
-    Return None if no process has a confidence interval, as after a single round. ``low`` is above 0 only if a leak is
-    reported. The growth of a filling cache counts only towards ``high``, because it is not a leak but can hide one.
+    Return None if no process has a confidence interval, for example after a single round. ``low`` is above 0 only if a
+    leak is reported. A filling cache affects only ``high``, because it is not a leak but could hide one.
     """
     figures = [tree_at(row, "per_service") for row in rows]
     lows = [

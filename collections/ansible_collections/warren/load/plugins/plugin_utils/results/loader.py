@@ -50,7 +50,7 @@ def load(path: Path, *, masked: bool = True) -> Results:
 
 
 def _completed(stored: Results) -> Results:
-    """Fill in the required keys that a document lacks. Keys that the type Results declares optional stay absent."""
+    """Add defaults for the required keys that a stored document lacks. Optional keys are not added."""
     stored.setdefault("plan", {})
     stored.setdefault("audit", {})
     stored.setdefault("cleanup", None)

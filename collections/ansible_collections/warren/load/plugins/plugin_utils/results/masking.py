@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING
 
 _LONG_TEXT = 2000  # longer texts are truncated to this many characters
 
-SAMPLES = 256 * untrusted.MEGABYTE  # the largest unpacked samples file, in bytes; a million calls take 40 MB
+SAMPLES = 256 * untrusted.MEGABYTE  # maximum bytes of a decompressed samples file (1M calls take 40 MB)
 
 # The keys whose values are digests. They look like secrets, but must stay unmasked so that runs can be compared.
 _DIGESTS = ("sha256", "pin", "binary_sha256", "services_file", "scenario_file", "objectives_file")
@@ -38,9 +38,10 @@ def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> obj
 
 
 def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> object:
-    """Return a JSON-safe copy without secrets. Ansible's tags are dropped, NaN becomes None, and long texts are cut.
+    """Return a JSON-safe copy of a value, with secrets masked.
 
-    Free text is masked, also where it is a dictionary key. Field names, names, ids and digests are not masked.
+    Ansible's data tags are dropped, NaN becomes None, and long strings are truncated. Secrets are masked in free text,
+    even if that text is a dictionary key. Identifiers and digests are left as they are.
     """
     if is_secret(key) and not isinstance(value, (dict, list, bool)):
         return None if value is None else REMOVED
@@ -66,9 +67,9 @@ def _field(name: str, secrets: Secrets) -> str:
 
 
 def cleared(name: str, content: bytes, secrets: Secrets) -> bytes:
-    """Return the content of a samples file or journal with secrets masked. It is unchanged if there are none.
+    """Return the content of a samples file or journal with secrets masked. Content without secrets is not changed.
 
-    Raises untrusted.TooLarge, zlib.error or EOFError if the content cannot be unpacked.
+    Raises untrusted.TooLarge, zlib.error or EOFError if the content cannot be decompressed.
     """
     packed = name.endswith(".gz")
     text = (untrusted.unpack(content, name, SAMPLES) if packed else content).decode("utf-8", "replace")

@@ -46,7 +46,7 @@ class Missing:
 
 
 class Invalid(Missing):
-    """Something is stored at the path, but it is not a finite number."""
+    """A measurement whose stored value is not a finite number."""
 
 
 Measurement = Value | Missing
@@ -89,7 +89,7 @@ def count_at(tree: object, *paths: str) -> int | None:
 
 
 def require(tree: object, path: str = "") -> float:
-    """Return a number that every release records. Raise ValueError if it is missing or invalid."""
+    """Return the number at a path that must exist. Raise ValueError if it is missing or invalid."""
     found = read(tree, path)
     if isinstance(found, Missing):
         raise ValueError(found.reason)

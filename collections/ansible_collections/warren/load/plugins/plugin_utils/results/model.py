@@ -19,14 +19,14 @@ Audit = dict[str, object]
 
 
 class MeasuredValue(t.TypedDict):
-    """A number as it is stored. ``low`` and ``high`` are its 95 % confidence interval, or other known bounds."""
+    """A measured number, as stored in results.json. ``low`` and ``high`` are its 95 % confidence interval or bounds."""
 
     value: float | None
     unit: str
     low: t.NotRequired[float | None]
     high: t.NotRequired[float | None]
     n: t.NotRequired[int | None]
-    effective: t.NotRequired[int]  # the number of independent samples that the n samples are equivalent to
+    effective: t.NotRequired[int]  # the effective sample size, which allows for correlation between the samples
     largest: t.NotRequired[float]
     max: t.NotRequired[float]  # the largest sample; set if there are too few samples for the percentile
     at_least: t.NotRequired[bool]  # the value is only a lower bound
@@ -36,7 +36,7 @@ class MeasuredValue(t.TypedDict):
     timers: t.NotRequired[float | None]  # the part of a duration spent waiting for Warren's timers
     capped: t.NotRequired[str]  # the setting that capped this rate
     missing: t.NotRequired[int]  # the number of calls that got no reply
-    worst: t.NotRequired[float | None]  # the value if the missing calls were slower than all others
+    worst: t.NotRequired[float | None]  # the value that would result if all unanswered calls were the slowest
     starved: t.NotRequired[float]  # the fraction of the value that a manager spent waiting for a CPU
     unjudged: t.NotRequired[str]  # the reason why the value is not judged against a limit
 
@@ -46,14 +46,14 @@ Spread = dict[str, MeasuredValue]
 
 
 class Record(t.TypedDict, total=False):
-    """The result of a step's module. A step that was not reached has an empty record."""
+    """The result that a step's Ansible module returned. It is empty if the run never reached the step."""
 
     measurements: Measurements
     audit: Audit
     stopped: str | None  # why the step ended before it was done
     problems: list[str]
     retries: dict[str, int]
-    managers: list[dict[str, object]]  # only in the record of preflight
+    managers: list[dict[str, object]]  # set only by the preflight step
     msg: str
     changed: bool
     failed: bool
@@ -62,7 +62,7 @@ class Record(t.TypedDict, total=False):
 
 
 class PhaseRow(t.TypedDict):
-    """How a step, or a stage such as the cleanup, ended."""
+    """The status and duration of a step, or of a fixed stage of the run such as the cleanup."""
 
     name: str
     status: t.Literal["ok", "failed", "skipped"]
@@ -98,7 +98,7 @@ class RunInfo(t.TypedDict):
     dialect: t.NotRequired[str]
     fail_at: t.NotRequired[str]
     profiling: t.NotRequired[bool]
-    incomplete: t.NotRequired[str]  # where the run was killed
+    incomplete: t.NotRequired[str]  # the point at which the run was killed, if it was
     method: t.NotRequired[int]  # the version of the measuring method; 1 if absent
     settings: t.NotRequired[dict[str, object]]
     digests: t.NotRequired[dict[str, str]]
@@ -155,7 +155,7 @@ class Environment(t.TypedDict):
 
 
 class Interval(t.TypedDict):
-    """An event on the timeline, in seconds since the timeline's zero."""
+    """An event on the run's timeline. Times are in seconds since the start of the timeline."""
 
     kind: str  # fault, outage, leader, node, phase or replicas
     what: str
@@ -166,7 +166,7 @@ class Interval(t.TypedDict):
 
 
 class Timeline(t.TypedDict):
-    zero: float  # Unix time on the generator's clock
+    zero: float  # the start of the timeline, as Unix time on the generator's clock
     intervals: list[Interval]
 
 
@@ -217,7 +217,7 @@ class Results(t.TypedDict):
 
 
 class Outcome(t.TypedDict):
-    """The records of a run's steps, combined into the input for the judge and the report."""
+    """The combined results of all steps of a run, ready to be judged and reported."""
 
     measurements: Measurements
     audit: Audit

@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Combine the figures of the load's services and of the probe services for judging. PRIVATE to the collection.
+"""Combine the metrics of the main load's services with those of the probe services. PRIVATE to the collection.
 
-The worse of the two figures counts. If the samples were pooled, the thousands of containers that one scheduler tick
-places would outweigh the few probe services.
+The worse of the two values is the one that is judged. The samples are not pooled, because the thousands of containers
+that one scheduler tick places would outweigh the few probe services.
 """
 
 from __future__ import annotations
@@ -29,13 +29,16 @@ from .rounds import rank, with_gaps
 
 
 def of_steps(steps: Iterable[Measurements]) -> list[Measurements]:
-    """Return the figures of the probe services, for each step that created any."""
+    """Return the probe services' metrics from each step that created probe services."""
     probed = (tree_at(step, "planned.probes") or tree_at(step, "probes") for step in steps)
     return [one for one in probed if one.get("sent")]
 
 
 def added_to_creates(create: Measurements, probed: list[Measurements]) -> Measurements:
-    """Return the measurements of the creates, with the ``overall_*`` rates."""
+    """Return the create step's measurements with the ``overall_*`` rates added.
+
+    The overall rate is the main load's create rate or the probe services' create rate, whichever is lower.
+    """
     if "rate" not in create:  # the run was killed during the creates
         return create
     # Probe services are created one at a time, so multiply their rate by the load's number of concurrent senders.
@@ -56,11 +59,11 @@ def _times(rate: Measurements, factor: int) -> Measurements:
 
 
 def added_to_waits(waited: Measurements, probed: list[Measurements], *, with_burst: bool = False) -> Measurements:
-    """Return the measurements of the wait for containers, with ``overall_scheduling_latency`` added.
+    """Return the await step's measurements with ``overall_scheduling_latency`` added.
 
-    The added value is the scheduling latency of the probe services, which are created one at a time. The latency of the
-    main load includes the backlog of its burst of creates, which grows with the scale. It therefore counts only if
-    ``with_burst`` is true, or if some of its containers were never placed.
+    This is normally the scheduling latency of the probe services, which are created one at a time. The main load's
+    latency includes the backlog from its burst of creates, which grows with the scale. It is therefore considered only
+    if ``with_burst`` is true, or if some of the main load's containers were never placed.
     """
     own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
     period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
@@ -76,12 +79,12 @@ def added_to_waits(waited: Measurements, probed: list[Measurements], *, with_bur
     if with_burst or count_at(waited, "unscheduled") or all(value_at(one, "max") is None for one in latencies):
         latencies.insert(0, {name: dict(figure) for name, figure in own.items()})
     overall = {name: _worst([tree_at(one, name) for one in latencies]) for name in own}
-    # Record the scheduler's period: that much of a latency can be a wait for its timer, and not for a CPU.
+    # Record the scheduler's period, because up to that much of a latency is timer wait rather than CPU wait.
     if period:
         overall = {name: figure | {"timers": period} for name, figure in overall.items()}
     return waited | {"scheduling_latency": own, "overall_scheduling_latency": overall}
 
 
 def _worst(figures: list[Measurements]) -> Measurements:
-    """Return the largest of the figures. It is marked as incomplete if any figure is incomplete."""
+    """Return the largest of the measured values, marked as incomplete if any of them is incomplete."""
     return with_gaps(max(figures, key=rank), figures)

@@ -24,10 +24,10 @@ from .measurement import (
 )
 from .model import Measurements
 
-SLACK = 3.0  # seconds of the load that a sampler may miss at each end, due to its interval or clock differences
+SLACK = 3.0  # seconds at the load's start and end that may go unsampled, due to sample timing or clock skew
 
 
-DISTURBED_LIMIT = 200.0  # ms per second that a manager may wait for a CPU before the host counts as busy
+DISTURBED_LIMIT = 200.0  # a host counts as busy if its manager waits for a CPU for more than this many ms per second
 
 Row = Measurements
 
@@ -35,11 +35,11 @@ Row = Measurements
 def merged(
     results: t.Iterable[t.Mapping[str, object]], managers: int = 0, load: t.Sequence[float | None] = (None, None)
 ) -> Measurements:
-    """Merge the looped results of the ``sampler`` module. Return nothing if no sampler was started.
+    """Merge the ``sampler`` module's results from all hosts. Return {} if no sampler was started.
 
-    ``load`` is the load's start and end in Unix seconds, each None if unknown. Maxima and counts state how many
-    processes, and how much of the load, they cover. ``interrupted`` is set if samples that were being collected were
-    lost. A result has ``started`` if the sampler did start on its host.
+    ``load`` is the (start, end) of the load in Unix seconds; either may be None. Each maximum and count in the result
+    records how many processes and how much of the load it covers. ``interrupted`` is set in the result if a sampler had
+    started but its samples were lost.
     """
     found: dict[str, list[Row]] = {"managers": [], "workers": [], "others": [], "sampler": []}
     unavailable: list[str] = []
@@ -130,10 +130,10 @@ def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
 
 
 def _affected_data(gap: Row, row: Row) -> str:
-    """Return which data of a process an unreadable record belongs to: ``log``, ``metrics`` or ``samples``."""
+    """Return which kind of a process's data is affected by an unreadable record: "log", "metrics" or "samples"."""
     if gap["source"] == LOG:
         return "log"
-    # If the sampler cannot see the process itself, a damaged metrics page affects all samples of that process.
+    # If a process is sampled only through its metrics page, a damaged page affects all of its samples.
     return "metrics" if gap["source"] in (PAGE, FILES["metrics"]) and row.get("source") != "metrics" else "samples"
 
 
@@ -165,9 +165,10 @@ def _largest(rows: list[Row], expected: int, kind: str, share: float | None) -> 
 
 
 def _coverage(seen: int, expected: int, what: str, share: float | None) -> Measurements:
-    """Describe how complete a measurement is, as the keys ``coverage`` (a text) and ``complete`` (a bool).
+    """Return the ``coverage`` text and the ``complete`` flag of a measurement.
 
-    ``seen`` of ``expected`` processes were sampled, during the fraction ``share`` of the load's duration.
+    ``seen`` and ``expected`` are numbers of processes.
+    ``share`` is the fraction of the load's duration that was sampled.
     """
     text = f"{seen} of {many(expected, what, 'processes' if what == 'process' else '')}"
     if share is not None and share < 1:
@@ -201,10 +202,10 @@ def _of_containers(rows: list[Row]) -> Measurements | None:
 
 
 def _growth(rates: list[tuple[str, Row]]) -> Row | None:
-    """Return the fastest growth of any process, or None if it is unknown.
+    """Return the highest growth rate of any process, or None if it is unknown.
 
-    If some processes have no rate, a rate is returned only if it is certainly positive. It then has no upper bound,
-    because the others may grow faster, so it can fail an objective but not pass it.
+    If the rate of some processes is unknown, they might grow faster. The highest known rate is then returned only if it
+    is significantly positive, and without an upper bound. Such a rate can fail an objective but not pass it.
     """
     known = [rate for _name, rate in rates if rate]
     if not known:
@@ -232,7 +233,7 @@ def _words(name: str) -> str:
 
 
 def disturbance(resources: Measurements) -> Measurements:
-    """Describe the managers' waits for a CPU, or return {} if none waited long enough for its host to count as busy.
+    """Describe the longest CPU wait of any manager, or return {} if it is too short for the host to count as busy.
 
     The wait includes time taken by other programs on the host and by other virtual machines (steal time).
     """
@@ -257,7 +258,7 @@ def _growth_rates(own: list[Row], lost: list[Row], unavailable: list[str]) -> di
     """
     rates = {"memory": [(text_at(row, "name"), tree_at(row, "growth.rate")) for row in own + lost]}
     for name in ("open_files", "goroutines"):
-        # If no manager (or no worker) reports this figure, it is not expected from that kind of process.
+        # If no manager reports this metric, do not expect it from managers. The same goes for workers.
         reporting = {text_at(row, "kind") for row in own if row.get(name) is not None}
         silent = {text_at(row, "kind") for row in own} - reporting
         rows = (row for row in own + lost if row["kind"] not in silent)

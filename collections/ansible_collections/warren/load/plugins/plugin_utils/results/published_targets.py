@@ -1,7 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Derive the measurements for the targets that Warren publishes outside its load guide. PRIVATE to the collection."""
+"""Compute the metrics for performance targets that Warren publishes outside its load testing guide.
+
+PRIVATE to the collection.
+"""
 
 from __future__ import annotations
 
@@ -24,7 +27,7 @@ from .model import Measurements
 
 
 def measured(measurements: Measurements) -> dict[str, Measurements]:
-    """Return ``measurements.published``, with only the values that the run has evidence for."""
+    """Return the metrics to compare with Warren's published targets. Those that the run did not measure are omitted."""
     resources = tree_at(measurements, "resources")
     managers = rows_at(resources, "managers")
     found = {
@@ -51,7 +54,7 @@ def _busiest_worker(awaited: Measurements) -> Measurements | None:
 
 
 def _request_rate(throughput: Measurements) -> Measurements | None:
-    """Return the highest rate of correct answers, marked as a lower bound unless the server was the bottleneck."""
+    """Return the highest rate of successful responses, marked as a lower bound unless the server was the bottleneck."""
     rate = tree_at(throughput, "highest_rate")
     if rate.get("value") is None:
         return None
@@ -72,7 +75,7 @@ def _cpu(processes: Sequence[Measurements], watched: Measurements) -> Measuremen
 
 
 def _slowest_p99(managers: Sequence[Measurements], metric: str, *noun: str) -> Measurements | None:
-    """Return the highest p99 that any manager's own histogram shows for the duration of the run."""
+    """Return the highest p99 over all managers, estimated from their Prometheus histograms during the run."""
     known = [found for row in managers if (found := _p99(tree_at(row, "metrics"), metric, *noun))]
     return max(known, key=require, default=None)
 
@@ -99,7 +102,7 @@ def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
             value = low + (high - low) * (rank - below - 0.5) / (count - below)
             return {**found, "value": value, "low": low, "high": high}
         low, below = high, count
-    # With so few samples the p99 is the largest sample, which is at least the mean of the histogram's last bucket.
+    # With few samples, the p99 is the largest sample, so the mean of the histogram's last bucket is a lower bound.
     if rank == total:
         low = max(low, (gained.get(f"{metric}_sum", 0.0) - low * below) / (total - below))
     return {**found, "value": low, "low": low, "high": None, "at_least": True}

@@ -8,12 +8,15 @@ from __future__ import annotations
 from .measurement import tree_at, value_at
 from .model import Measurements
 
-COMMIT = "warren_raft_commit_duration_seconds"  # from the start of a write until it is applied, including any queue
+COMMIT = "warren_raft_commit_duration_seconds"  # time from starting a write to applying it, with queueing
 APPLY = "warren_raft_apply_duration_seconds"  # the time to write one entry to the database
 
 
 def mean(manager: Measurements, histogram: str) -> float | None:
-    """Return the mean in ms of a manager's Raft histogram during the run. None if it is missing, or after a restart."""
+    """Return the mean of a manager's Raft histogram during the run, in ms.
+
+    Return None if the histogram is missing or the manager restarted.
+    """
     gained = []
     for part in ("sum", "count"):
         series = tree_at(tree_at(manager, "metrics").get(f"{histogram}_{part}"))

@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 __all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "masked_verdict", "values_in"]
 
 DEPTH = 8  # how many levels of a nested variable are searched
-REPEATED = ("hostvars", "vars", "groups")  # Ansible's views of other variables and of the inventory
+REPEATED = ("hostvars", "vars", "groups")  # variables not searched, because they only duplicate other data
 
 _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 
@@ -33,9 +33,10 @@ _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 def values_in(
     variables: t.Mapping[str, object], template: t.Callable[[object], object] = lambda value: value
 ) -> list[str]:
-    """Return the values of all variables and nested keys whose names look secret.
+    """Return the values of all variables and nested keys whose names suggest a secret.
 
-    Only those values are templated, because other variables may run lookups. A value that fails to template is skipped.
+    Only these values are templated, because templating other variables could run lookups. A value that fails to
+    template is skipped.
     """
     found: list[str] = []
     for value in _secret_values({name: variables[name] for name in variables if name not in REPEATED}, DEPTH):
@@ -87,10 +88,10 @@ def _hostvars(task_vars: t.Mapping[str, object]) -> t.Mapping[str, t.Mapping[str
 
 
 def masked_verdict(result: CallbackTaskResult) -> str:
-    """Return a task's verdict line if Ansible has masked part of it, or else "".
+    """Return a task's original verdict line if Ansible has masked part of it, or else "".
 
-    ansible-core 2.22 masks every vaulted value, even "pass" or "load", in results and in Display. Scripts read the
-    verdict line and it holds no secret, so callbacks print it themselves.
+    ansible-core 2.22 masks every vaulted value in its output, even common words such as "pass" or "load". Scripts parse
+    the verdict line, which contains no secret, so the callbacks print the original line themselves.
     """
     line = str(getattr(result.task, "args", {}).get("msg"))
     return line if re.fullmatch(r"warren\.load verdict: [a-z]+", line) and result.result.get("msg") != line else ""
@@ -106,7 +107,10 @@ class Gathered:
         self._secrets = Secrets()
 
     def learn(self, play: Play | None, result: CallbackTaskResult) -> None:
-        """Collect secrets before a task's result is shown: from its host, and once per task from all other hosts."""
+        """Collect the secrets to mask in a task's result.
+
+        The variables of the result's host are searched every time. Those of all other hosts are searched once per task.
+        """
         if play is None:
             return
         variables = play.get_variable_manager().get_vars(play=play, host=result.host, task=result.task)

@@ -19,7 +19,7 @@ MAX_EXAMPLES = 5
 
 
 def measured(records: Iterable[Record]) -> Measurements:
-    """Return the totals over all steps and rounds, or {} if no step checked replies."""
+    """Count the checked and the wrong replies over all steps and rounds. Return {} if no step checked replies."""
     parts = [part for record in records for part in (*_summaries(record.get("measurements")), *_wrong_polls(record))]
     if not parts:
         return {}

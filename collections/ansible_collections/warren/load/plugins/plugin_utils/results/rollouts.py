@@ -41,8 +41,8 @@ def facts(measurements: Measurements) -> Iterator[tuple[str, str]]:
 def _rollouts_in(tree: Measurements) -> dict[str, Measurements]:
     """Return the entries of ``tree`` that describe a rollout.
 
-    A rollout is recognized by ``fewest_available.low``. A user's task file can report the same keys as a rollout, but
-    its values never have a ``low`` bound.
+    A rollout is recognized by the path ``fewest_available.low``. A user's own tasks can report ``fewest_available``
+    too, but never with a ``low`` bound.
     """
     return {
         key: one

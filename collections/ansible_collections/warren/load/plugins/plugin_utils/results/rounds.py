@@ -37,7 +37,7 @@ ADDED = (
 COUNTS = ("causes", "states", "placement")
 SPREADS = ("send_lag", "service_time", "response_time", "scheduling_latency", "create_to_running")
 RESOLUTIONS = ("create_to_running_resolution", "create_to_running_resolution_max")
-MOMENTS = ("first_sent", "last_acknowledged", "started")  # timestamps that round_times keeps for each round
+MOMENTS = ("first_sent", "last_acknowledged", "started")  # the timestamps that are kept separately for each round
 MOST_SENTENCES = 20
 
 
@@ -66,7 +66,7 @@ def in_rounds(measurements: object) -> bool:
 
 
 def _numbered(sentences: list[list[str]]) -> list[str]:
-    """Join the sentences of all rounds into one list, each prefixed with its round's number."""
+    """Join the messages of all rounds into one list, each prefixed with its round's number."""
     numbered = [f"Round {place}: {text}" for place, texts in enumerate(sentences, 1) for text in texts]
     return numbered[:MOST_SENTENCES]
 
@@ -123,7 +123,7 @@ def _rates(rounds: list[Row]) -> Row:
 
 
 def _reads(rounds: list[Row]) -> Row:
-    """Merge the reads that ran during the writes, taking each statistic from the round in which it was worst."""
+    """Merge all rounds' metrics of the reads that ran alongside writes. Each statistic comes from its worst round."""
     found = dict(max(rounds, key=lambda one: _slowest(tree_at(one, "response_time"))))
     for spread in ("response_time", "server_time"):
         figures = {name: _subtrees(rounds, f"{spread}.{name}") for name in tree_at(found, spread)}
@@ -133,15 +133,16 @@ def _reads(rounds: list[Row]) -> Row:
 
 
 def _worst(spreads: list[Row]) -> Row:
-    """Return the distribution of the slowest round, with the caveats of all rounds. See with_gaps()."""
+    """Return the distribution of the slowest round, flagged as incomplete if any round's data is incomplete."""
     worst = max(spreads, key=_slowest)
     return {name: with_gaps(tree_at(one), _subtrees(spreads, name)) for name, one in worst.items()}
 
 
 def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
-    """Return a copy of one round's ``figure`` with the caveats of all rounds' figures, ``others``, added.
+    """Return a copy of the measured value ``figure`` that also carries the caveats of the values in ``others``.
 
-    The caveats are incomplete data, lower bounds and missing calls. A ``max`` becomes the maximum over all rounds.
+    The caveats are: incomplete data, being only a lower bound, and unanswered calls. If ``figure`` has a ``max``, it is
+    replaced by the maximum over ``others``.
     """
     figure, others = dict(figure), list(others)
     if missing := [one for one in others if one.get("missing")]:
@@ -159,7 +160,7 @@ def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
 
 
 def _slowest(spread: Row) -> list[float]:
-    """Return a sort key for a distribution: its p99, then its maximum, because a small sample has no p99."""
+    """Return a sort key for a distribution: its p99, with its maximum as a fallback for small samples."""
     return [rank(spread[name]) for name in ("p99", "max")]
 
 

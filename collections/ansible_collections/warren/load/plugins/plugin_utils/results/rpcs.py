@@ -41,12 +41,12 @@ def measured(
 ) -> Measurements:
     """Return a row for each RPC and caller, and the number of refused calls. Return {} if no call was counted.
 
-    With ``strict``, the statuses INTERNAL and UNAVAILABLE are refusals too, unless they report a transport failure.
+    With ``strict``, the statuses INTERNAL and UNAVAILABLE also count as refusals, except for transport failures.
     """
     callers = {GENERATOR: [tree_at(one, "rpcs") for one in records], WORKERS: [tree_at(hollow, "rpcs")]}
     rows = [row for caller, tables in callers.items() for row in _rows(caller, tables, strict=strict)]
     for row in rows:
-        # Do not count refused creates here: another objective covers them, except in a run with faults.
+        # In a run without faults, do not count refused creates here, because another objective already covers them.
         if row["method"] == "CreateService" and not faults:
             row["refused"] = 0
     refusing = [row for row in rows if row["refused"]]

@@ -123,10 +123,10 @@ def write(path: Path, content: bytes) -> None:
 
 
 def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
-    """Remove the ``latest`` link and, if ``junit`` is set, the earlier junit.xml. Return the removed names.
+    """Remove the ``latest`` link and, if ``junit`` is true, the previous run's junit.xml. Return the removed names.
 
-    If the new run ends without results, these files could otherwise be mistaken for its results. Raises ResultsError if
-    ``latest`` is not a symbolic link.
+    If they were kept and the new run ended without results, they could be mistaken for its results. Raises ResultsError
+    if ``latest`` is not a symbolic link.
     """
     latest = home / "latest"
     if latest.exists() and not latest.is_symlink():
@@ -150,7 +150,7 @@ def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
 
 
 def point_latest(folder: Path, name: str = "latest") -> bool:
-    """Point the symbolic link ``name``, next to the folder, at the folder. Return False if that is not possible."""
+    """Create or update a symbolic link to ``folder`` in its parent folder. Return False if that is not possible."""
     latest = folder.parent / name
     part = folder.parent / f".latest.{os.getpid()}"
     try:

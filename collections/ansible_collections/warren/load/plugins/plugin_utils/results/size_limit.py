@@ -16,14 +16,15 @@ from .model import FindingRow, Results, Truncation
 
 LIMIT = 1_000_000  # the maximum size of results.json, in bytes
 
-_CUT_LEAST = 40  # mappings, and lists of measurements, with at most this many entries are not cut
+_CUT_LEAST = 40  # a mapping or a list of measurements is truncated only if it has more entries than this
 _Container = dict[str, object] | list[object]
 
 
 def bounded(document: Results, limit: int = LIMIT) -> Results:
-    """Cut the document's longest lists and mappings until it fits ``limit``, and add a finding about the cuts.
+    """Truncate the document's longest lists and mappings until it fits in ``limit`` bytes.
 
-    Measurements are cut first, and other parts only if that is not enough. ``truncated`` lists each cut.
+    Measurements are truncated first, and other parts only if that is not enough. The truncations are listed under the
+    key ``truncated`` and reported in a finding.
     """
     if len(encode(document)) <= limit:
         return document
@@ -55,7 +56,7 @@ def bounded(document: Results, limit: int = LIMIT) -> Results:
 
 
 def _with_cuts(document: Results, cuts: dict[str, Truncation]) -> Results:
-    """Return the document with the cuts listed under ``truncated`` and in a finding."""
+    """Return the document with its truncations listed under the key ``truncated`` and reported in a finding."""
     if not cuts:
         return document
     described = [f"{cut['path']} ({cut['kept']} of {cut['of']} entries kept)" for cut in cuts.values()]

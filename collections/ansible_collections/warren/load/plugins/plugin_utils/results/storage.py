@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""What other packages need to store and load results, in one import. PRIVATE to the collection."""
+"""Re-exports the names that other packages need to store and load results. PRIVATE to the collection."""
 
 from __future__ import annotations
 

@@ -27,10 +27,12 @@ class TestedHosts(t.TypedDict):
 
 
 def tested_hosts(answers: t.Mapping[str, Answer]) -> TestedHosts:
-    """Combine the results of the ``host_info`` module, given by host name.
+    """Combine the ``host_info`` module's results, which ``answers`` holds by host name.
 
-    In the returned dictionary, ``reports`` has the results that were not skipped. ``hosts`` describes each host, with
-    the other hosts and processes on its machine. ``program`` describes the first manager's Warren binary, or is {}.
+    The returned dictionary has three keys:
+    ``reports``: the results that were not skipped.
+    ``hosts``: a description of each host, including the other hosts and processes that share its machine.
+    ``program``: a description of the first manager's Warren binary, or {}.
     """
     reports = [{"name": name, **answer} for name, answer in answers.items() if answer and "skipped" not in answer]
     known = [report for report in reports if "host" in report]

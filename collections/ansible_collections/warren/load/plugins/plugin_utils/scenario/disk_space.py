@@ -7,22 +7,23 @@ from __future__ import annotations
 
 import math
 
-PROFILE = 500_000  # bytes that one capture of a process's profiles takes, at the highest sampling rate
+PROFILE = 500_000  # estimated bytes for one set of profiles of one process, at the highest sampling rate
 
 
 def room(services: int, replicas: int, calls: int) -> int:
     """Return the MB of disk space that a run needs.
 
-    The estimate covers one sample per call, created service and container, plus the journal and a reserve.
+    The estimate allows one sample for each call, service and container, plus the journal and a safety margin.
     """
     samples = calls * 60 + services * 1500 + services * replicas * 300
     return 20 + samples // 1_000_000
 
 
 def room_held(seconds: float, replaced: float, processes: int, profiled: int) -> int:
-    """Return the extra MB of disk space needed to hold the load for ``seconds``.
+    """Return the extra MB of disk space needed to keep the load running for ``seconds``.
 
-    The estimate covers the processes' samples and profiles, and the journal entries of the ``replaced`` services.
+    The estimate covers the processes' samples and profiles, and the journal entries for replacing services.
+    ``replaced`` is the number of services replaced, and ``profiled`` is the number of processes profiled.
     """
     samples = processes * min(seconds, 7200.0) * 150  # bytes of samples, including the managers' metrics
     return math.ceil((samples + profiled * 30 * PROFILE + replaced * 700) / 1_000_000) if seconds else 0

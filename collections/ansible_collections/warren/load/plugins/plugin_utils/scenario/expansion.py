@@ -30,9 +30,9 @@ FAULT_PHASES = [name for name, phase in PHASES.items() if phase.part_of_fault]
 
 
 def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None) -> list[Step]:
-    """Return the steps in order, each followed by the steps that run beside it. Raises ScenarioError.
+    """Return the scenario's steps in order, each followed by its concurrent (`beside`) steps. Raises ScenarioError.
 
-    If ``derive`` is None, the settings in each step's `with` are ignored.
+    If ``derive`` is None, the settings under each step's `with` key are ignored.
     """
     _check_beside(scenario)
     order: list[tuple[Entry, Entry | None]] = []
@@ -68,7 +68,7 @@ def built_in_steps(name: str, settings: Mapping[str, object] | None = None) -> l
 
 
 def placeholder_settings(given: Mapping[str, object]) -> Settings:
-    """Return the declared defaults with ``given`` applied. Keys that depend on an inventory are missing."""
+    """Return the default settings, overridden by ``given``. Settings that need an inventory are left out."""
     declared = {name: Public({}).get(name) for name in SETTINGS}
     derived = {"services": 1, "replicas": 1, "rounds": 1, "latency_seconds": Search.seconds, "kinds": "", "fault": {}}
     return t.cast("Settings", {**declared, **derived, **given})
@@ -130,7 +130,11 @@ def _attach(step: Step, anchor: Step) -> None:
 
 
 def _link(steps: list[Step]) -> None:
-    """Set the fields of each step that depend on the other steps: `separate` and `touches`."""
+    """Fill in the two fields of each step that depend on the other steps.
+
+    `separate` says whether the step's measurements are reported on their own. `touches` lists the files that the step
+    creates to signal to background steps that it has ended.
+    """
     ids: dict[str, set[str]] = defaultdict(set)  # for each measurement key, the ids of the steps that produce it
     for step in steps:
         for name in (step["phase"], *phase_of(step).yields):
@@ -154,7 +158,7 @@ def _probing(steps: list[Step]) -> list[Step]:
     if any(phase_of(step).part_of_fault for step in steps):
         return []
     loaded = list(itertools.dropwhile(lambda step: not phase_of(step).creates_services, steps))
-    # Of steps that run at the same time, choose only one, because their probe services would have the same names.
+    # Choose only one step from each group of concurrent steps, because their probe services' names would collide.
     chosen: dict[str, Step] = {}
     for step in (one for one in loaded if phase_of(one).probes == "always"):
         chosen.setdefault(step["beside"] or step["key"], step)

@@ -25,11 +25,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import declar
 
 BUILT_IN = Path(COLLECTION, "roles/load/files/scenarios")
 DEFAULT = "load"
-ROUNDS = "rounds"  # the value of `repeat` that stands for the setting warren_load_rounds
+ROUNDS = "rounds"  # `repeat: rounds` in a scenario file means "repeat warren_load_rounds times"
 KEYS = ("name", "description", "judge_as", "settings", "steps", "objectives")
 STEP_KEYS = ("id", "phase", "tasks", "with", "timeout", "repeat", "beside")
 NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,39}")
-# A step id must be a JMESPath identifier. It has no hyphen, so the suffixes -2, -3, ... of later rounds are unique.
+# A step id must be a JMESPath identifier. It has no hyphens, so it cannot clash with a round's key, such as "await-2".
 STEP_ID = re.compile(r"[a-z][a-z0-9_]{0,23}")
 # A step cannot use these names as its id, because they name parts that every run has.
 RESERVED = ("preflight", "lock", "plan", "resources", "cleanup", "judge", "report", "profiles")
@@ -50,7 +50,7 @@ class ScenarioError(Exception):
 
 @dataclasses.dataclass
 class Entry:
-    """An item of `steps`: one step, or a group if it has ``steps``. ``source`` is its mapping in the file."""
+    """An item of a scenario's `steps` list: a single step or a group of steps. ``source`` is its raw YAML mapping."""
 
     source: dict[str, t.Any]
     id: str = ""
@@ -60,7 +60,7 @@ class Entry:
 
     @property
     def given(self) -> dict[str, t.Any]:
-        """The settings in the step's `with`."""
+        """The settings under the step's `with` key."""
         return self.source.get("with") or {}
 
     @property
@@ -80,7 +80,7 @@ class Scenario:
     objectives: list[dict[str, t.Any]] = dataclasses.field(default_factory=list)
 
     def place(self, container: object, key: object = None) -> str:
-        """Return the file and line of a mapping or list, or of its item ``key``, for a message."""
+        """Return "<file>, line <n>" for a YAML mapping or list, or for its item ``key``."""
         return f"{self.path}, line {user_yaml.line_of(container, key)}"
 
     def error(self, container: object, key: object, problem: str) -> ScenarioError:
@@ -109,7 +109,7 @@ def built_in(name: str) -> Scenario:
 
 
 def load(path: str, read_text: Callable[[str], str]) -> Scenario:
-    """Read a user's scenario file. ``read_text`` decrypts a vault. Raises ScenarioError."""
+    """Read a user's scenario file with ``read_text``, which decrypts vaulted files. Raises ScenarioError."""
     if not os.path.isfile(path):
         raise ScenarioError(
             f"warren_load_scenario_file is {path}, which is not a file: correct the path, or name a built-in scenario "
@@ -140,7 +140,7 @@ def parse(text: str, path: str) -> Scenario:
     if not NAME.fullmatch(scenario.name):
         raise scenario.error(top, "name", "write the name with at most 40 lower-case letters, digits and hyphens.")
     if scenario.name in built_in_names() and Path(path).parent != BUILT_IN:
-        scenario.name = f"my-{scenario.name}"  # keep a modified copy's results apart from the built-in's
+        scenario.name = f"my-{scenario.name}"  # avoid mixing its results with the built-in scenario's
     scenario.settings = _mapping(scenario, top, "settings")
     _match_case(scenario.settings, SETTINGS)
     for name, value in scenario.settings.items():

@@ -51,6 +51,6 @@ def charts(document: Results, folder: str | os.PathLike[str]) -> list[Chart]:
     for build in BUILDERS:
         with contextlib.suppress(*MALFORMED, OSError):
             for chart in build(run):
-                json.dumps(chart.figure, allow_nan=False)  # a NaN would keep the browser from parsing any figure
+                json.dumps(chart.figure, allow_nan=False)  # raise on NaN, which would break every chart on the page
                 found.append(chart)
     return found

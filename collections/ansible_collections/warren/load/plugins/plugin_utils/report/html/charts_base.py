@@ -44,7 +44,7 @@ def _cell(cell: object) -> str:
 
 
 def marked(run: Run, title: str, *marks: str) -> str:
-    """Append to a chart's title those of the caveats ``marks``, such as "simulator", that apply to the run."""
+    """Append the run's caveats, such as "(simulated)", to a chart's title. Only those in ``marks`` are considered."""
     words = {"simulator": "simulated", "hollow": "hollow workers"}
     own = [words[mark] for mark in marks if mark in (run.get("run.marks") or [])]
     return f"{title} ({', '.join(own)})" if own else title
@@ -57,7 +57,7 @@ def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, *
     trace["line"] = {"color": color, "width": 1.8, **style}
     padded = [None, *shown, None]
     alone = [padded[at] is None and padded[at + 2] is None and value is not None for at, value in enumerate(shown)]
-    if any(alone):  # a line does not show a point without neighbors
+    if any(alone):  # add markers, because an isolated point is invisible in a line trace
         trace |= {
             "mode": "lines+markers",
             "marker": {"size": [5 * one for one in alone], "opacity": 1, "line": {"width": 0}},
@@ -89,7 +89,8 @@ def over_time(
 ) -> Row:
     """Return a figure on the shared time axis, with steps, faults and write outages shaded.
 
-    charts.js links the zoom of all figures that set ``meta.time``, and labels as many of ``meta.spans`` as fit.
+    In the browser, charts.js synchronises the zoom of all figures that set ``meta.time``. It also labels the shaded
+    areas listed in ``meta.spans``, where there is room.
     """
     areas, names = [], []
     steps = [span for span in run.spans if span.kind == "step"]

@@ -28,9 +28,9 @@ if t.TYPE_CHECKING:
     from .series import Calls, Points, Row, Run
 
 COLORS = {"reads": base.BLUE, "polls": base.TEAL, "creates": base.GREEN, "deletes": base.PURPLE}
-FASTEST = 0.01  # the shortest time drawn, in ms, because a logarithmic axis has no zero
+FASTEST = 0.01  # the lowest response time plotted, in ms, because a logarithmic axis cannot show zero
 HEAT_ROWS = 32
-# Lighter cells hold fewer calls. The color stops are close together at the low end, so that a few slow calls show.
+# The heat map's color scale. Its stops are close together at the low end, so that cells with few calls stay visible.
 HEAT = [[0, "rgba(59,130,246,0.4)"], [0.15, "rgba(59,130,246,0.9)"], [0.5, "#a855f7"], [1, "#f59e0b"]]
 
 
@@ -73,9 +73,9 @@ def _limits(run: Run) -> list[tuple[str, float]]:
 
 
 def percentiles(run: Run) -> Iterator[Chart]:
-    """Chart the percentiles of the reads in each time bin, and the slowest write.
+    """Chart the read latency percentiles and the slowest write in each time bin.
 
-    If a typical bin has too few reads for a percentile, the maximum is drawn instead.
+    If a typical bin has too few reads to estimate the p99, the maximum is drawn instead.
     """
     reads = _answered(run, "reads", "polls")
     bins = [sorted(own) for own in run.binned(reads)]

@@ -98,7 +98,7 @@ class _Service:
 
 
 def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
-    """Return the created services, excluding probe services, and the time at which each container ended."""
+    """Return (created services, end time by container id). Probe services are excluded."""
     named: dict[str, _Service] = {}
     by_id: dict[str, _Service] = {}
     ended: dict[str, float] = {}
@@ -128,7 +128,10 @@ def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
 
 
 def _refine(run: Run, named: dict[str, _Service]) -> None:
-    """Add the start times from the samples, which are more exact than the journal's and need no clock offset."""
+    """Add the containers' start times from the sample files to the services.
+
+    These times are more precise than those in the journal, and need no clock correction.
+    """
     seen: dict[str, dict[str, float]] = defaultdict(dict)
     for _name, path in run.files("*-samples"):
         columns = ("container", "service", "scheduling_latency_s", "create_to_running_s")
@@ -167,7 +170,10 @@ def _steps(name: str, points: Points, color: str, **style: object) -> Row:
 
 
 def _missed_heartbeats_text(run: Run) -> str:
-    """Return a clause on missed heartbeats. Hollow workers count them, but do not record their times."""
+    """Describe the total number of heartbeat deadlines that hollow workers missed, or return "" if there were none.
+
+    The misses cannot be plotted, because their times are not recorded.
+    """
     missed = run.get("measurements.hollow.missed_deadlines")
     return f"; workers missed {many(missed, 'heartbeat deadline')} in all" if missed else ""
 
@@ -225,7 +231,7 @@ def workers(run: Run) -> Iterator[Chart]:
             polled.append((event["t"], finite(ready)))
     if polled:
         curves["ready"] = ([(0.0, finite(first))] if first else []) + sorted(polled, key=lambda point: point[0])
-    # Chart only Warren's metric of down workers: its count for a status, such as ready, goes stale instead of 0.
+    # Plot Warren's node gauge only for down workers, because it keeps a stale value when a count drops to 0.
     for process, metrics in run.metrics.items():
         if points := [one for one in metrics.get(NODES + 'role="worker",status="down"}', []) if one[1] > 0]:
             curves[f"down, per {process.name}'s metrics"] = points

@@ -41,7 +41,7 @@ LEAKS = {
 
 
 def _process_rows(run: Run) -> dict[Process, Row]:
-    """Return the results' row for each process. A killed run may have no rows."""
+    """Return each process's resource usage summary from results.json. A killed run may have none."""
     return {
         Process(host_label(str(row.get("host"))), row["name"]): row
         for kind in ("managers", "workers", "others")
@@ -67,7 +67,7 @@ def _rates(points: Points) -> Points:
 
 
 def _fill_gauge(run: Run, process: Process, points: Points) -> Points:
-    """Fill in a gauge that is stored only when it changes, with a point in each bin while the process was alive."""
+    """Expand a gauge that was recorded only when it changed, to one point per time bin while the process ran."""
     alive = run.usage.get(process, {}).get("rss_bytes")
     last = alive[-1][0] if alive else max(own[-1][0] for own in run.metrics[process].values())
     filled = []
@@ -79,7 +79,7 @@ def _fill_gauge(run: Run, process: Process, points: Points) -> Points:
 
 
 def _curve_points(run: Run, curve: Curve) -> tuple[list[float], Curve]:
-    """Return the times and values of a curve, with breaks only at gaps over twice the usual sampling interval."""
+    """Return a curve's times and values. The curve is broken only at gaps longer than twice the sampling interval."""
     filled = [index for index, value in enumerate(curve) if value is not None]
     pairs = list(itertools.pairwise(filled))
     usual = statistics.median_low([after - before for before, after in pairs] or [1])
@@ -119,7 +119,10 @@ def _by_node(
     shapes: t.Sequence[Row] = (),
     connect_gaps: bool = False,
 ) -> Iterator[Chart]:
-    """Yield a chart with a line per process. Many workers or hosts become one band, with lines for the outliers."""
+    """Yield a chart with one line per process or host.
+
+    If there are many workers or hosts, they are drawn as one shaded band, and only outliers get their own lines.
+    """
     curves = {one: curve for one, curve in curves.items() if any(value is not None for value in curve)}
     if not curves:
         return
@@ -160,7 +163,7 @@ def _by_node(
 
 
 def cpu(run: Run) -> Iterator[Chart]:
-    """Chart each process's CPU use. Use the process's own metrics if the sampler could not see it."""
+    """Chart each process's CPU use. For a process that the sampler could not observe, use its Prometheus metrics."""
     counters = {one: own.get("process_cpu_seconds_total", []) for one, own in run.metrics.items()}
     counters |= {one: own["cpu_s"] for one, own in run.usage.items() if own["cpu_s"]}
     curves = {one: _peaks(run, _rates(points), 100) for one, points in counters.items()}
@@ -192,7 +195,7 @@ def memory(run: Run) -> Iterator[Chart]:
     limits = [
         base.limit(f"{one['label']} limit", one["limit"])
         for one in run.get("judgement.objectives") or []
-        # Draw a limit only if the value exceeds half of it, because a limit far above the curves would flatten them.
+        # Draw a memory limit only if usage exceeds half of it, because a distant limit would flatten the curves.
         if one["id"] in ("manager-memory", "worker-memory") and one["limit"] and (one["value"] or 0) > one["limit"] / 2
     ]
     yield from _by_node(run, "memory", "Memory", "Resident memory", "MB", curves, shapes=limits)
@@ -224,7 +227,7 @@ def raft(run: Run) -> Iterator[Chart]:
 
 
 def soak(run: Run) -> Iterator[Chart]:
-    """Chart the growth of memory and open files while the load was held, with the measured growth rates."""
+    """Chart the growth of memory and open files under steady load, with the measured growth rates."""
     described = {one.name: row for one, row in _process_rows(run).items()}
     start = run.get("measurements.hold.started")
     if start is None:

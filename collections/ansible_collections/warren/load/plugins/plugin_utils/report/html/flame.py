@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 
     from .series import Row, Run
 
-FRAMES = 400  # only this many of the widest frames are drawn, because each is an SVG element
+FRAMES = 400  # maximum number of frames drawn, widest first; limited because each frame is an SVG element
 CHARACTERS = 170  # characters that fit across the graph
 LEVELS = 24  # stack levels shown at once; a click reveals deeper levels
 COLORS = {"warren": "#ee8a5f", "own": "#f6c68a", "library": "#f3dc8c", "runtime": "#d5dbe3"}
@@ -83,7 +83,7 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
         "ids": [f"f{index}" for index in range(len(frames))],
         "parents": [f"f{caller}" if caller >= 0 else "" for _node, caller, _depth in frames],
         "labels": [base.label(shortened(node.name), 80) for node in nodes],
-        # Plotly hides a text that does not fit its frame, so truncate it to the frame's width on a wide screen.
+        # Plotly hides a label that overflows its frame, so truncate each label to what fits on a wide screen.
         "text": [base.label(shortened(node.name), max(12, CHARACTERS * node.width // root.width)) for node in nodes],
         "textinfo": "text",
         "values": [node.width for node in nodes],

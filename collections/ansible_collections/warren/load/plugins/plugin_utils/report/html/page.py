@@ -72,7 +72,7 @@ def report_page(report: Report, folder: Path) -> bytes:
 
 
 def _href(folder: Path, link: Path | str) -> str:
-    """Return the URL of a note's link, as seen from ``folder``. Empty if the linked run has no report."""
+    """Return the URL of a link, relative to ``folder``. Return "" if it points to a run that has no HTML report."""
     if isinstance(link, str):
         return link
     report = link / "report.html"
@@ -80,7 +80,10 @@ def _href(folder: Path, link: Path | str) -> str:
 
 
 def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
-    """Return the positions of each run's dot and each side's mean, in percent of an axis from ``low`` to ``high``."""
+    """Lay out a dot plot that compares groups of runs: one dot per run, and the mean of each group.
+
+    Positions are percentages of the axis length.
+    """
     values = [value for side in sides.values() for value in side]
     middle = (min(values) + max(values)) / 2
     span = max(max(values) - min(values), _MIN_SPAN * abs(middle)) or 1
@@ -99,10 +102,10 @@ def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
 
 
 def _headline(report: Report) -> list[Objective]:
-    """Return the objectives for the tiles at the top of the page.
+    """Return the objectives to show as tiles at the top of the page.
 
-    A fixed list of key objectives comes first. Remaining tiles show other objectives that have a limit for the level
-    "acceptable".
+    A fixed list of key objectives comes first. Any remaining tiles are filled with objectives that have an "acceptable"
+    limit.
     """
     judged = {row.id: row for row in report.objectives if row.kind == "judged"}
     names = dict.fromkeys([*_HEADLINE, *(row.id for row in judged.values() if row.acceptable)])

@@ -42,12 +42,12 @@ NODES = "warren_nodes_total{"
 
 
 class Calls(t.NamedTuple):
-    """The calls in one sample file, as (planned send time, response time in ms). An unknown time is NaN."""
+    """The calls in one sample file. Each is a tuple (planned send time, response time in ms), with NaN if unknown."""
 
     step: str
     kind: str  # "reads", "creates", "deletes" or "polls"
     answered: Points
-    failed: list[tuple[float, float, str]]  # the third item is the error message
+    failed: list[tuple[float, float, str]]  # (planned send time, response time in ms, error message)
 
 
 class Process(t.NamedTuple):
@@ -67,7 +67,7 @@ class Span(t.NamedTuple):
 
 
 def finite(text: str | float) -> float:
-    """Convert to float, and raise ValueError for NaN and infinity too."""
+    """Convert to a finite float. Raises ValueError for invalid text, NaN or infinity."""
     value = float(text)
     if not math.isfinite(value):
         raise ValueError(text)
@@ -187,7 +187,7 @@ class Run:
 
     @functools.cached_property
     def usage(self) -> dict[Process, dict[str, Points]]:
-        """The columns ``rss_bytes``, ``private_bytes``, ``cpu_s`` and ``open_files`` of each process."""
+        """Each process's time series of ``rss_bytes``, ``private_bytes``, ``cpu_s`` and ``open_files``."""
         found: dict[Process, dict[str, Points]] = {}
         columns = ("rss_bytes", "private_bytes", "cpu_s", "open_files")
         for host, zero, path in self._sampler_files("resources"):
@@ -221,7 +221,7 @@ class Run:
 
     @functools.cached_property
     def end(self) -> float:
-        """The end of the time axis: the last sample or event."""
+        """The end of the time axis, just after the last sample or event, in seconds since the run began."""
         times = [event["t"] for event in self.journal]
         times += [own["rss_bytes"][-1][0] for own in self.usage.values() if own["rss_bytes"]]
         for calls in self.calls:
@@ -233,7 +233,7 @@ class Run:
 
     @functools.cached_property
     def width(self) -> int:
-        """The seconds in one bin of the time axis."""
+        """The width of one bin of the time axis, in seconds."""
         least = self.end / BINS
         return next((size for size in (1, 2, 5, 10, 15, 30) if size >= least), 60 * math.ceil(least / 60))
 
@@ -253,7 +253,7 @@ class Run:
 
     @functools.cached_property
     def spans(self) -> list[Span]:
-        """The steps, faults and outages by start time. A step that runs in the background has the kind "beside"."""
+        """The run's steps, faults and outages, sorted by start time. Background steps have the kind "beside"."""
         spans: list[Span] = []
         running: dict[str, int] = {}
         marked = {str(event.get("phase")) for event in self.journal if event["event"] == "phase-begins"}
