@@ -17,7 +17,7 @@ sys.path.insert(0, str(ROOT / "collections"))
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE, PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
-from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import PLAIN
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import PASS_THROUGH
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 
 COLLECTION = ROOT / "collections/ansible_collections/warren/load"
@@ -108,7 +108,7 @@ def declared() -> str:
     for name, setting in SETTINGS.items():
         kind = TYPES.get(setting.kind, "str")
         types[name] = f"{kind} | None" if kind in ("int", "float") and setting.default is None else kind
-    fields = "".join(f"    {name}: {types[name]}\n" for name in PLAIN if name not in derived)
+    fields = "".join(f"    {name}: {types[name]}\n" for name in PASS_THROUGH if name not in derived)
     literals = ""
     for kind, alias in NAME_TYPES.items():
         names = "".join(f'    "{name}",\n' for name in types if types[name] == kind)

@@ -23,5 +23,5 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return {"changed": False, "path": ""}
         path = Path(options["results_dir"] or results_home()).absolute() / "junit.xml"
-        pending_junit.begin(path)
+        pending_junit.write_placeholder(path)
         return {"changed": False, "path": str(path)}

@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lo
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.settings import mistyped, unused
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
-from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import FLEETS, some
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import HOLLOW_GROUP, abbreviate_names
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
     host_settings,
@@ -32,8 +32,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
-STARTING = ("run", "repeat", "ab", "cluster-up")  # playbooks that start hollow workers
-READ_ONLY = ("report", "compare", "history", "profile-view")  # these playbooks only warn about invalid settings
+WORKER_STARTING_PLAYBOOKS = ("run", "repeat", "ab", "cluster-up")  # playbooks that start hollow workers
+READ_ONLY_PLAYBOOKS = (
+    "report",
+    "compare",
+    "history",
+    "profile-view",
+)  # these playbooks only warn about invalid settings
 
 
 class ActionModule(_fail.ActionModule):
@@ -45,7 +50,7 @@ class ActionModule(_fail.ActionModule):
         if magic(task_vars)["inventory_hostname"] == magic(task_vars)["ansible_play_batch"][0]:
             problems += _Check(options["playbook"], task_vars, self._templar, self._loader).problems(not problems)
         texts = list(dict.fromkeys(one.text for one in problems))
-        if options["playbook"] not in READ_ONLY and any(one.fatal for one in problems):
+        if options["playbook"] not in READ_ONLY_PLAYBOOKS and any(one.fatal for one in problems):
             return super().act({"msg": "\n".join(texts)}, task_vars)
         return {"changed": False, "warnings": texts}
 
@@ -59,7 +64,9 @@ class _Check:
         self.has_cluster = "endpoint" in self.used
         groups = magic(variables)["groups"]
         self.reader = (groups.get("generators") or ["localhost"])[0] if self.has_cluster else "localhost"
-        hosts = [host for group in ("managers", "workers", FLEETS, "generators") for host in groups.get(group, [])]
+        hosts = [
+            host for group in ("managers", "workers", HOLLOW_GROUP, "generators") for host in groups.get(group, [])
+        ]
         self.raw = {
             host: ansible_compat.raw_host_vars(magic(variables)["hostvars"], host) for host in [*hosts, "localhost"]
         }
@@ -72,10 +79,10 @@ class _Check:
         one.
         """
         found = [*self._mistyped(), *self._invalid_host_settings(), *self._conflicting_totals()]
-        if self.playbook in READ_ONLY:
+        if self.playbook in READ_ONLY_PLAYBOOKS:
             found += [Problem(error) for error in self.public.errors if error.startswith("There is no variable")]
         if valid and not any(one.fatal for one in found):
-            found += [*mistyped.overridden(self.typed), *map(Problem, self._unused())]
+            found += [*mistyped.ineffective_settings(self.typed), *map(Problem, self._unused())]
         return found
 
     def _mistyped(self) -> Iterator[Problem]:
@@ -90,10 +97,10 @@ class _Check:
         critical = {"objectives_file", "fail_at", "all_targets"}
         if self.playbook in ("run", "repeat", "cluster-up") and not given["endpoint"]:
             critical |= {"binary", "endpoint"} if self.public.get("sandbox") else {"binary"}
-        yield from mistyped.cut_short(context.CLIARGS.get("extra_vars") or ())
+        yield from mistyped.dropped_words(context.CLIARGS.get("extra_vars") or ())
         yield from mistyped.wrong_prefixes(names, self.used)
         yield from mistyped.missing_prefixes(typed, given, self.used, critical)
-        yield from mistyped.near_own_variables(self.playbook, typed, names)
+        yield from mistyped.misspelt_arguments(self.playbook, typed, names)
         for name in sorted(self.used):
             if (variable := f"{PREFIX}{name}".upper()) in os.environ and given[name] is None:
                 yield Problem(f"{variable} in the environment has no effect: use -e {PREFIX}{name}=VALUE.")
@@ -111,19 +118,20 @@ class _Check:
         for error, hosts in errors.items():
             if error not in self.public.errors:
                 yield Problem(
-                    f"In the variables of {some(hosts)}: {error}", self.playbook not in ("cluster-down", "hosts-down")
+                    f"In the variables of {abbreviate_names(hosts)}: {error}",
+                    self.playbook not in ("cluster-down", "hosts-down"),
                 )
 
     def _conflicting_totals(self) -> Iterator[Problem]:
         """Report hosts that disagree on the total number of hollow (simulated) workers to divide among the hosts."""
-        if self.playbook not in STARTING or f"{PREFIX}workers" in self.typed:
+        if self.playbook not in WORKER_STARTING_PLAYBOOKS or f"{PREFIX}workers" in self.typed:
             return
         total = str(self.hosts[self.reader].get("workers"))
-        fleets = magic(self.variables)["groups"].get(FLEETS, [])
+        fleets = magic(self.variables)["groups"].get(HOLLOW_GROUP, [])
         if others := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
             yield Problem(
-                f"{PREFIX}workers is the total for the group {FLEETS}, but its value on {self.reader} differs from "
-                f"its value on {some(others)}: set it for the group `all`, or with -e.",
+                f"{PREFIX}workers is the total for the group {HOLLOW_GROUP}, but its value on {self.reader} differs from "
+                f"its value on {abbreviate_names(others)}: set it for the group `all`, or with -e.",
                 True,
             )
 
@@ -131,14 +139,14 @@ class _Check:
         typed = {
             setting_of(name): name for name, value in self.typed.items() if setting_of(name) and value not in EMPTY
         }
-        reasons = [*unused.by_playbook(self.playbook, self.public.get("provider"))]
+        reasons = [*unused.unused_by_playbook(self.playbook, self.public.get("provider"))]
         if self.has_cluster:
             own = self.hosts[self.reader].items()
             cluster = cluster_lookup.derive(*self.context, {name: value for name, value in own if name not in typed})
             steps = cluster_lookup.scenario(*self.context).each_step() if self.playbook == "run" else ()
             holds = (step for step in steps if "churn" in PHASES.get(step.phase, USER_TASKS).settings)
             churns = [step.given.get("churn", cluster["churn"]) for step in holds]
-            reasons += unused.by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
+            reasons += unused.unused_by_cluster(cluster, self.playbook, bool(churns) and not any(churns))
             # Show warnings about the cluster only for the cluster-up playbook; a load test prints them in its plan.
             if self.playbook == "cluster-up":
                 yield from cluster["_notes"]
@@ -149,6 +157,6 @@ class _Check:
                     f"{PREFIX}{name} in the inventory has no effect, because the playbook sets it. To change it, use "
                     "-e."
                 )
-        if self.playbook not in READ_ONLY:
+        if self.playbook not in READ_ONLY_PLAYBOOKS:
             managers = magic(self.variables)["groups"].get("managers", [])
-            yield from unused.misplaced(self.hosts, self.reader, managers, set(self.used) - set(typed))
+            yield from unused.misplaced_warnings(self.hosts, self.reader, managers, set(self.used) - set(typed))

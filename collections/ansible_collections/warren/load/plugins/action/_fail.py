@@ -24,8 +24,8 @@ class ActionModule(ControllerAction):
         if options["msg"] is None:
             rescued = task_vars.get("ansible_failed_result") or {}
             result |= {"msg": rescued.get("msg") or "A task failed without a message.", "reraised": True}
-        if path := pending_junit.path_of(task_vars):
-            pending_junit.refuse(path, known_to(task_vars, self._templar.template).out_of(str(result["msg"])))
+        if path := pending_junit.placeholder_path(task_vars):
+            pending_junit.record_refusal(path, known_to(task_vars, self._templar.template).out_of(str(result["msg"])))
             if MISSING:
                 result["warnings"] = [MISSING]
         return result

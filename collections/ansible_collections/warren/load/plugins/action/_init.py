@@ -31,7 +31,7 @@ class ActionModule(ControllerAction):
 def init(project: Path, *, check: bool = False) -> dict[str, object]:
     """Copy the missing starter files into the ``project`` folder, and return the task's result."""
     names = sorted(path.relative_to(STARTER) for path in STARTER.rglob("*") if path.is_file())
-    theirs = _own_inventories(project, names)
+    theirs = _user_inventory_folders(project, names)
     names = [name for name in names if theirs.isdisjoint(name.parents)]
     missing = [name for name in names if not os.path.lexists(project / name)]
     kept = sorted({*names, *theirs} - {*missing})
@@ -43,15 +43,15 @@ def init(project: Path, *, check: bool = False) -> dict[str, object]:
     for name in [] if check else missing:
         content = (STARTER / name).read_text(encoding="utf-8")
         try:
-            _create(project / name, _configuration(content, project) if name.name == "ansible.cfg" else content)
+            _create(project / name, _render_ansible_cfg(content, project) if name.name == "ansible.cfg" else content)
         except OSError as error:
             message = (
                 f"Cannot write {project / name} ({error.strerror}): fix that, and run init again to write the "
                 "remaining files."
             )
             return {"failed": True, "msg": message}
-    lines = _listing(f"{'Would write' if check else 'Wrote'} in {project}:", missing)
-    lines += _listing("Kept, because they exist:", kept)
+    lines = _format_file_list(f"{'Would write' if check else 'Wrote'} in {project}:", missing)
+    lines += _format_file_list("Kept, because they exist:", kept)
     if Path("ansible.cfg") in kept:
         lines.append(f"The recommended settings are in {STARTER / 'ansible.cfg'}.")
     if not check:
@@ -64,7 +64,7 @@ def init(project: Path, *, check: bool = False) -> dict[str, object]:
     }
 
 
-def _own_inventories(project: Path, names: list[Path]) -> set[Path]:
+def _user_inventory_folders(project: Path, names: list[Path]) -> set[Path]:
     """Return the inventory folders that already contain files written by the user.
 
     No starter files are added to these folders, because Ansible would merge them with the user's inventory.
@@ -87,7 +87,7 @@ def _create(path: Path, content: str) -> None:
         raise
 
 
-def _configuration(content: str, project: Path) -> str:
+def _render_ansible_cfg(content: str, project: Path) -> str:
     """Return the ansible.cfg text, with collections_path set to the configured paths plus this collection's path."""
     paths = []
     for path in (project / "collections", *map(Path, C.COLLECTIONS_PATHS), Path(COLLECTION).parents[2]):
@@ -101,7 +101,7 @@ def _configuration(content: str, project: Path) -> str:
     return re.sub(r"(?m)^collections_path = .*$", lambda _match: line, content)
 
 
-def _listing(heading: str, names: list[Path]) -> list[str]:
+def _format_file_list(heading: str, names: list[Path]) -> list[str]:
     """Format file names as lines under a heading, with one entry per folder. Return [] if there are no names."""
     folders: dict[Path, list[str]] = {}
     for name in names:

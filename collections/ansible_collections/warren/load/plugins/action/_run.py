@@ -31,8 +31,8 @@ SPEC = documented_spec(__name__)
 # These modules need gRPC and JMESPath, so they run with the load generator's Python interpreter.
 NEED_LIBRARIES = ("_share", "cleanup", "cluster_info", "fault_target", "judge", "preflight", "resume")
 # These keys of a module's result are meant for Ansible itself, and their values cannot be stored as JSON.
-FOR_ANSIBLE = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
-SLEEP = 1.0  # seconds between checks that ansible-playbook is still running
+ANSIBLE_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
+POLL_INTERVAL = 1.0  # seconds between checks that ansible-playbook is still running
 
 
 class ActionModule(ProgressAction):
@@ -44,9 +44,9 @@ class ActionModule(ProgressAction):
         options = self.validate_argument_spec(SPEC)[1]
         self._task_vars, self._for_ansible = task_vars, Result()
         self._run = Run(Variables(task_vars, self._templar, self._loader))
-        run_variables.adopt(self._run)
+        run_variables.adopt_variables(self._run)
         try:
-            result = stages.perform(options["stage"], self._run, self, options["host"] or "")
+            result = stages.run_stage(options["stage"], self._run, self, options["host"] or "")
         except StageError as error:
             result = {**error.result, "failed": True, "msg": str(error), "phase": error.phase}
             result.pop("unreachable", None)  # report a plain failure: `rescue` does not catch an unreachable host
@@ -68,7 +68,7 @@ class ActionModule(ProgressAction):
         if isinstance(action, ProgressAction):
             action.relays_captures = "limits" in task.args
         try:
-            return self._own_keys(
+            return self._strip_ansible_keys(
                 action.run(task_vars=self._with_python() if module in NEED_LIBRARIES else self._task_vars)
             )
         except AnsibleError as error:
@@ -80,7 +80,7 @@ class ActionModule(ProgressAction):
 
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
         self.phase, self._polled = label, polled
-        return self._own_keys(self.follow(f"warren.load.{module}", _given(arguments), self._with_python()))
+        return self._strip_ansible_keys(self.follow(f"warren.load.{module}", _given(arguments), self._with_python()))
 
     def polled(self, status: Result) -> None:
         self._polled(status)
@@ -108,13 +108,13 @@ class ActionModule(ProgressAction):
         end = time.monotonic() + seconds
         while (left := end - time.monotonic()) > 0:
             playbook_pid()  # raises if the playbook has been killed
-            time.sleep(min(left, SLEEP))
+            time.sleep(min(left, POLL_INTERVAL))
 
     def _with_python(self) -> Result:
         python = self._run.variables.get("generator_python") or self._run.settings["python"]
         return {**self._task_vars, "ansible_python_interpreter": python}
 
-    def _own_keys(self, result: Result) -> Result:
+    def _strip_ansible_keys(self, result: Result) -> Result:
         """Return a module's result without Ansible's internal keys.
 
         The removed warnings, deprecations and facts are saved, and are later added to this task's result.
@@ -124,7 +124,11 @@ class ActionModule(ProgressAction):
                 self._for_ansible.setdefault(key, []).extend(result[key])
         if result.get("ansible_facts") and not self._task.delegate_to:
             self._for_ansible["ansible_facts"] = result["ansible_facts"]
-        own = {key: value for key, value in result.items() if key not in FOR_ANSIBLE and not key.startswith("_ansible")}
+        own = {
+            key: value
+            for key, value in result.items()
+            if key not in ANSIBLE_RESULT_KEYS and not key.startswith("_ansible")
+        }
         return {"failed": False, **own}
 
 

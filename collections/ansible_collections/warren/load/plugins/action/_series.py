@@ -25,23 +25,27 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import SetReport, write_all
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import with_broken
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import with_aborted_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, whole, write
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    ResultsError,
+    reporting_damaged_results,
+    write,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, request, rounds, supervisor
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
-from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, Start
+from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, RunSpec
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
-    FEWEST_ROUNDS,
-    MOST_ROUNDS,
-    MOST_RUNS,
-    RUNS,
+    DEFAULT_RUNS,
+    MAX_ROUNDS,
+    MAX_RUNS,
+    MIN_ROUNDS,
     SEQUENTIAL,
     SIDE_BY_SIDE,
     SIDES,
@@ -65,13 +69,13 @@ class ActionModule(ControllerAction):
         ):
             sides = all_of([wrong.replace("warren_load", side) for side in SIDES[kind]])
             raise ResultsError(f"{wrong} has no effect here: give {sides} instead.")
-        runs, threshold = request.runs_of(options["runs"]), gate.threshold_of(options["threshold"])
+        runs, threshold = request.parse_runs(options["runs"]), gate.parse_threshold(options["threshold"])
         programs = {
             side: request.Program(f"{side}_binary", text_at(options, f"{side}_binary"), options[f"{side}_sha256"])
             for side in filter(None, SIDES[kind])
         }
         identity: dict[str, object] = {program.option: program.identity() for program in programs.values()}
-        arguments = launch.inherited(context.CLIARGS)
+        arguments = launch.inherited_arguments(context.CLIARGS)
         if options["check_only"]:
             return {"changed": False}
 
@@ -84,13 +88,13 @@ class ActionModule(ControllerAction):
         display = SeriesDisplay(kind)
         scenario = text_at(variables, "warren_load_scenario_file")
         managers = public_variables(self._templar, self._loader, task_vars).given("managers")
-        if limit := request.same_managers(programs.values(), managers, Path(cluster["programs_dir"])):
+        if limit := request.manager_count_override(programs.values(), managers, Path(cluster["programs_dir"])):
             variables |= limit
         paired = method.Choice({})
         if kind == "ab" and (series.method == SIDE_BY_SIDE or not cluster["resume"]):
             paired = method.choose(playbook, variables, task_vars, self._templar, self._loader)
             sources = [program.source for program in programs.values()]
-            _set_method(series, paired.obstacle or rounds.obstacle(cluster, sources, arguments))
+            _set_comparison_method(series, paired.obstacle or rounds.unsupported_reason(cluster, sources, arguments))
         display.say(_plan(series, scenario or cluster["scenario_file"] or playbook))
         if series.method == SEQUENTIAL:
             display.say(_method_text(series))
@@ -104,7 +108,7 @@ class ActionModule(ControllerAction):
         if not cluster["resume"]:
             series.save()
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
-        with _locked(series, display) as lock, contextlib.closing(display):
+        with _lock_series(series, display) as lock, contextlib.closing(display):
 
             def job(name: str, own: dict[str, object], log: Path) -> supervisor.Job:
                 return supervisor.Job(
@@ -115,11 +119,11 @@ class ActionModule(ControllerAction):
                     collections=constants.COLLECTIONS_PATHS,
                 )
 
-            def play(starts: list[Start], progress: Progress) -> list[int]:
+            def play(starts: list[RunSpec], progress: Progress) -> list[int]:
                 on_output = functools.partial(display.on_output, progress)
                 if series.method != SIDE_BY_SIDE:
                     return [launch.run(job(playbook, one.variables, one.log), on_output, [lock]) for one in starts]
-                binaries = {side: one.on_this_machine(Path(cluster["programs_dir"])) for side, one in programs.items()}
+                binaries = {side: one.local_binary(Path(cluster["programs_dir"])) for side, one in programs.items()}
                 maker = rounds.Rounds(series.folder.name, cluster, paired.variables, binaries, job)
                 return launch.run_together(maker.jobs(starts, progress.number), on_output, [lock])
 
@@ -131,7 +135,7 @@ class ActionModule(ControllerAction):
             together = series.method == SIDE_BY_SIDE
             with rounds.sandbox_locked(cluster, series.folder.name) if together else contextlib.nullcontext():
                 stopped = Driver(series, programs, play, display.say).run()
-        with whole(series.folder):
+        with reporting_damaged_results(series.folder):
             return _publish(series, _build_report(series, threshold, stopped))
 
 
@@ -150,7 +154,7 @@ def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, 
     return series
 
 
-def _set_method(series: Series, obstacle: str) -> None:
+def _set_comparison_method(series: Series, obstacle: str) -> None:
     """Record whether an A/B comparison runs its two clusters side by side or one after the other.
 
     ``obstacle`` is the reason why they cannot run side by side, or "" if they can. Raises ResultsError if an obstacle
@@ -173,10 +177,10 @@ def _method_text(series: Series) -> str:
 def _plan(series: Series, load: str) -> str:
     runs = many(series.runs, "run")
     if series.method == SIDE_BY_SIDE:
-        fitting = f"as many rounds as fit in 5 minutes ({FEWEST_ROUNDS} to {MOST_ROUNDS})"
+        fitting = f"as many rounds as fit in 5 minutes ({MIN_ROUNDS} to {MAX_ROUNDS})"
         runs = f"both programs side by side, {many(series.runs, 'round') if series.given_runs else fitting}"
     elif series.kind == "ab":
-        runs = runs if series.given_runs else f"as many runs as fit in 20 minutes ({RUNS} to {MOST_RUNS})"
+        runs = runs if series.given_runs else f"as many runs as fit in 20 minutes ({DEFAULT_RUNS} to {MAX_RUNS})"
         runs += " of each program, in random order"
     made = len(series.attempts) // (2 if series.method == SIDE_BY_SIDE else 1)
     done = f", {made} done" if made else ""
@@ -184,7 +188,7 @@ def _plan(series: Series, load: str) -> str:
 
 
 @contextlib.contextmanager
-def _locked(series: Series, display: SeriesDisplay) -> Iterator[int]:
+def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
     """Hold the lock on a run series' folder during the ``with`` block, and reload the series' attempts from disk.
 
     If an interrupted run is still cleaning up, wait for it to release the lock.
@@ -207,7 +211,8 @@ def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
         return one_set.report(series.results(""), error=stopped)
     failed = [series.folder / one.side / one.run for one in series.attempts if one.error and one.run]
     base, new = (
-        with_broken(series.results(side), [one for one in failed if one.parent.name == side]) for side in SIDES["ab"]
+        with_aborted_runs(series.results(side), [one for one in failed if one.parent.name == side])
+        for side in SIDES["ab"]
     )
     return two_sets.report(
         base, new, threshold, error=stopped, same_settings=True, series=series.folder.name, method=_method_text(series)

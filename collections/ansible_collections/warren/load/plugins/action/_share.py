@@ -35,7 +35,9 @@ class ActionModule(ProgressAction):
         lane = run.schedule.step(key)["host"] or MAIN
         self.phase, self._work_dir = name, f"{run.settings['shares_dir']}/{run.id}-{key}"
         host, place = TaskHost(self, run.variables.get("generator_python")), run.generators.index(name)
-        self._relay = relay.Other(host, lanes_of(run, _sleep), key, self._work_dir, run.samples_dir, place)
+        self._relay = relay.OtherGeneratorRelay(
+            host, lanes_of(run, _sleep), key, self._work_dir, run.samples_dir, place
+        )
         if not (plan := self._relay.wait_for_plan(lane)):
             return {"changed": False}
         try:
@@ -43,13 +45,15 @@ class ActionModule(ProgressAction):
             result = self.follow("warren.load._share", arguments, task_vars)
         except (AnsibleError, OSError) as error:
             result = self._failure(str(error))
-        lost = self._relay.end(relay.reason(result.get("msg") or "its module failed") if result.get("failed") else "")
+        lost = self._relay.end(
+            relay.error_text(result.get("msg") or "its module failed") if result.get("failed") else ""
+        )
         return {"changed": False, "measurements": result.get("measurements", {}), "lost": lost}
 
     def polled(self, status: dict[str, t.Any]) -> None:
         with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
             if not self._relay.polled(status.get("asks") or {}):
-                self._let_go(self._work_dir)
+                self._revoke_lease(self._work_dir)
 
     def _failure(self, reason: str) -> dict[str, t.Any]:
         return {"failed": True, "msg": reason}

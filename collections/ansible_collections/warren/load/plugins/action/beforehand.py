@@ -16,18 +16,18 @@ from ansible_collections.warren.load.plugins.module_utils.phases.preflight_check
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import room, room_held
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import hold_space_mb, run_space_mb
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
 
 MEGABYTE = 1 << 20
-FILES = 200  # maximum files that a run creates, not counting profiles and the managers' own data
+MAX_RUN_FILES = 200  # maximum files that a run creates, not counting profiles and the managers' own data
 
 
-def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, str]:
-    """Check that ``needed`` MB can be written at ``path``, which need not exist yet.
+def check_disk_space(option: str, path: str, needed_mb: int, hold_seconds: float = 0.0) -> tuple[int, str]:
+    """Check that ``needed_mb`` MB can be written at ``path``, which need not exist yet.
 
-    Return (free MB, error message). The message is empty if the check passes. ``hold`` is how many seconds the run
+    Return (free MB, error message). The message is empty if the check passes. ``hold_seconds`` is how many seconds the run
     sustains its load; the message mentions it because long runs need the most space.
     """
     folder = os.path.abspath(path)
@@ -45,19 +45,19 @@ def place(option: str, path: str, needed: int, hold: float = 0.0) -> tuple[int, 
             f"{option} is {path}, but nothing can be written to {folder} ({reason}): choose another folder, or make "
             "that one writable."
         )
-    if left.f_files and left.f_favail < FILES:  # a file system without an inode limit reports 0 of 0
+    if left.f_files and left.f_favail < MAX_RUN_FILES:  # a file system without an inode limit reports 0 of 0
         return free, (
             f"{option} is {path}, whose disk has inodes for only {left.f_favail} more files (df -i), and a run may "
-            f"write {FILES} files: delete some files, or choose a folder on another disk."
+            f"write {MAX_RUN_FILES} files: delete some files, or choose a folder on another disk."
         )
-    if free < needed and hold:
+    if free < needed_mb and hold_seconds:
         return free, (
-            f"{option} is {path}, whose disk has {free} MB left, and a load that is held for {clock(hold)} may need "
-            f"{needed} MB there: shorten warren_load_hold, free some space, or choose a folder on another disk."
+            f"{option} is {path}, whose disk has {free} MB left, and a load that is held for {clock(hold_seconds)} may need "
+            f"{needed_mb} MB there: shorten warren_load_hold, free some space, or choose a folder on another disk."
         )
-    if free < needed:
+    if free < needed_mb:
         return free, (
-            f"{option} is {path}, whose disk has {free} MB left, and this run may need {needed} MB there: free some "
+            f"{option} is {path}, whose disk has {free} MB left, and this run may need {needed_mb} MB there: free some "
             "space, or choose a folder on another disk."
         )
     return free, ""
@@ -68,22 +68,22 @@ class ActionModule(ControllerAction):
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
         """Check the controller's files, and report all problems at once."""
-        needed = room(options["services"], options["replicas"], options["calls"])
+        needed = run_space_mb(options["services"], options["replicas"], options["calls"])
         hold = options["hold"]
         churned = replaced(options["services"], options["churn"], hold, options["churn_interval"])
-        needed += room_held(hold, churned, options["processes"], options["profiled"])
-        free, wrong = place("warren_load_results_dir", options["results_dir"], needed, hold)
-        problems = [wrong, self._objectives(options["objectives_file"])]
+        needed += hold_space_mb(hold, churned, options["processes"], options["profiled"])
+        free, wrong = check_disk_space("warren_load_results_dir", options["results_dir"], needed, hold)
+        problems = [wrong, self._objectives_file_error(options["objectives_file"])]
         if options["state_dir"]:
             # On a local sandbox cluster, the state folder also holds the managers' data.
             data = round(options["managers_here"] * disk_needed(options["containers"], options["processes"], hold))
-            problems.append(place("warren_load_state_dir", options["state_dir"], needed + data, hold)[1])
+            problems.append(check_disk_space("warren_load_state_dir", options["state_dir"], needed + data, hold)[1])
         told = "\n".join(problem for problem in problems if problem)
         if told:
             return {"failed": True, "msg": told}
         return {"changed": False, "needed": needed, "free": free}
 
-    def _objectives(self, path: str) -> str:
+    def _objectives_file_error(self, path: str) -> str:
         """Return an error message if the objectives file cannot be read, or "". The content is not validated here."""
         try:
             objectives_file.load(path, self._loader.get_text_file_contents)

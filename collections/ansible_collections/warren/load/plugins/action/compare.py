@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import r
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import set_report, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import threshold_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import parse_threshold
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import find_set, read_set
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare, report
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
@@ -24,8 +24,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders im
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
     load,
+    reporting_damaged_results,
     run_id,
-    whole,
     write,
 )
 
@@ -43,13 +43,13 @@ class ActionModule(ControllerAction):
         # With a threshold, treat two single runs as two sets, because only set comparisons give a pass/fail verdict.
         if len(base) == len(new) == 1 and options["threshold"] in (None, ""):
             return self._two_runs([*base, *new])
-        return self._two_sets(base, new, threshold_of(options["threshold"]))
+        return self._two_sets(base, new, parse_threshold(options["threshold"]))
 
     def _two_sets(self, base: list[Path], new: list[Path], threshold: float) -> dict[str, object]:
         if both := {stored_id(path.parent) for path in base} & {stored_id(path.parent) for path in new}:
             raise ResultsError(f"Run {min(both)} is in both `base` and `new`: name it on one side only.")
         folder = new[-1].parent / f"compare-{stored_id(base[0].parent)}"
-        with whole(base[0].parent.parent, new[0].parent.parent):
+        with reporting_damaged_results(base[0].parent.parent, new[0].parent.parent):
             found = two_sets.report(read_set(base), read_set(new), threshold)
             show(report_lines(found, "" if self._task.check_mode else shown(folder / PAGE)))
             if not self._task.check_mode:
@@ -70,7 +70,7 @@ class ActionModule(ControllerAction):
             raise ResultsError(f"base and new are the same run, {first}: name two different runs.")
         documents = [load(path) for path in paths]
         target = paths[1].parent / f"compare-{run_id(documents[0]['run'])}.md"
-        with whole(*paths):
+        with reporting_damaged_results(*paths):
             found = compare(*documents)
             content = report(found)
             text = report_markdown(content)

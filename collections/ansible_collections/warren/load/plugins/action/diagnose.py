@@ -16,11 +16,11 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
-    Picture,
+    ClusterSnapshot,
     diagnose,
-    journals,
-    text,
-    unseen,
+    format_diagnosis,
+    journald_notes,
+    missing_data,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
@@ -38,7 +38,7 @@ class ActionModule(ControllerAction):
             for host, one in hosts.items()
             if not one.get("skipped")
         }
-        picture = Picture(
+        picture = ClusterSnapshot(
             options["managers"],
             options["workers"],
             hosts,
@@ -47,7 +47,10 @@ class ActionModule(ControllerAction):
             provider=options["provider"],
         )
         found = diagnose(picture)
-        report, folder = "\n".join([text(found, unseen(picture)), *journals(picture)]), Path(options["folder"])
+        report, folder = (
+            "\n".join([format_diagnosis(found, missing_data(picture)), *journald_notes(picture)]),
+            Path(options["folder"]),
+        )
         archive = f"{folder}.tar.gz"
         result = {
             "changed": False,

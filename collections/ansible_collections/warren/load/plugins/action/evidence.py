@@ -20,8 +20,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching impor
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 
-LARGEST = 256 * untrusted.MEGABYTE  # maximum unpacked archive size; each log contributes at most its last 8 MB
-FILES = 2000  # maximum files in an archive
+MAX_UNPACKED_BYTES = (
+    256 * untrusted.MEGABYTE
+)  # maximum unpacked archive size; each log contributes at most its last 8 MB
+MAX_FILES = 2000  # maximum files in an archive
 
 
 class ActionModule(ReachingAction):
@@ -36,7 +38,7 @@ class ActionModule(ReachingAction):
             target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             target.touch(mode=0o600)
             fetch(self, archive, target)
-            _mask(target, known_to(task_vars, self._templar.template))
+            _mask_archive(target, known_to(task_vars, self._templar.template))
             result["fetched"] = str(target)
         except (AnsibleError, OSError, EOFError, ValueError, tarfile.TarError, zlib.error) as error:
             target.unlink(missing_ok=True)
@@ -46,16 +48,16 @@ class ActionModule(ReachingAction):
         return result
 
 
-def _mask(path: Path, secrets: Secrets) -> None:
+def _mask_archive(path: Path, secrets: Secrets) -> None:
     """Repack the archive with regular files only, masking the secrets that only the controller knows."""
-    plain, packed = untrusted.unpack(path.read_bytes(), path.name, LARGEST), io.BytesIO()
+    plain, packed = untrusted.unpack(path.read_bytes(), path.name, MAX_UNPACKED_BYTES), io.BytesIO()
     with (
         tarfile.open(fileobj=io.BytesIO(plain), mode="r:") as source,
         tarfile.open(fileobj=packed, mode="w:gz") as target,
     ):
         for number, entry in enumerate(source):
             content = source.extractfile(entry) if entry.isfile() and not entry.issparse() else None
-            if content is None or number >= FILES or not NAME.fullmatch(entry.name):
+            if content is None or number >= MAX_FILES or not NAME.fullmatch(entry.name):
                 raise ValueError(
                     f"{path.name} is not a warren.load archive: check which program wrote the file on the host that "
                     "it came from"

@@ -12,13 +12,13 @@ import typing as t
 from ansible.plugins.action import ActionBase
 
 
-def offset(asked: float, answered: float, clock: t.Sequence[float]) -> dict[str, object]:
+def estimate_clock_offset(started_at: float, finished_at: float, host_times: t.Sequence[float]) -> dict[str, object]:
     """Estimate how many seconds the host's clock is ahead of the controller's, with lower and upper bounds.
 
-    ``asked`` and ``answered`` are read from the controller's clock before and after the module runs. ``clock`` holds
+    ``started_at`` and ``finished_at`` are read from the controller's clock before and after the module runs. ``host_times`` holds
     the module's start and end times according to the host's clock.
     """
-    low, high = clock[1] - answered, clock[0] - asked
+    low, high = host_times[1] - finished_at, host_times[0] - started_at
     return {
         "value": round((low + high) / 2, 3),
         "unit": "s",
@@ -40,5 +40,5 @@ class ActionModule(ActionBase):
             # A local connection shares the controller's clock, so the offset is zero.
             local = self._connection.transport == "local"
             clock = (asked, asked) if local else result["clock"]
-            result["host"]["clock_offset"] = offset(asked, asked if local else time.time(), clock)
+            result["host"]["clock_offset"] = estimate_clock_offset(asked, asked if local else time.time(), clock)
         return result

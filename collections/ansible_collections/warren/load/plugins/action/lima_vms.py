@@ -44,24 +44,24 @@ class ActionModule(ControllerAction):
             return {"failed": True, "msg": "\n".join(change.failed), "warnings": change.warnings}
         return {"changed": bool(change.done), "done": change.done, "warnings": change.warnings}
 
-    def _maker(self, options: dict[str, t.Any]) -> lima_hosts.Maker:
+    def _maker(self, options: dict[str, t.Any]) -> lima_hosts.VmManager:
         home = home_of(options["lima_home"] or "", os.environ)
         state = controller_state_dir(Public({"warren_load_state_dir": options["state_dir"]}), os.environ)
         limactl = Limactl(find_limactl(options["limactl"]), home, options["list_timeout"])
         limactl.check_version()
-        return lima_hosts.Maker(
+        return lima_hosts.VmManager(
             limactl=limactl,
-            notes=lima_hosts.Notes(state, home),
+            notes=lima_hosts.CreationMarkers(state, home),
             mark=options["mark"],
             say=_print_step,
             start_timeout=options["start_timeout"],
             clone_from=options["clone_from"],
             golden=options["golden"],
             check=bool(self._task.check_mode),
-            others=lima_hosts.writing,
+            others=lima_hosts.running_mutating_commands,
         )
 
-    def _up(self, maker: lima_hosts.Maker, options: dict[str, t.Any]) -> lima_hosts.Change:
+    def _up(self, maker: lima_hosts.VmManager, options: dict[str, t.Any]) -> lima_hosts.Change:
         wanted = [lima_hosts.Wanted(each["name"], each["role"], each["definition"]) for each in options["vms"]]
         disk_each = lima_hosts.size(options["disk_each"])
         vm_type = str(wanted[0].definition.get("vmType") or "") if wanted else ""

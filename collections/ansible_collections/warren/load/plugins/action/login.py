@@ -9,7 +9,7 @@ from __future__ import annotations
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.node.state_folder import OF_ROOT
+from ansible_collections.warren.load.plugins.module_utils.node.state_folder import ROOT_STATE_DIR
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.settings import former_state
@@ -18,15 +18,15 @@ MARK = "--warren.load--"
 HOME = "--warren.load.home--"
 COMMAND = (
     f'echo "{HOME}$HOME"; '
-    f'if [ "$(id -u)" = 0 ] && [ -O /var ]; then state={OF_ROOT}; '
+    f'if [ "$(id -u)" = 0 ] && [ -O /var ]; then state={ROOT_STATE_DIR}; '
     'else state="${XDG_STATE_HOME:-$HOME/.local/state}/warren-load"; fi; '
-    f'{former_state.listing()}; echo "{MARK}$state"'
+    f'{former_state.listing_script()}; echo "{MARK}$state"'
 )
 TRIES = 3
-LONGEST = 200  # maximum characters of an error message
+MAX_ERROR_LENGTH = 200  # maximum characters of an error message
 # This text identifies the connection error that Ansible raises when sudo hangs without showing a prompt.
 NO_PROMPT = "privilege escalation prompt"
-CLOSED = "Shared connection to "  # ssh prints this when it closes a session with a terminal
+SSH_CLOSED_NOTICE = "Shared connection to "  # ssh prints this when it closes a session with a terminal
 
 
 class ActionModule(ControllerAction):
@@ -49,7 +49,7 @@ class ActionModule(ControllerAction):
             if isinstance(error, AnsibleConnectionFailure) and NO_PROMPT not in message:
                 # Do not fail for an unreachable host here, because the later tasks that need the host will report it.
                 return result
-            return {**result, "refused": message[:LONGEST].rstrip(".: ")}
+            return {**result, "refused": message[:MAX_ERROR_LENGTH].rstrip(".: ")}
         lines = f"{done.get('stdout') or ''}\n{done.get('stderr') or ''}".splitlines()
         for line in lines:
             if line.startswith(HOME):
@@ -58,14 +58,14 @@ class ActionModule(ControllerAction):
                 former.append(line[len(former_state.MARK) :].strip())
             if line.startswith(MARK):
                 return {**result, "state_dir": line[len(MARK) :].strip()}
-        words = [untrusted.line(line).strip() for line in lines if not line.startswith(CLOSED)]
+        words = [untrusted.line(line).strip() for line in lines if not line.startswith(SSH_CLOSED_NOTICE)]
         reason = next((line for line in reversed(words) if line), f"exit code {done.get('rc')}")
-        return {**result, "refused": reason[:LONGEST].rstrip(".: ")}
+        return {**result, "refused": reason[:MAX_ERROR_LENGTH].rstrip(".: ")}
 
     def _run_command(self) -> dict[str, object]:
         """Run the command that finds the host's folders. Retry if sudo times out, as it may on a slow host."""
         # Use pipelining only if modules use it too, because it provides no terminal and sudo may require one.
-        piped = ansible_compat.pipelines(self)
+        piped = ansible_compat.is_pipelining_enabled(self)
         command, data = ("/bin/sh", COMMAND.encode()) if piped else (COMMAND, None)
         tries = 0
         while True:

@@ -13,10 +13,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import r
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import callback_writes
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import part_with_earlier
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import unlink_previous_results
 
 
-def left_out(variables: t.Mapping[str, t.Any], tag: str) -> str:
+def skipped_load_error(variables: t.Mapping[str, t.Any], tag: str) -> str:
     """Return an error message if --tags, --skip-tags or --limit would skip the load, or else an empty string."""
     wanted, unwanted = set(variables.get("ansible_run_tags") or ["all"]), set(variables.get("ansible_skip_tags") or [])
     if not wanted & {"all", "tagged", tag}:
@@ -49,7 +49,7 @@ class ActionModule(ControllerAction):
         removed: list[str] = []
         if not self._task.check_mode:
             home = Path(options["results_dir"] or results_home())
-            removed = part_with_earlier(home, junit=not callback_writes())
-        if told := left_out(task_vars, options["tag"]):
+            removed = unlink_previous_results(home, junit=not callback_writes())
+        if told := skipped_load_error(task_vars, options["tag"]):
             return {"failed": True, "msg": told}
         return {"changed": False, "removed": removed}

@@ -42,7 +42,7 @@ class ActionModule(ControllerAction):
         given = t.cast("_Options", options)
         folder = Path(given["folder"]).expanduser()
         rows, notes = profiles.rows_of(given["results"])
-        earlier = profiles.earlier_of(_folders(given["earlier"], folder), rows)
+        earlier = profiles.earlier_of(_earlier_profile_folders(given["earlier"], folder), rows)
         began, ended = given["held_from"], given["held_to"]
         held = None
         if began is not None and ended is not None:
@@ -67,14 +67,14 @@ class ActionModule(ControllerAction):
         }
 
 
-def _folders(earlier: str, folder: Path) -> list[Path]:
+def _earlier_profile_folders(search_path: str, folder: Path) -> list[Path]:
     """Return the folders that may hold profiles from earlier runs, excluding the current ``folder``.
 
-    ``earlier`` is the path to search: either a single profiles folder or a results directory.
+    ``search_path`` is the path to search: either a single profiles folder or a results directory.
     """
-    if not earlier:
+    if not search_path:
         return []
-    base = Path(earlier).expanduser()
+    base = Path(search_path).expanduser()
     if (base / "index.json").is_file():
         return [base]
     found = [*base.glob("*/profiles"), *base.glob("profiles-*")]

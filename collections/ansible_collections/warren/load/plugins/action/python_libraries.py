@@ -12,7 +12,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import StateFolderError
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import wheels
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.delivery import DeliveringAction
-from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import NAMESPACES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import NETNS_CONNECTION
 
 SPEC: dict[str, dict[str, object]] = {
     "requirements": {"type": "list", "elements": "str", "required": True},
@@ -32,8 +32,8 @@ class ActionModule(DeliveringAction):
         """
         options = self.validate_argument_spec(SPEC)[1]
         wanted = options["requirements"]
-        here = getattr(self._connection, "transport", "") in ("local", NAMESPACES)
-        if here and not options["python"] and wheels.installed(wanted):
+        here = getattr(self._connection, "transport", "") in ("local", NETNS_CONNECTION)
+        if here and not options["python"] and wheels.are_installed(wanted):
             return {"changed": False, "python": sys.executable}
         try:
             source = wheels.Source(wanted, Path(options["cache"]), options["wheels"] and Path(options["wheels"]))
@@ -42,7 +42,7 @@ class ActionModule(DeliveringAction):
             missing = result.pop("missing", None)
             if missing is None or self._task.check_mode:
                 return result
-            archive, sha256 = source.packed(str(missing))
+            archive, sha256 = source.get_archive(str(missing))
         except (wheels.WheelsError, StateFolderError) as error:
             return {"failed": True, "msg": str(error)}
         return self.deliver(str(archive), "The load engine's libraries", {**arguments, "sha256": sha256}, task_vars)

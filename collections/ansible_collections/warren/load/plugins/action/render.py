@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.action.report import WANTED
+from ansible_collections.warren.load.plugins.action.report import FETCHED_SUFFIXES
 from ansible_collections.warren.load.plugins.action.report import ActionModule as ReportAction
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
@@ -18,7 +18,12 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import find_run, load, whole, write
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    find_run,
+    load,
+    reporting_damaged_results,
+    write,
+)
 
 
 class ActionModule(ReportAction):
@@ -34,11 +39,11 @@ class ActionModule(ReportAction):
             return self._report_killed_run(killed, task_vars)
         path = find_run(home, str(options["run"]))
         document = load(path)
-        with whole(path):
+        with reporting_damaged_results(path):
             # Keep the run's original junit.xml, which also lists failed tasks and unreachable hosts.
             made = reports.files(document, path.parent, junit=not (path.parent / "junit.xml").exists())
         files = [] if self._task.check_mode else list(reports.write_all(path.parent, made, write))
-        with whole(path):
+        with reporting_damaged_results(path):
             show(reports.printed_lines(document, path.parent, files))
         judgement = document["judgement"]
         return {
@@ -55,9 +60,9 @@ class ActionModule(ReportAction):
         """Fetch a killed run's journal and samples from the generator, and write its results and reports."""
         missing = []
         if not self._task.check_mode:
-            work_dir = unfinished.told(folder)["work_dir"]
-            missing = self._fetch(work_dir, folder / "samples", (*WANTED, unfinished.STATUS, FAULT_OVER))
-        with whole(folder / unfinished.BEGUN):
+            work_dir = unfinished.read_begun(folder)["work_dir"]
+            missing = self._fetch(work_dir, folder / "samples", (*FETCHED_SUFFIXES, unfinished.STATUS_FILE, FAULT_OVER))
+        with reporting_damaged_results(folder / unfinished.BEGUN):
             found = unfinished.options(folder)
         found["findings"] += missing
         return self.report({**found, "results_dir": str(folder.parent), "work_dir": None}, task_vars)

@@ -36,18 +36,22 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     SAMPLES,
     ResultsError,
-    cleared,
     encode,
+    mask_file_content,
     plain,
     point_latest,
     prepare,
+    reporting_damaged_results,
     run_folder,
     run_id,
-    whole,
     write,
 )
 
-WANTED = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")  # suffixes of the files to fetch from the generator
+FETCHED_SUFFIXES = (
+    "journal.jsonl",
+    "-samples.csv",
+    "-samples.csv.gz",
+)  # suffixes of the files to fetch from the generator
 
 
 class ActionModule(ControllerAction):
@@ -62,10 +66,10 @@ class ActionModule(ControllerAction):
     def report(self, options: ReportOptions, task_vars: dict[str, object]) -> dict[str, object]:
         """Fetch the samples, write the results and print the summary. Failed objectives do not fail the task."""
         environment = {"program": None, "hosts": [], **options["environment"]}
-        options["environment"] = {**environment, "controller": _controller()}
+        options["environment"] = {**environment, "controller": _describe_controller()}
         secrets = known_to(task_vars, self._templar.template)
         # Record no command line for a run in a side-by-side comparison, because that run cannot be repeated alone.
-        if not (self.of_killed or "load_turns" in task_vars) and (command := self._command()):
+        if not (self.of_killed or "load_turns" in task_vars) and (command := self._command_line()):
             options["run"] = {"command": command, **options["run"]}
         problem = ""
         folder = run_folder(options["results_dir"], run_id(options["run"]))
@@ -92,9 +96,9 @@ class ActionModule(ControllerAction):
             document = assemble(options, secrets)
             files, _again = _write_reports(document, folder, junit=junit)
         try:
-            if "junit.xml" in files and not self.of_killed and (newest := pending_junit.path_of(task_vars)):
+            if "junit.xml" in files and not self.of_killed and (newest := pending_junit.placeholder_path(task_vars)):
                 write(newest, (folder / "junit.xml").read_bytes())
-            with whole(folder / "results.json"):
+            with reporting_damaged_results(folder / "results.json"):
                 show(reports.printed_lines(document, folder, files))
         except ResultsError as error:
             problem = problem or str(error)
@@ -114,7 +118,7 @@ class ActionModule(ControllerAction):
             result["warnings"] = [MISSING]
         return {**result, "failed": True, "msg": problem} if problem else result
 
-    def _command(self) -> dict[str, object]:
+    def _command_line(self) -> dict[str, object]:
         """Return the playbooks, inventory and settings on the ansible-playbook command line, or {} if there is none."""
         playbooks = context.CLIARGS.get("args")
         if not isinstance(playbooks, (list, tuple)) or not playbooks:
@@ -125,7 +129,7 @@ class ActionModule(ControllerAction):
             "settings": settings(ansible_compat.load_extra_vars(self._loader)),
         }
 
-    def _fetch(self, work_dir: str | None, folder: Path, wanted: tuple[str, ...] = WANTED) -> list[str]:
+    def _fetch(self, work_dir: str | None, folder: Path, wanted: tuple[str, ...] = FETCHED_SUFFIXES) -> list[str]:
         """Copy the samples and the journal from the generator. Return a message if that failed."""
         if not work_dir:
             return []
@@ -159,7 +163,7 @@ def _write_reports(document: Results, folder: Path, *, junit: bool) -> tuple[lis
         write(folder / "results.json", encode(document))
         files.append("results.json")
         point_latest(folder)
-        with whole(folder / "results.json"):
+        with reporting_damaged_results(folder / "results.json"):
             made = reports.files(document, folder, junit=junit)
         files.extend(reports.write_all(folder, made, write))
     except ResultsError as error:
@@ -198,7 +202,7 @@ def _mask_file(path: Path, secrets: Secrets) -> str:
     """Mask the secrets in a fetched file. If the file cannot be read, delete it and return the reason."""
     try:
         content = untrusted.read_file(path, SAMPLES)
-        without = cleared(path.name, content, secrets)
+        without = mask_file_content(path.name, content, secrets)
     except (EOFError, OSError, ValueError, zlib.error) as error:
         path.unlink(missing_ok=True)
         return f"has more than {untrusted.megabytes(SAMPLES)}" if isinstance(error, ValueError) else "is damaged"
@@ -207,7 +211,7 @@ def _mask_file(path: Path, secrets: Secrets) -> str:
     return ""
 
 
-def _controller() -> Controller:
+def _describe_controller() -> Controller:
     """Return a description of the Ansible controller for the ``environment`` section of the results."""
     return {
         "host": platform.node(),

@@ -88,7 +88,7 @@ SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their own final progress line, so the callback prints no "changed" line for them.
 STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
 # These actions need no "still running" line, because they or a concurrent action already print progress.
-TALKING = (
+ACTIONS_WITH_PROGRESS = (
     *STEPS,
     *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
 )
@@ -97,18 +97,18 @@ SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "pre
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Matches the warning that Ansible prints for every host unless `interpreter_python = auto_silent` is set.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
-SIGNS = (3.0, 10.0, 30.0)  # seconds into a task at which "still running" is printed; then every minute
-FEW = 3  # maximum hosts to list by name; beyond this, only the count is shown
+STILL_RUNNING_TIMES = (3.0, 10.0, 30.0)  # seconds into a task at which "still running" is printed; then every minute
+MAX_LISTED_HOSTS = 3  # maximum hosts to list by name; beyond this, only the count is shown
 # Result keys to hide when a task fails: Ansible's bookkeeping, and data that our tasks pass to each other.
-BESIDE = (
+HIDDEN_RESULT_KEYS = (
     *("changed", "exception", "failed", "failed_when_result", "invocation", "msg", "warnings", "deprecations"),
     *("unreached", "holder", "claims", "ansible_facts", "attempts", "phase", "step"),
 )
 
 
-def next_sign(age: float) -> float:
+def next_reminder_time(age: float) -> float:
     """Return how many seconds into a task the next "still running" line is due, given the task's current ``age``."""
-    return next((sign for sign in SIGNS if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
+    return next((sign for sign in STILL_RUNNING_TIMES if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
 
 
 class FilteredStream:
@@ -123,7 +123,7 @@ class FilteredStream:
             self._stream.write(self._edit(text))
         elif not board.receive(text, self._edit):
             edited = self._edit(text)
-            with board.above(COLOURS.sub("", edited)):
+            with board.print_above(COLOURS.sub("", edited)):
                 self._stream.write(edited)
                 self._stream.flush()
         return len(text)
@@ -180,19 +180,19 @@ class CallbackModule(Default):
             waiting.setdefault(task_key, []).append((began, host, task))
         for entries in waiting.values():
             began = min(entry[0] for entry in entries)
-            if now - began < next_sign(self._last_alarm - began):
+            if now - began < next_reminder_time(self._last_alarm - began):
                 continue
             hosts = ", ".join(host for _began, host, _task in entries)
-            if len(entries) > FEW:
+            if len(entries) > MAX_LISTED_HOSTS:
                 hosts = f"{len(entries)} hosts"
             line = self._format_task_line(f"{now - began:.0f} s", hosts, entries[0][2])
             # Bypass stdout's buffer, because the signal may have interrupted a write to that buffer.
-            with Board.active.above("\n") if Board.active else contextlib.nullcontext():
+            with Board.active.print_above("\n") if Board.active else contextlib.nullcontext():
                 os.write(sys.stdout.fileno(), f"{line}\n".encode())
         self._last_alarm = now
         ages = [now - began for began, _task in self._running_tasks.values()]
         if ages:
-            signal.setitimer(signal.ITIMER_REAL, min(next_sign(age) - age for age in ages))
+            signal.setitimer(signal.ITIMER_REAL, min(next_reminder_time(age) - age for age in ages))
 
     def _mark_finished(self, result: Any) -> None:
         self._running_tasks.pop((result.host.name, task_id(result.task)), None)
@@ -241,10 +241,10 @@ class CallbackModule(Default):
     def v2_runner_on_start(self, host: Any, task: Any) -> None:
         if self._display.verbosity:
             super().v2_runner_on_start(host, task)
-        elif task.action not in TALKING or task.args.get("stage") in SILENT_STAGES:
+        elif task.action not in ACTIONS_WITH_PROGRESS or task.args.get("stage") in SILENT_STAGES:
             self._running_tasks[host.name, task_id(task)] = (time.monotonic(), task)
-            if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < SIGNS[0]:
-                signal.setitimer(signal.ITIMER_REAL, SIGNS[0])
+            if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < STILL_RUNNING_TIMES[0]:
+                signal.setitimer(signal.ITIMER_REAL, STILL_RUNNING_TIMES[0])
 
     def v2_runner_on_skipped(self, result: Any) -> None:
         self._mark_finished(result)
@@ -308,7 +308,9 @@ class CallbackModule(Default):
         self._display.display(f"  {'as above' if message in self._already_shown else message}", color=C.COLOR_ERROR)
         self._already_shown.add(message)
         extra = {
-            name: value for name, value in result.result.items() if value and name not in BESIDE and name[0] != "_"
+            name: value
+            for name, value in result.result.items()
+            if value and name not in HIDDEN_RESULT_KEYS and name[0] != "_"
         }
         if extra:
             self._display.display(self._dump_results(extra).rstrip().lstrip("\n"), color=C.COLOR_ERROR)

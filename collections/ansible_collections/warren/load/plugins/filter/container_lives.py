@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import measured
+from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import container_metrics
 
 
 class FilterModule:
     def filters(self) -> dict[str, object]:
         """Return this plugin's filters, keyed by name."""
-        return {"container_lives": measured}
+        return {"container_lives": container_metrics}

@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import measured
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import fault_metrics
 
 
 class FilterModule:
     def filters(self) -> dict[str, object]:
         """Return this plugin's filters, keyed by name."""
-        return {"failover": measured}
+        return {"failover": fault_metrics}

@@ -231,7 +231,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable, Cacheable):
 
     def _add_instance(self, instance: records.Instance) -> None:
         """Add the instance to the inventory as a host, unless the options exclude it."""
-        if not records.named(instance, self.get_option("names")):
+        if not records.name_matches(instance, self.get_option("names")):
             return
         if instance["status"] not in self.get_option("statuses"):
             self._warn_if_broken(instance)

@@ -57,7 +57,7 @@ class LookupModule(LookupBase):
         variables = variables or {}
         self.set_options(direct=kwargs)
         needs_hosts = self.get_option("needs_hosts")
-        sources = [source for source in inventory_sources(variables) if _is_named(source)]
+        sources = [source for source in inventory_sources(variables) if _is_user_specified(source)]
         parsed = ansible_compat.parsed_inventories(magic(variables)["hostvars"])
         errors = [error for source in sources for error in self._errors(source, parsed, needs_hosts)]
         if errors or not (needs_hosts and sources) or magic(variables)["groups"]["all"]:
@@ -77,7 +77,7 @@ class LookupModule(LookupBase):
                 f"Inventory {source} does not exist: correct -i, ANSIBLE_INVENTORY or ansible.cfg, or run "
                 "ansible-playbook warren.load.init to write the standard inventories."
             ]
-        files = _files(source)
+        files = _inventory_files(source)
         if not files:
             return [f"Inventory {source} contains no inventory file: add one, or correct the path."]
         failed = [file for file in files if file not in parsed]
@@ -98,7 +98,7 @@ class LookupModule(LookupBase):
         return isinstance(content, dict) and "plugin" in content
 
 
-def _is_named(source: str) -> bool:
+def _is_user_specified(source: str) -> bool:
     """Return whether the user explicitly specified this inventory source. Always False for /dev/null."""
     if source == DEFAULT:
         origin = C.config.get_config_value_and_origin("DEFAULT_HOST_LIST")[1]
@@ -106,8 +106,12 @@ def _is_named(source: str) -> bool:
     return source != os.devnull
 
 
-def _files(source: str) -> list[str]:
+def _inventory_files(source: str) -> list[str]:
     """Return the files that Ansible tries to parse for an inventory source."""
     if not os.path.isdir(source):
         return [source]
-    return [file for name in ansible_compat.inventory_entries(source) for file in _files(os.path.join(source, name))]
+    return [
+        file
+        for name in ansible_compat.inventory_entries(source)
+        for file in _inventory_files(os.path.join(source, name))
+    ]

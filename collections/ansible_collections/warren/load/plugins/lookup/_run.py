@@ -54,17 +54,17 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "hosts_to_watch": lambda run: run.state.hosts_to_watch,
     "profilers_to_signal": watch.profilers_to_signal,
     "companions": steps.companions,
-    "helpers": steps.helpers,
+    "helpers": steps.helper_hosts,
     "fault_host": lambda run: faults.current_target(run)["host"],
-    "collectors": lambda run: sorted(set(watch.uncollected(run).values())),
-    "hosts_to_collect": lambda run: [name for name, by in watch.uncollected(run).items() if by == run.host],
+    "collectors": lambda run: sorted(set(watch.uncollected_hosts(run).values())),
+    "hosts_to_collect": lambda run: [name for name, by in watch.uncollected_hosts(run).items() if by == run.host],
     # These values are for the tasks that start and stop nodes.
     "free_port_base": _free_port_base,
     "restores": lambda run: run.state.restores,
     "claimed_by_another": lambda run: "claims" in run.state.preflight,
     "planned": lambda run: run.state.plan is not None,
     # These values are for the load test itself: the steps that this host runs, and the verdict.
-    "lane": steps.lane,
+    "lane": steps.steps_for_host,
     "verdict": conclude.verdict,
 }
 

@@ -99,7 +99,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import servic
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 
-def owner() -> str:
+def default_owner() -> str:
     """Return the default owner of new cloud hosts, in the form `<user>.<hostname>`."""
     try:
         user = getpass.getuser()
@@ -114,10 +114,10 @@ class LookupModule(LookupBase):
         variables = variables or {}
         self.set_options(var_options=variables, direct=kwargs)
         now = dt.datetime.now(dt.UTC)
-        around = cloud_hosts.Around(
+        around = cloud_hosts.ExternalInputs(
             sources=inventory_sources(variables),
             environment=os.environ,
-            owner=owner(),
+            owner=default_owner(),
             now=now,
             read=lambda path: self._loader.load_from_file(path) or {},
             services_file=lambda path: services_file.read(path, self._loader.get_text_file_contents),
@@ -131,7 +131,7 @@ class LookupModule(LookupBase):
         facts["_other_regions"] = other_regions.notes(facts)
         refused = self.get_option("refused")
         if refused is not None:
-            facts["sentence"] = failures.refusal(cloud_hosts.CLOUDS[facts["provider"]], facts, refused, there)
+            facts["sentence"] = failures.explain_api_error(cloud_hosts.CLOUDS[facts["provider"]], facts, refused, there)
         login = self.get_option("_login")
         if login is not None:
             facts["sentence"] = failures.login_failure(facts, login)
@@ -152,5 +152,5 @@ class LookupModule(LookupBase):
         facts["plan"] = cloud_plan.plan(facts, there, now)
         where = "the regions that could be searched" if facts["unsearched"] else self.get_option("where")
         table = cloud_listing.table([*there, *facts["elsewhere"]], now, where)
-        facts["table"] = "\n".join([table, *other_regions.unsearched(facts)])
+        facts["table"] = "\n".join([table, *other_regions.unsearched_regions_note(facts)])
         return [facts]

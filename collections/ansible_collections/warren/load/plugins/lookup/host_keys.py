@@ -65,8 +65,10 @@ class LookupModule(LookupBase):
         sources = inventory_sources(variables)
         state_dir, mark = controller_state_dir(public, os.environ), host_facts.derive(public, sources)["mark"]
         path = known_hosts_file(state_dir, mark)
-        if state_dir == state_folder.OF_ROOT and not public.get("state_dir"):
-            path = former_state.kept_file(known_hosts_file(os.path.expanduser(former_state.OF_ROOT), mark), path)
+        if state_dir == state_folder.ROOT_STATE_DIR and not public.get("state_dir"):
+            path = former_state.choose_file(
+                known_hosts_file(os.path.expanduser(former_state.ROOT_STATE_DIR), mark), path
+            )
         try:
             state_folder.make(os.path.dirname(path), marked=False)
         except state_folder.StateFolderError as error:

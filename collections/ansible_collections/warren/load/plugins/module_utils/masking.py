@@ -17,7 +17,7 @@ from collections.abc import Iterable
 from urllib.parse import quote, quote_plus
 
 REMOVED = "(removed)"
-SHORTEST = 6  # a known secret must be at least this long to be masked wherever it appears
+MIN_SECRET_LENGTH = 6  # a known secret must be at least this long to be masked wherever it appears
 
 # Words that mark a variable or key name as holding a secret.
 _WORDS = (
@@ -148,7 +148,7 @@ _HINTS = tuple({hint for hints, _form in (*_MULTILINE_PATTERNS, *_LINE_PATTERNS)
 # Matches values too common to mask everywhere: a word, a hyphenated or dotted name, or a number of up to 9 digits.
 _WORD = r"[A-Za-z]?[a-z]*(?:[-_.][a-z]+)*|\d{1,9}"
 _LONGEST_WORD = 19
-_LONGEST_PARTIAL = 400  # maximum length of a known secret whose partly masked variants are also searched for
+_MAX_PARTLY_MASKED_LENGTH = 400  # maximum length of a known secret whose partly masked variants are also searched for
 
 
 @functools.cache
@@ -188,7 +188,7 @@ class Secrets:
         self._forms = {
             value: _encodings(value) | _partly_masked(value)
             for value in found
-            if value not in known and is_distinct(value)
+            if value not in known and is_distinctive(value)
         }
         self._sort_values()
 
@@ -226,12 +226,12 @@ def is_secret(name: str) -> bool:
     )
 
 
-def is_distinct(value: str) -> bool:
+def is_distinctive(value: str) -> bool:
     """Return whether a known secret is distinctive enough to be masked wherever it appears.
 
     Masking a password such as `worker` or `manager-one` would garble every sentence that contains that word.
     """
-    return len(value) >= SHORTEST and not (len(value) <= _LONGEST_WORD and re.fullmatch(_WORD, value))
+    return len(value) >= MIN_SECRET_LENGTH and not (len(value) <= _LONGEST_WORD and re.fullmatch(_WORD, value))
 
 
 def _long_lines(value: str) -> list[str]:
@@ -247,10 +247,12 @@ def _partly_masked(value: str) -> set[str]:
     inside the secret. Hosts also collapse whitespace.
     """
     found = set()
-    for form in (value, " ".join(value.split()), json.dumps(value)[1:-1]) if len(value) <= _LONGEST_PARTIAL else ():
+    for form in (
+        (value, " ".join(value.split()), json.dumps(value)[1:-1]) if len(value) <= _MAX_PARTLY_MASKED_LENGTH else ()
+    ):
         for text in (form, masked(form)):
             found |= {text, *(REMOVED + text[mark.start() :] for mark in re.finditer(r"\W(?=\W*\w)", text, re.ASCII))}
-    return {form for form in found if form != REMOVED and is_distinct(form)}
+    return {form for form in found if form != REMOVED and is_distinctive(form)}
 
 
 def _encodings(value: str) -> set[str]:
@@ -273,9 +275,9 @@ def _encodings(value: str) -> set[str]:
     for before in range(3):  # try each offset that the secret can have within a 3-byte base64 group
         packed = base64.b64encode(b"\0" * before + raw).decode("ascii")
         certain = packed[(0, 2, 3)[before] : (before + len(raw)) * 8 // 6]
-        if len(certain) >= SHORTEST + 2:
+        if len(certain) >= MIN_SECRET_LENGTH + 2:
             forms |= {certain, certain.translate({43: "-", 47: "_"})}
-    if len(raw) >= SHORTEST:
+    if len(raw) >= MIN_SECRET_LENGTH:
         forms |= {raw.hex(), raw.hex().upper()}
     return forms
 

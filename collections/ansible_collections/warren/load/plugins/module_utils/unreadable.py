@@ -17,7 +17,7 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 
-LONGEST = 240  # maximum length of an example record, in characters
+MAX_EXAMPLE_LENGTH = 240  # maximum length of an example record, in characters
 
 
 class Tally:
@@ -30,11 +30,11 @@ class Tally:
         """Count an unreadable record from ``source``, such as ``ctr events``. An empty ``process`` means the host."""
         if (source, process) not in self._rows:
             example = masked(untrusted.line(" ".join(record.split())))
-            example = example if len(example) <= LONGEST else example[: LONGEST - 1] + "…"
+            example = example if len(example) <= MAX_EXAMPLE_LENGTH else example[: MAX_EXAMPLE_LENGTH - 1] + "…"
             self._rows[source, process] = {"source": source, "process": process, "count": 0, "example": example}
         self._rows[source, process]["count"] += count
 
-    def of(self, source: str) -> Callable[[str], None]:
+    def callback_for(self, source: str) -> Callable[[str], None]:
         """Return a callback that a parser calls with each unreadable record from ``source``."""
         return lambda record: self.add(source, record)
 

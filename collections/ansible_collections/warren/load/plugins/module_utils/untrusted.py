@@ -17,11 +17,13 @@ from typing import IO, Any
 from urllib.parse import urlsplit
 
 MEGABYTE = 1 << 20
-REPLY = 64 * MEGABYTE  # maximum gRPC reply size; Warren has no paging, and 100 000 container records take 25 to 60 MB
-DOCUMENT = 16 * MEGABYTE  # maximum size of a JSON, YAML or XML file; results.json is at most 1 MB
-PROFILE = 64 * MEGABYTE  # maximum size of an uncompressed profile; a large program's profile is about 10 MB
-PROFILE_FIELDS = 500_000  # maximum number of samples, locations, functions and strings in a profile
-DEPTH = 60  # maximum nesting depth of a JSON document or a module result
+MAX_REPLY_BYTES = (
+    64 * MEGABYTE
+)  # maximum gRPC reply size; Warren has no paging, and 100 000 container records take 25 to 60 MB
+MAX_DOCUMENT_BYTES = 16 * MEGABYTE  # maximum size of a JSON, YAML or XML file; results.json is at most 1 MB
+MAX_PROFILE_BYTES = 64 * MEGABYTE  # maximum size of an uncompressed profile; a large program's profile is about 10 MB
+MAX_PROFILE_FIELDS = 500_000  # maximum number of samples, locations, functions and strings in a profile
+MAX_DEPTH = 60  # maximum nesting depth of a JSON document or a module result
 
 # The patterns below match terminal escape sequences (colours, titles, cursor movement) and unsafe characters.
 # Unsafe characters are C0 and C1 controls, line separators, text direction marks, invisible tags and lone surrogates.
@@ -52,17 +54,19 @@ def lines(text: str) -> str:
     return re.sub(rf"[\x00-\x08\x0b-\x1f{_FORMATS}]", "", re.sub(_SEQUENCES, "", text))
 
 
-def clean(value: Any, text: Any = line, depth: int = DEPTH) -> Any:
-    """Return a copy of JSON-like data in which every string and key has been sanitised by the function ``text``."""
+def clean(value: Any, sanitiser: Any = line, depth: int = MAX_DEPTH) -> Any:
+    """Return a copy of JSON-like data in which every string and key has been sanitised by the function ``sanitiser``."""
     if isinstance(value, str):
-        return text(value)
+        return sanitiser(value)
     if not isinstance(value, (dict, list, tuple)):
         return value
     if not depth:
-        raise TooLarge(f"The reply is nested deeper than {DEPTH} levels: check which program listens on that address.")
+        raise TooLarge(
+            f"The reply is nested deeper than {MAX_DEPTH} levels: check which program listens on that address."
+        )
     if isinstance(value, dict):
-        return {clean(key, text, depth - 1): clean(entry, text, depth - 1) for key, entry in value.items()}
-    return [clean(entry, text, depth - 1) for entry in value]
+        return {clean(key, sanitiser, depth - 1): clean(entry, sanitiser, depth - 1) for key, entry in value.items()}
+    return [clean(entry, sanitiser, depth - 1) for entry in value]
 
 
 def megabytes(size: int) -> str:
@@ -70,7 +74,7 @@ def megabytes(size: int) -> str:
     return f"{size // MEGABYTE} MB"
 
 
-def read(stream: IO[bytes], what: str, limit: int = DOCUMENT, remedy: str = "check its content") -> bytes:
+def read(stream: IO[bytes], what: str, limit: int = MAX_DOCUMENT_BYTES, remedy: str = "check its content") -> bytes:
     """Read a stream to its end. Raises OSError, or TooLarge if the stream has more than ``limit`` bytes.
 
     The TooLarge message names the input as ``what`` and ends with the advice in ``remedy``.
@@ -85,7 +89,7 @@ def read(stream: IO[bytes], what: str, limit: int = DOCUMENT, remedy: str = "che
     return b"".join(parts)
 
 
-def read_file(path: Any, limit: int = DOCUMENT, remedy: str = "name another file") -> bytes:
+def read_file(path: Any, limit: int = MAX_DOCUMENT_BYTES, remedy: str = "name another file") -> bytes:
     """Read a whole file. Raises OSError, or TooLarge if the file exceeds ``limit`` bytes."""
     with open(path, "rb") as stream:
         return read(stream, str(path), limit, remedy)
@@ -123,15 +127,15 @@ def varint(data: bytes, at: int) -> tuple[int, int]:
     return value | data[at] << shift, at + 1
 
 
-def profile_limit(packed: int) -> int:
-    """Return the uncompressed size limit for a gzipped profile of ``packed`` bytes.
+def profile_limit(compressed_size: int) -> int:
+    """Return the uncompressed size limit for a gzipped profile of ``compressed_size`` bytes.
 
     The limit allows a compression ratio of 100:1, whereas real profiles reach about 10:1.
     """
-    return min(PROFILE, MEGABYTE + 100 * packed)
+    return min(MAX_PROFILE_BYTES, MEGABYTE + 100 * compressed_size)
 
 
-def address(url: str) -> str:
+def displayable_url(url: str) -> str:
     """Return a URL that is safe to display: without user, password, query and fragment, which may hold secrets."""
     try:
         parts = urlsplit(url)

@@ -128,7 +128,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers
-from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import of_runs
+from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import ids_by_run
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 if t.TYPE_CHECKING:
@@ -171,15 +171,17 @@ class _Result(t.TypedDict):
 
 def clean(params: _Params, check_mode: bool) -> _Result:
     """Remove the containers that the options select, and return the module's result. Raises ContainerdError."""
-    address = containerd.socket()
+    address = containerd.socket_path()
     ids = set(params["ids"])
     unreadable = Tally()
     if ids:
-        containerd.look(address, containerd.ENDING, unreadable.of(containerd.LISTS))
-    found = containerd.left_of(address, ids, params["patience"])
+        containerd.container_states(
+            address, containerd.TEARDOWN_TIMEOUT, unreadable.callback_for(containerd.LIST_OUTPUT_LABEL)
+        )
+    found = containerd.wait_for_removal(address, ids, params["patience"])
     orphans = {}
     if params["known"] is not None:
-        present = containerd.present(address)
+        present = containerd.states_with_orphans(address)
         known = ids | set(params["known"])
         orphans = {container: state for container, state in present.items() if container not in known}
     spared = set() if params["orphans"] else set(orphans)
@@ -203,18 +205,18 @@ def main() -> None:
         argument_spec=ARGUMENTS, required_if=[("orphans", True, ["known"])], supports_check_mode=True
     )
     if module.params["runs_dir"]:
-        module.exit_json(changed=False, runs=of_runs(module.params["runs_dir"]))
+        module.exit_json(changed=False, runs=ids_by_run(module.params["runs_dir"]))
     if module.params["doing"]:
         try:
-            activity = containerd.doing(containerd.socket())
+            activity = containerd.describe_progress(containerd.socket_path())
         except containerd.ContainerdError as error:
             activity = f"containerd does not answer ({error})"
         module.exit_json(changed=False, doing=activity)
     image = module.params["pull"]
     try:
         if image:
-            address = containerd.socket()
-            missing = bool(containerd.missing(address, [image]))
+            address = containerd.socket_path()
+            missing = bool(containerd.missing_images(address, [image]))
             if missing and not module.check_mode:
                 containerd.pull(address, image, module.params["patience"])
             module.exit_json(changed=missing, silent="")
@@ -223,7 +225,7 @@ def main() -> None:
         if image:
             module.fail_json(msg=f"The image {image} cannot be pulled: {error}.")
         # Containers keep running while containerd is down, so count their shim processes instead.
-        left = len(containers.shims(set(module.params["ids"])))
+        left = len(containers.shim_pids(set(module.params["ids"])))
         counts = {"running": left, "stopped": 0, "left": left, "orphans": {}, "orphans_left": 0}
         module.exit_json(changed=False, silent=str(error), **counts)
 

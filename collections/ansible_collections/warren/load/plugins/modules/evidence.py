@@ -91,7 +91,7 @@ def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
     try:
-        seen = evidence.look(params["processes"], params["path"])
+        seen = evidence.inspect_host(params["processes"], params["path"])
         result: dict[str, t.Any] = {"changed": False, "seen": seen}
         if params["fetch_to"] and not module.check_mode:
             descriptor, result["archive"] = tempfile.mkstemp(prefix="warren-load-", suffix=".tar.gz")

@@ -207,7 +207,7 @@ import typing as t
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, watchdog
-from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import FaultError, FaultRequest
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
 
 ARGUMENTS: dict[str, dict[str, object]] = {
@@ -244,30 +244,30 @@ class _Result(t.TypedDict, total=False):
     pid: int
 
 
-def ask_of(params: dict[str, t.Any]) -> Ask:
+def build_request(params: dict[str, t.Any]) -> FaultRequest:
     """Build the fault request from the module's options."""
-    names = {field.name for field in dataclasses.fields(Ask)} - {"name"}
+    names = {field.name for field in dataclasses.fields(FaultRequest)} - {"name"}
     given = {name: params[name] for name in names if params[name] is not None}
-    return Ask(name=params["target"] or platform.node(), **given)
+    return FaultRequest(name=params["target"] or platform.node(), **given)
 
 
-def refusal(params: dict[str, t.Any]) -> str:
+def refusal_reason(params: dict[str, t.Any]) -> str:
     """Return why this host cannot apply the fault, or "" if it can. Other active faults are not considered."""
-    ask = ask_of(params)
+    ask = build_request(params)
     try:
         watchdog.check(params["id"] or ask.kind, params["seconds"], params["lease"])
-        return watchdog.kind_of(ask.kind).refusal(ask) or ""
+        return watchdog.create_kind(ask.kind).refusal(ask) or ""
     except FaultError as error:
         return str(error)
 
 
-def told(folder: str, found: list[watchdog.State]) -> list[dict[str, object]]:
+def describe_faults(folder: str, found: list[watchdog.State]) -> list[dict[str, object]]:
     """Convert the watchdog's records of faults to the dictionaries that the module returns."""
     return [
         {
             **{name: getattr(state, name) for name in SHOWN},
             "target": state.name,
-            "watched": watchdog.watchdog_runs(folder, state.id),
+            "watched": watchdog.watchdog_is_running(folder, state.id),
         }
         for state in found
     ]
@@ -279,29 +279,35 @@ def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
     found = watchdog.states(folder)
     if state == "queried":
         if not params["kind"]:
-            return {"changed": False, "faults": told(folder, found)}
-        reason = "" if params["together"] else watchdog.busy(folder) or ""
-        reason = reason or refusal(params)
+            return {"changed": False, "faults": describe_faults(folder, found)}
+        reason = "" if params["together"] else watchdog.active_fault_error(folder) or ""
+        reason = reason or refusal_reason(params)
         record = identity.running_record(params["pid_file"]) if params["pid_file"] else None
         pid = record.pid if record else 0
-        return {"changed": False, "faults": told(folder, found), "possible": not reason, "reason": reason, "pid": pid}
-    wanted = [one for one in found if one.going and run_id in (None, one.run_id)]
+        return {
+            "changed": False,
+            "faults": describe_faults(folder, found),
+            "possible": not reason,
+            "reason": reason,
+            "pid": pid,
+        }
+    wanted = [one for one in found if one.needs_undo and run_id in (None, one.run_id)]
     if state == "renewed":
         renewed = wanted if check_mode else watchdog.renew(folder, run_id)
-        return {"changed": bool(renewed), "faults": told(folder, renewed)}
+        return {"changed": bool(renewed), "faults": describe_faults(folder, renewed)}
     if state == "undone":
         wanted = [one for one in wanted if params["id"] in (None, one.id)]
         undone = wanted if check_mode else watchdog.undo(folder, run_id, params["id"])
-        return {"changed": bool(undone), "faults": told(folder, undone)}
+        return {"changed": bool(undone), "faults": describe_faults(folder, undone)}
     if check_mode:
-        refused = refusal(params)
+        refused = refusal_reason(params)
         if refused:
             raise FaultError(refused)
         return {"changed": True, "faults": []}
-    ask = ask_of(params)
+    ask = build_request(params)
     timing = {name: params[name] for name in ("seconds", "lease", "together")}
     armed, changed = watchdog.arm(folder, params["id"] or ask.kind, ask, run_id, **timing)
-    return {"changed": changed, "faults": told(folder, [armed])}
+    return {"changed": changed, "faults": describe_faults(folder, [armed])}
 
 
 def main() -> None:

@@ -87,7 +87,7 @@ def main() -> None:
         targets = [sampling.Target(**raw) for raw in module.params["processes"]]
     except TypeError as error:
         module.fail_json(msg=f"processes: {error}.")
-    module.exit_json(changed=False, **footprint.look(targets))
+    module.exit_json(changed=False, **footprint.measure_footprint(targets))
 
 
 if __name__ == "__main__":

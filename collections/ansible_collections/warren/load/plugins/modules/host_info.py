@@ -170,7 +170,7 @@ def main() -> None:
     began = time.time()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
-    facts, unavailable = host.look(params["path"], params["name"])
+    facts, unavailable = host.gather_facts(params["path"], params["name"])
     processes, absent = [], {}
     try:
         for raw in params["processes"]:
@@ -178,7 +178,7 @@ def main() -> None:
             if pid is None:
                 absent[raw["name"]] = why
                 continue
-            program, reason = host.program(pid)
+            program, reason = host.identify_program(pid)
             if program is None:
                 unavailable.append(f"The program that {raw['name']} runs cannot be identified: {reason}.")
             data_dir = host.data_dir(pid)

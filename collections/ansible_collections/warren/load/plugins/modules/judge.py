@@ -261,7 +261,7 @@ def main() -> None:
 def _judge_or_validate(options: dict[str, t.Any]) -> t.Mapping[str, object]:
     rows = load_rows(merge(options["objectives"], options["changes"]), options["steps"])
     added = {row.id for row in rows} - {row.get("id") for row in options["objectives"]}
-    applying = per_step.applying(rows, options["scenario"], options["absent"], added)
+    applying = per_step.applicable_objectives(rows, options["scenario"], options["absent"], added)
     if options["measurements"] is None:
         return {"summary": f"{len(rows)} objectives are well formed"}
     return judge(

@@ -170,13 +170,13 @@ def main() -> None:
     try:
         if params["state"] == "present":
             hosts = {name: group for group in netns_hosts.GROUPS for name in params[group]}
-            wanted = netns_hosts.Wanted(
+            wanted = netns_hosts.NetworkSpec(
                 params["owner"], params["range"], hosts, params["latency"], params["loss"], params["containers"]
             )
-            outcome = netns_hosts.up(*location, wanted, only_look=module.check_mode)
+            outcome = netns_hosts.up(*location, wanted, check_mode=module.check_mode)
         elif params["state"] == "absent":
-            outcome = netns_hosts.down(*location, params["owner"], only_look=module.check_mode)
-        networks = netns_hosts.listed(params["directory"])
+            outcome = netns_hosts.down(*location, params["owner"], check_mode=module.check_mode)
+        networks = netns_hosts.list_networks(params["directory"])
     except (netns_hosts.NetnsError, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except OSError as error:

@@ -362,7 +362,7 @@ def start(params: _Params, check_mode: bool) -> _Result:
     record = identity.running_record(program.pid_file)
     result: _Result = {"changed": False, "started": False, "stopped": False, "killed": False, "running": True}
     if record is None:
-        record = identity.lost_record(program.pid_file)
+        record = identity.recover_record(program.pid_file)
         if record is not None and params["on_change"] != "restart":
             raise supervision.SupervisionError(
                 f"{program.name} is already running (process {record.pid}), but its pid file {program.pid_file} is "
@@ -399,8 +399,8 @@ def stop(params: _Params, check_mode: bool) -> _Result:
     record = identity.running_record(pid_file)
     if params["only_labels"] and not _has_labels(pid_file, params["only_labels"]):
         return {**query(params), "changed": False}
-    record = record or identity.lost_record(pid_file, params["ready_ports"])
-    leftovers = supervision.existing([pid_file, *wipe])
+    record = record or identity.recover_record(pid_file, params["ready_ports"])
+    leftovers = supervision.existing_paths([pid_file, *wipe])
     result: _Result = {
         "changed": record is not None or bool(leftovers),
         "started": False,
@@ -434,11 +434,11 @@ def query(params: _Params) -> _Result:
     return {"changed": False, "started": False, "stopped": False, "killed": False, "running": bool(record), **found}
 
 
-def tell(params: _Params, check_mode: bool) -> _Result:
+def send_signal(params: _Params, check_mode: bool) -> _Result:
     """Send the signal to the program, if it is running (state=signalled)."""
     status = query(params)
     if status["running"] and not check_mode:
-        supervision.send(params["pid_file"], params["signal"])
+        supervision.send_signal(params["pid_file"], params["signal"])
     return {**status, "changed": status["running"]}
 
 
@@ -454,7 +454,7 @@ def main() -> None:
         elif module.params["state"] == "stopped":
             result = stop(module.params, module.check_mode)
         elif module.params["state"] == "signalled":
-            result = tell(module.params, module.check_mode)
+            result = send_signal(module.params, module.check_mode)
         else:
             result = query(module.params)
     except supervision.SupervisionError as error:

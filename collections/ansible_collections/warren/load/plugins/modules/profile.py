@@ -153,7 +153,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
-def act(params: dict[str, t.Any]) -> dict[str, t.Any]:
+def run_action(params: dict[str, t.Any]) -> dict[str, t.Any]:
     """Run the profiler action that the option ``state`` selects, and return the module's result."""
     targets = [sampling.Target(**raw) for raw in params["processes"]]
     folder, state = params["dir"], params["state"]
@@ -161,15 +161,15 @@ def act(params: dict[str, t.Any]) -> dict[str, t.Any]:
         if params[option] < 0:
             raise supervision.SupervisionError(f"{option} is {params[option]:g}: give 0 or more.")
     if state == "taken":
-        return {"changed": False, **profiler.take(folder, targets, "now", params["cpu_seconds"])}
+        return {"changed": False, **profiler.capture_now(folder, targets, "now", params["cpu_seconds"])}
     if state == "started":
         timing = {name: params[name] for name in ("cpu_seconds", "interval", "seconds")}
         pid, replaced = profiler.start(folder, params["run_id"], targets, **timing)
         return {"changed": True, "pid": pid, "ended": replaced}
     if state == "settled":
-        return {"changed": False, "taken": profiler.settled(folder)}
+        return {"changed": False, "taken": profiler.capture_after_removal(folder)}
     if state == "load":
-        return {"changed": profiler.load_begins(folder)}
+        return {"changed": profiler.notify_load_start(folder)}
     if params["run_id"]:
         return {"changed": True, "ended": params["run_id"], **profiler.collect(folder, params["run_id"])}
     ended = profiler.stop(folder)
@@ -184,7 +184,7 @@ def main() -> None:
     if module.check_mode:
         module.exit_json(changed=module.params["state"] == "started")
     try:
-        module.exit_json(**act(module.params))
+        module.exit_json(**run_action(module.params))
     except supervision.SupervisionError as error:
         module.fail_json(msg=str(error), log_tail=error.log_tail)
     except state_folder.StateFolderError as error:

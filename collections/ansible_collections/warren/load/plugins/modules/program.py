@@ -135,28 +135,28 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
-def settle(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+def ensure_installed(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     """Install the uploaded Warren program unless the host already has it, and return the module's result."""
-    files, own = params["files"], programs.own_architecture()
+    files, own = params["files"], programs.local_architecture()
     wanted = files.get(own) or files.get(programs.ANY)
     if wanted is None:
         raise programs.ProgramError(
             f"warren_load_binary has no program for this host's architecture ({own}), only for "
-            f"{', '.join(sorted(files))}: {programs.build_advice(programs.own_system(), own)} (if the hosts have "
+            f"{', '.join(sorted(files))}: {programs.build_advice(programs.local_system(), own)} (if the hosts have "
             f"different architectures, write {{arch}} in place of {own})."
         )
     path, digest = wanted["path"], wanted["sha256"]
     result: dict[str, t.Any] = {"changed": False, "architecture": own, "sha256": digest, "path": path}
     if not params["in_place"]:
         path = result["path"] = os.path.join(params["dest"], f"warren-{digest[:12]}")
-        if not (state_folder.has(path) and programs.sha256(path) == digest):
+        if not (state_folder.has_file(path) and programs.sha256(path) == digest):
             if check_mode:
                 return {**result, "changed": True}
             if not params["arrived"] or programs.sha256(params["arrived"]) != digest:
                 raise programs.ProgramError(
                     "The program was corrupted in transfer to this host: check the host's disk."
                 )
-            take(params["arrived"], path)
+            install_upload(params["arrived"], path)
             result["changed"] = True
     return {**result, **programs.features(path)}
 
@@ -167,7 +167,7 @@ def prepare(folder: str, check_mode: bool) -> bool:
     Raises StateFolderError or OSError.
     """
     existed = state_folder.check(folder)
-    foreign = state_folder.foreign(folder)
+    foreign = state_folder.foreign_files_error(folder)
     if foreign:
         raise state_folder.StateFolderError(foreign)
     if not check_mode:
@@ -175,7 +175,7 @@ def prepare(folder: str, check_mode: bool) -> bool:
     return not existed
 
 
-def take(arrived: str, path: str) -> None:
+def install_upload(arrived: str, path: str) -> None:
     """Copy the uploaded program to ``path`` atomically, and make it executable."""
     state_folder.make(os.path.dirname(path))
     with open(arrived, "rb") as source, replacing(path, 0o700) as target:
@@ -186,7 +186,7 @@ def take(arrived: str, path: str) -> None:
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     try:
-        result = settle(module.params, module.check_mode)
+        result = ensure_installed(module.params, module.check_mode)
         if module.params["folder"]:
             result["changed"] |= prepare(module.params["folder"], module.check_mode)
         if module.params["pid_file"]:
@@ -194,7 +194,9 @@ def main() -> None:
     except (programs.ProgramError, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except OSError as error:
-        module.fail_json(msg=state_folder.not_written("The program", error.filename or module.params["dest"], error))
+        module.fail_json(
+            msg=state_folder.write_error_message("The program", error.filename or module.params["dest"], error)
+        )
     module.exit_json(**result)
 
 

@@ -112,30 +112,32 @@ class _Result(t.TypedDict, total=False):
     missing: str
 
 
-def settle(params: dict[str, t.Any], check_mode: bool) -> _Result:
+def ensure_installed(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """Install the uploaded libraries, unless the host already has them.
 
     If they are missing and have not been uploaded yet, report the host's platform so that the caller can download them.
     """
     python = pythons.find(params["python"] or "")
-    folder = pythons.place(params["dest"], params["asked"], python)
+    folder = pythons.library_folder(params["dest"], params["asked"], python)
     launcher = pythons.launcher(folder)
-    if state_folder.has(launcher):
+    if state_folder.has_file(launcher):
         return {"changed": False, "python": launcher}
     if check_mode or not params["arrived"]:
         return {"changed": True, "missing": python.target}
-    pythons.take(params["arrived"], params["sha256"], folder, python)
+    pythons.install_libraries(params["arrived"], params["sha256"], folder, python)
     return {"changed": True, "python": launcher}
 
 
 def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     try:
-        result = settle(module.params, module.check_mode)
+        result = ensure_installed(module.params, module.check_mode)
     except (pythons.PythonError, state_folder.StateFolderError) as error:
         module.fail_json(msg=str(error))
     except (OSError, subprocess.TimeoutExpired, zipfile.BadZipFile) as error:
-        module.fail_json(msg=state_folder.not_written("The load engine's libraries", module.params["dest"], error))
+        module.fail_json(
+            msg=state_folder.write_error_message("The load engine's libraries", module.params["dest"], error)
+        )
     module.exit_json(**result)
 
 

@@ -93,7 +93,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.phases.create import Options
 
-PATIENCE = 15.0  # seconds to wait for a load engine to notice that its lease file is gone, and stop
+ENGINE_STOP_TIMEOUT = 15.0  # seconds to wait for a load engine to notice that its lease file is gone, and stop
 
 
 def _create_options(params: dict[str, t.Any]) -> dict[str, t.Any]:
@@ -125,7 +125,7 @@ def main() -> None:
     folder = os.path.join(runs_dir, run_id)
     try:
         held = locks.read(params["lock_file"])
-        if held is not None and held.stale(locks.uptime(), runs_dir) is None:
+        if held is not None and held.stale_reason(locks.uptime(), runs_dir) is None:
             if held.run_id != run_id:
                 raise locks.Locked(held)
             module.fail_json(msg=f"Run {run_id} of {held.owner} is still running: wait for it to end.")
@@ -136,7 +136,7 @@ def main() -> None:
         else:
             phases = resumed(run_id, events, params["scenario"], _create_options(params))
         if not module.check_mode:
-            locks.end_runs(runs_dir, PATIENCE)
+            locks.stop_abandoned_runs(runs_dir, ENGINE_STOP_TIMEOUT)
             lease = os.path.join(folder, "lease")
             if os.path.lexists(lease):
                 os.unlink(lease)

@@ -124,7 +124,9 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
-PATIENCE = 15.0  # seconds to wait for a load engine to notice that its lease file is gone, flush its data and exit
+ENGINE_STOP_TIMEOUT = (
+    15.0  # seconds to wait for a load engine to notice that its lease file is gone, flush its data and exit
+)
 
 
 class _Result(t.TypedDict, total=False):
@@ -133,7 +135,7 @@ class _Result(t.TypedDict, total=False):
     owner: str
 
 
-def take(params: dict[str, t.Any], check_mode: bool) -> _Result:
+def acquire_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """Acquire the lock. Raises Locked if another run holds it."""
     name_error = state_folder.name_error("run_id", params["run_id"])
     if name_error:
@@ -148,17 +150,17 @@ def take(params: dict[str, t.Any], check_mode: bool) -> _Result:
         if (
             held is not None
             and held.run_id != lock.run_id
-            and held.stale(now, params["runs_dir"], params["dead"]) is None
+            and held.stale_reason(now, params["runs_dir"], params["dead"]) is None
         ):
             raise locks.Locked(held)
         return {"changed": True, "note": "", "owner": lock.owner}
     note = locks.acquire(params["path"], lock, now, params["runs_dir"], params["dead"])
     if note and params["runs_dir"]:
-        locks.end_runs(params["runs_dir"], PATIENCE)
+        locks.stop_abandoned_runs(params["runs_dir"], ENGINE_STOP_TIMEOUT)
     return {"changed": True, "note": note or "", "owner": lock.owner}
 
 
-def give_up(params: dict[str, t.Any], check_mode: bool) -> _Result:
+def release_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """Release the given run's lock. If no run id is given, release the lock only if it is stale.
 
     Raises Locked if no run id is given and the lock is still in use.
@@ -169,7 +171,11 @@ def give_up(params: dict[str, t.Any], check_mode: bool) -> _Result:
         return {"changed": held is not None and run_id in (None, held.run_id), "note": ""}
     released = locks.release(params["path"], run_id, now, params["runs_dir"], params["dead"])
     notes = [f"The lock of run {released[0].run_id} was removed: {released[1]}."] if released and run_id is None else []
-    ended = locks.end_runs(params["runs_dir"], PATIENCE) if run_id is None and params["runs_dir"] else []
+    ended = (
+        locks.stop_abandoned_runs(params["runs_dir"], ENGINE_STOP_TIMEOUT)
+        if run_id is None and params["runs_dir"]
+        else []
+    )
     notes += [f"The engine of run {run} was stopped." for run in ended]
     return {"changed": released is not None or bool(ended), "note": " ".join(notes)}
 
@@ -181,7 +187,7 @@ def main() -> None:
         supports_check_mode=True,
     )
     try:
-        act = take if module.params["state"] == "present" else give_up
+        act = acquire_lock if module.params["state"] == "present" else release_lock
         result = act(module.params, module.check_mode)
     except locks.Locked as error:
         module.fail_json(msg=str(error), holder=dataclasses.asdict(error.lock))

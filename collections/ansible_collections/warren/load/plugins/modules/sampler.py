@@ -337,7 +337,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "peers": {"type": "dict", "default": {}},
     "steady_from": {"type": "float"},
     "steady_to": {"type": "float"},
-    "shortest": {"type": "float", "default": growth_rates.SHORTEST},
+    "shortest": {"type": "float", "default": growth_rates.MIN_MEMORY_WINDOW},
     "fetch_to": {"type": "path"},
     "label": {"type": "str", "default": "host"},
 }
@@ -358,7 +358,7 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
             raise supervision.SupervisionError(f"{option} is {params[option]:g}: give a number above 0.")
     timing = {name: params[name] for name in ("interval", "scrape", "seconds")}
     images = params["images"]
-    at_hand = sampler.images_at_hand(images) if images else None
+    at_hand = sampler.images_present(images) if images else None
     for kind, limit in params["memory_limits"].items():
         if kind not in sampler.KINDS or type(limit) not in (int, float) or not limit >= 0:
             raise supervision.SupervisionError(
@@ -370,7 +370,7 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
         params["run_id"],
         targets,
         images=images,
-        at_hand=at_hand,
+        images_pulled=at_hand,
         memory_limits=params["memory_limits"],
         peers=peers,
         **timing,

@@ -96,7 +96,7 @@ def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
 
     Raises StateFolderError or OSError.
     """
-    foreign = state_folder.foreign(folder)
+    foreign = state_folder.foreign_files_error(folder)
     if foreign:
         raise state_folder.StateFolderError(foreign)
     outdated = [name for name, content in files.items() if not _has_content(os.path.join(folder, name), content)]
@@ -123,7 +123,7 @@ def _put_in_user_folder(dest: str, content: bytes, check_mode: bool) -> bool:
 
 
 def _has_content(path: str, content: bytes) -> bool:
-    if not state_folder.has(path):
+    if not state_folder.has_file(path):
         return False
     with open(path, "rb") as stream:
         return stream.read() == content
@@ -145,7 +145,7 @@ def main() -> None:
     except state_folder.StateFolderError as error:
         module.fail_json(msg=str(error))
     except OSError as error:
-        module.fail_json(msg=state_folder.not_written("The simulator", error.filename or dest, error))
+        module.fail_json(msg=state_folder.write_error_message("The simulator", error.filename or dest, error))
     module.exit_json(changed=changed, dest=dest, sha256=hashlib.sha256(content).hexdigest(), size=len(content))
 
 

@@ -64,11 +64,11 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
-def act(path: str, present: bool, check_mode: bool) -> bool:
+def ensure_state(path: str, present: bool, check_mode: bool) -> bool:
     """Create or remove the folder, and return whether anything changed. Raises StateFolderError or OSError."""
     existed = state_folder.check(path)
     if present:
-        foreign = state_folder.foreign(path)
+        foreign = state_folder.foreign_files_error(path)
         if foreign:
             raise state_folder.StateFolderError(foreign)
     else:
@@ -83,7 +83,7 @@ def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     path = module.params["path"]
     try:
-        module.exit_json(changed=act(path, module.params["state"] == "present", module.check_mode), path=path)
+        module.exit_json(changed=ensure_state(path, module.params["state"] == "present", module.check_mode), path=path)
     except state_folder.StateFolderError as error:
         module.fail_json(msg=str(error))
     except OSError as error:

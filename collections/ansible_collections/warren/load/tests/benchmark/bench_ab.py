@@ -21,7 +21,7 @@ import sys
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FASTER, NO_CHANGE, SLOWER, changes
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude, fails
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude, is_failing
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 
 SPLITS, RISE = 1000, 1.1
@@ -63,7 +63,7 @@ def main():
     missed = alarms > 0.05
     for name in RAISED:
         splits = [compared(runs, chance, name) for _split in range(SPLITS)]
-        found = sum(fails(one, THRESHOLD) for split in splits for one in split if one.measure.id == name) / SPLITS
+        found = sum(is_failing(one, THRESHOLD) for split in splits for one in split if one.measure.id == name) / SPLITS
         red = sum(not conclude(split, THRESHOLD)[1] for split in splits) / SPLITS
         print(f"{name} +10 %: slower in {found:.1%} (goal 90 %), exit code 2 in {red:.1%}")
         missed |= found < 0.9

@@ -50,18 +50,18 @@ def spent() -> float:
 
 def inside(number: int) -> int:
     """Measure, in a host whose containerd runs and has the image."""
-    address = containerd.socket()
+    address = containerd.socket_path()
     ids = [f"one-{each}" for each in range(number)]
-    with ThreadPoolExecutor(containerd.SIDE_BY_SIDE) as pool:
+    with ThreadPoolExecutor(containerd.PARALLEL_DELETES) as pool:
         start = ("run", "--detach", "--null-io", IMAGE)
-        list(pool.map(lambda each: containerd.ask(address, *start, each, patience=60), ids))
+        list(pool.map(lambda each: containerd.run_ctr(address, *start, each, timeout=60), ids))
     lines: list[tuple[float, str]] = []
-    watch = containerd_events.Watch(lambda line: lines.append((time.time(), line)))
+    watch = containerd_events.EventRecorder(lambda line: lines.append((time.time(), line)))
     began = spent()
     watch.start()
     time.sleep(WATCHED)
     containerd_before = spent()
-    containerd.ask(address, "tasks", "kill", "--signal", "KILL", ids[0])
+    containerd.run_ctr(address, "tasks", "kill", "--signal", "KILL", ids[0])
     own = spent() - containerd_before
     while not any(",exit," in line for _when, line in lines):
         time.sleep(0.01)
@@ -76,7 +76,7 @@ def inside(number: int) -> int:
         told("from a death until it is written down", when - float(line.partition(",")[0]), SEEN, "s"),
     ]
     before = spent()
-    containerd.look(address)
+    containerd.container_states(address)
     print(f"a look every 5 s instead would take {100 * (spent() - before) / 5:.2f} % of a core, and containerd's part")
     begun = time.monotonic()
     containerd.remove(address, ids)
@@ -85,7 +85,7 @@ def inside(number: int) -> int:
         held.append(told(f"removing {number} containers", lasted, REMOVED, "s"))
     else:
         print(f"removing {number} containers: {lasted:.0f} s")
-    return 0 if all(held) and not containerd.look(address) else 1
+    return 0 if all(held) and not containerd.container_states(address) else 1
 
 
 def main() -> int:

@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import COLUMNS, closed_loop, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import Table, calls_into
-from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import Expected
+from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 from ansible_collections.warren.load.tests.support.worlds import World, python_environment, real, simulator
@@ -61,12 +61,12 @@ def engine(address: str, ca_file: str, dialect: Dialect, method: str, calls: int
             def call(_index: int) -> Awaitable[bytes]:  # as phases/calling.py does
                 return raw(b"")
 
-            ReplyTally().check(await closed_loop(call, 500, outstanding), Expected([]), 0.0)  # warm
+            ReplyTally().check(await closed_loop(call, 500, outstanding), ExpectedServices([]), 0.0)  # warm
             with tempfile.TemporaryDirectory() as folder:
                 table = Table(f"{folder}/samples.csv", COLUMNS)
                 before = time.process_time()
                 recording = await closed_loop(call, calls, outstanding, keep=calls_into(table, lambda _index: method))
-                ReplyTally().check(recording, Expected([]), 0.0)
+                ReplyTally().check(recording, ExpectedServices([]), 0.0)
                 cpu = time.process_time() - before
                 table.close()
             planned = await open_loop(call, schedule("poisson", LAG_RATE, LAG_CALLS, 1))

@@ -31,7 +31,12 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiling
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import parse
-from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import growth, leaks, live, smallest
+from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import (
+    growth,
+    leaks,
+    live,
+    smallest_detectable_leak,
+)
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made, record
 
@@ -195,7 +200,7 @@ def costs(rounds: int) -> None:
                 assert program.stdout is not None
                 address = program.stdout.readline().strip()
                 target = sampling.Target("program", pid=program.pid, pprof_url=f"http://{address}/debug/pprof/")
-                taker = profiling.Taker([target], name, PROFILED)
+                taker = profiling.ProfileCapturer([target], name, PROFILED)
                 for moment in ("during", "now"):
                     _memory(taker, moment, rounds)
                 _cpu(taker, f"http://{address}/call", rounds)
@@ -203,7 +208,7 @@ def costs(rounds: int) -> None:
                 program.terminate()
 
 
-def _memory(taker: profiling.Taker, moment: str, rounds: int) -> None:
+def _memory(taker: profiling.ProfileCapturer, moment: str, rounds: int) -> None:
     rows = [row for _round in range(rounds) for row in taker.take(moment, profiles=profiling.MEMORY)]
     for profile in profiling.MEMORY:
         spent = statistics.median(row["cost"] for row in rows if row["profile"] == profile)
@@ -212,7 +217,7 @@ def _memory(taker: profiling.Taker, moment: str, rounds: int) -> None:
             print(f"cost of {profile}{after}: {1e3 * spent:.1f} ms of CPU, median of {rounds}")
 
 
-def _cpu(taker: profiling.Taker, url: str, rounds: int) -> None:
+def _cpu(taker: profiling.ProfileCapturer, url: str, rounds: int) -> None:
     """By turns, so that the machine's other work is in both."""
     calls: dict[bool, list[float]] = {False: [], True: []}
     pid = taker.targets[0].pid or 0
@@ -221,12 +226,12 @@ def _cpu(taker: profiling.Taker, url: str, rounds: int) -> None:
         taking = threading.Thread(target=taker.take, args=("load", "", ("cpu",)))
         if profiled:
             taking.start()
-            time.sleep(2 * profiling.IDLE)
-        before, end, count = profiling.cpu_of(pid) or 0.0, time.monotonic() + PROFILED / 2, 0
+            time.sleep(2 * profiling.IDLE_SAMPLE_SECONDS)
+        before, end, count = profiling.process_cpu_seconds(pid) or 0.0, time.monotonic() + PROFILED / 2, 0
         while time.monotonic() < end:
             urllib.request.urlopen(url).read()
             count += 1
-        calls[profiled].append(((profiling.cpu_of(pid) or 0.0) - before) / count)
+        calls[profiled].append(((profiling.process_cpu_seconds(pid) or 0.0) - before) / count)
         if profiled:
             taking.join()
     without, with_it = (1e3 * statistics.median(calls[profiled]) for profiled in (False, True))
@@ -248,7 +253,7 @@ def main() -> int:
     part = found(arguments.runs // 2, FINE, LEAK, 3)
     figure = f"{part:.1%} (at least {FOUND:.0%})"
     missed.append(told(f"leaks of {LEAK // 1000} kB found, one sample in 4 KiB", figure, part >= FOUND))
-    least = smallest(COARSE)
+    least = smallest_detectable_leak(COARSE)
     part = found(arguments.runs // 4, COARSE, int(least), 4)
     figure = f"{part:.1%} (at least {FOUND:.0%})"
     missed.append(told(f"leaks of {least / 1e6:.1f} MB found, one sample in 512 KiB", figure, part >= FOUND))

@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import cleared, encode, load, write
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, load, mask_file_content, write
 
 COLLECTION = Path(__file__).parents[2]
 FIXTURE = COLLECTION / "tests/unit/plugins/plugin_utils/fixtures/measurements-large-failed.json"
@@ -100,7 +100,7 @@ def main() -> int:
         folder = Path(name)
         started = time.perf_counter()
         for file, content in fetched.items():
-            write(folder / file, cleared(file, content, secrets))
+            write(folder / file, mask_file_content(file, content, secrets))
         document = assemble(options, secrets)
         write(folder / "results.json", encode(document))
         written = time.perf_counter() - started

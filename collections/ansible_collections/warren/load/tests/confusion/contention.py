@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.cpu_contention import cpu_wait
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import of_plan
+from ansible_collections.warren.load.plugins.module_utils.phases.calling import summarize_open_loop
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options
 from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_waits, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
@@ -46,9 +46,9 @@ class Host:
         stalls = [(phase + EVERY * (number - 1)) for number in range(int(seconds / EVERY) + 3)]
         resources = self._resources(seconds, stalls, source)
         audit = {"managers": process_figures.disturbance(resources)}
-        measurements = cpu_waits.annotated(
+        measurements = cpu_waits.with_starved_fractions(
             {"latency": self._latency(settings, stalls, source)},
-            cpu_waits.of_managers(resources, {}),
+            cpu_waits.manager_waits(resources, {}),
             busy=bool(audit["managers"]),
         )
         judged = judge(measurements, audit, rows(), scale=scale)
@@ -62,7 +62,7 @@ class Host:
             begun = next((start + STALL for start in stalls if start <= due < start + STALL), due)
             failure = "ListServices: disk full (UNKNOWN)" if source.random() < self.refused else None
             recording.add(index, due, due, begun + 0.005 * source.lognormvariate(0.0, 0.7), failure)
-        return {"started": 0.0, "ended": max(recording.done), **of_plan(recording, calls, seconds, options)}
+        return {"started": 0.0, "ended": max(recording.done), **summarize_open_loop(recording, calls, seconds, options)}
 
     def _resources(self, seconds: float, stalls: list[float], source: random.Random) -> dict[str, t.Any]:
         """The manager's row, from counters that are read once a second."""

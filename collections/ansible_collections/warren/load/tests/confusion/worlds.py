@@ -25,14 +25,14 @@ from ansible_collections.warren.load.plugins.module_utils.engine import generato
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import MEGABYTE
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.process_rows import row_of
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.process_rows import row_from_samples
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.series_files import Series
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import Row, load_rows
 from ansible_collections.warren.load.plugins.module_utils.phases import probe_results
-from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import of_plan, shortfall
+from ansible_collections.warren.load.plugins.module_utils.phases.await_report import add_tick_intervals
+from ansible_collections.warren.load.plugins.module_utils.phases.calling import shortfall, summarize_open_loop
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_services import PLACEMENT_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import rate_number, summary
@@ -116,9 +116,9 @@ def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]
         if world.starved:
             audit["managers"] = {"disturbed": world.starved, "disturbance": "the managers waited for a CPU"}
         measurements |= _load(world, scale, source)
-        if probes := probe_figures.of_steps([measurements["latency"]]):
-            measurements["create"] = probe_figures.added_to_creates(measurements["create"], probes)
-            measurements["await"] = probe_figures.added_to_waits(measurements["await"], probes)
+        if probes := probe_figures.probe_metrics([measurements["latency"]]):
+            measurements["create"] = probe_figures.with_overall_rates(measurements["create"], probes)
+            measurements["await"] = probe_figures.with_overall_latency(measurements["await"], probes)
         measurements["resources"] = _resources(world, scale, source)
         measurements["cleanup"] = {"services_left": 0, "containers_left": world.left}
         for phase, lock in (("create", world.lock), ("cleanup", world.delete_lock)):
@@ -177,7 +177,7 @@ def _latency(world: World, scale: str, source: random.Random) -> tuple[Document,
     delay, pressure = int(world.run_delay * 1e6 * seconds), int(world.pressure * 1e4 * seconds)
     watch._after = generator_audit._Reading(seconds, delay, pressure, 0, 1)
     measured = {
-        **of_plan(recording, calls, seconds, options, watch.stalls),
+        **summarize_open_loop(recording, calls, seconds, options, watch.stalls),
         "rate_planned": rate,
         "methods": [],
         "probes": probe_results.measurements(probes),
@@ -273,7 +273,7 @@ def _load(world: World, scale: str, source: random.Random) -> Document:
             "running": containers - silent,
             "settled": not silent,
             "nodes_ready": SCALES[scale]["workers"],
-            "scheduling_latency": by_ticks(summary(scheduling, "s"), ticks),
+            "scheduling_latency": add_tick_intervals(summary(scheduling, "s"), ticks),
         },
     }
 
@@ -320,7 +320,9 @@ def _resources(world: World, scale: str, source: random.Random) -> Document:
         if unseen:
             results.append({**asked, "msg": "no sampler was started there"})
             continue
-        row = row_of(Target(name, kind), _series(world, source, bool(world.restarts and not number)), {}, (0.0, None))
+        row = row_from_samples(
+            Target(name, kind), _series(world, source, bool(world.restarts and not number)), {}, (0.0, None)
+        )
         results.append({**asked, "rows": [{**row, "host": name, "log": None}], "unavailable": [], "sampler": None})
     return merged(results, managers=size["managers"])
 

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
-from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import Expected
+from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import FOLLOWER_LAG, ReplyTally
 from ansible_collections.warren.load.plugins.plugin_utils.results import replies
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
@@ -56,8 +56,8 @@ class Lists:
             recording.add(index, sent, sent, done)
             recording.replies.keep(index, t.cast("t.Any", types.SimpleNamespace(request=REQUEST, reply=reply)))
         checks = ReplyTally()
-        checks.check(recording, Expected(_journal(lives, source)), FOLLOWER_LAG if self.follower else 0.0)
-        measurements = {"replies": replies.measured([{"measurements": {"replies": checks.summary()}}])}
+        checks.check(recording, ExpectedServices(_journal(lives, source)), FOLLOWER_LAG if self.follower else 0.0)
+        measurements = {"replies": replies.reply_totals([{"measurements": {"replies": checks.summary()}}])}
         return {row["id"]: row["verdict"] for row in judge(measurements, {}, rows(), scale=scale)["judgements"]}, []
 
 

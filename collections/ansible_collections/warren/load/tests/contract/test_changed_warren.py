@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     purge,
     settle,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watched
+from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
@@ -38,7 +38,7 @@ class WatchedLatency:
     __name__ = "latency"
 
     async def run(self, cluster, options, reporter):
-        async with watched(cluster, options.run_id, reporter):
+        async with watch_records(cluster, options.run_id, reporter):
             return await latency.run(cluster, options, reporter)
 
 
@@ -175,7 +175,9 @@ def test_wrong_replies_are_one_failure_with_their_true_latency(tmp_path, defect)
     ],
 )
 def test_lost_writes_are_one_failure(tmp_path, defect, finding, sentence, monkeypatch):
-    monkeypatch.setattr("ansible_collections.warren.load.plugins.module_utils.phases.probe_services.ENOUGH", 0)
+    monkeypatch.setattr(
+        "ansible_collections.warren.load.plugins.module_utils.phases.probe_services.SUFFICIENT_PROBES", 0
+    )
     results = changed(defect, tmp_path)
     assert failed(results) == {"writes-applied"}
     assert findings(results)[finding] == sentence

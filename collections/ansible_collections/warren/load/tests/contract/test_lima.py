@@ -23,7 +23,12 @@ import pytest
 import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_records as records
-from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts import Change, Maker, Notes, Wanted
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts import (
+    Change,
+    CreationMarkers,
+    VmManager,
+    Wanted,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.limactl import Limactl, LimactlError
 from ansible_collections.warren.load.tests.support import documented
 
@@ -89,7 +94,7 @@ def test_nothing_is_an_empty_list(limactl: Limactl) -> None:
 def test_our_definition_is_valid_and_comes_back_marked(limactl: Limactl, definition: dict, tmp_path: Path) -> None:
     (tmp_path / "vm.yaml").write_text(json.dumps(definition), encoding="utf-8")
     limactl.check(limactl.run("validate", str(tmp_path / "vm.yaml")))
-    maker = Maker(limactl, Notes(str(tmp_path / "state"), limactl.home), "here", lambda text: None)
+    maker = VmManager(limactl, CreationMarkers(str(tmp_path / "state"), limactl.home), "here", lambda text: None)
     with maker.notes.locked():
         maker._create_all([Wanted("warren-worker-1", "worker", definition)], {}, Change())
     ((vm,), warnings) = limactl.instances()
@@ -104,8 +109,12 @@ def test_our_definition_is_valid_and_comes_back_marked(limactl: Limactl, definit
 
 
 def test_a_clone_takes_sizes_and_role(limactl: Limactl, definition: dict, tmp_path: Path) -> None:
-    maker = Maker(
-        limactl, Notes(str(tmp_path / "state"), limactl.home), "here", lambda text: None, golden="warren-golden"
+    maker = VmManager(
+        limactl,
+        CreationMarkers(str(tmp_path / "state"), limactl.home),
+        "here",
+        lambda text: None,
+        golden="warren-golden",
     )
     with maker.notes.locked():
         maker._create_all([Wanted("warren-golden", "", definition)], {}, Change())
@@ -120,7 +129,7 @@ def test_a_clone_takes_sizes_and_role(limactl: Limactl, definition: dict, tmp_pa
 
 
 def test_a_folder_without_lima_yaml_costs_no_other(limactl: Limactl, definition: dict, tmp_path: Path) -> None:
-    maker = Maker(limactl, Notes(str(tmp_path / "state"), limactl.home), "here", lambda text: None)
+    maker = VmManager(limactl, CreationMarkers(str(tmp_path / "state"), limactl.home), "here", lambda text: None)
     with maker.notes.locked():
         maker._create_all([Wanted("warren-worker-1", "worker", definition)], {}, Change())
     (Path(limactl.home) / "half").mkdir()

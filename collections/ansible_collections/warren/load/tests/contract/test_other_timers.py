@@ -38,7 +38,9 @@ def test_records_are_counted_after_the_delete(
     with World(simulator(Dialect.CONTAINERS, 20.0, *flags)) as world, world.fleet(2) as fleet:
         fleet.wait_registered()
         # This fleet has no pid file.
-        monkeypatch.setattr(supervision, "send", lambda _file, name: fleet.process.signal(signal.Signals[f"SIG{name}"]))
+        monkeypatch.setattr(
+            supervision, "send_signal", lambda _file, name: fleet.process.signal(signal.Signals[f"SIG{name}"])
+        )
         run_phase(world, create, create.Options(run_id, 4, 3, IMAGE), tmp_path)
         assert run_phase(world, await_containers, await_containers.Options(run_id), tmp_path).measurements["settled"]
         options = hold.Options(run_id, 1.0, 3, IMAGE, 25.0, 0.1, interval=0.2, hollow_workers="fleet.pid")

@@ -12,7 +12,7 @@ import gzip
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE, UPDATE, implemented
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE, UPDATE, is_implemented
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.phases import (
     await_containers,
@@ -53,7 +53,7 @@ def findings(phase, measured):
 
 
 def test_the_probe_finds_the_rpcs_of_the_dialect(world):
-    found = [world.api.run(implemented(world.api.cluster, method)) for method in (SCALE, UPDATE)]
+    found = [world.api.run(is_implemented(world.api.cluster, method)) for method in (SCALE, UPDATE)]
     assert found == [True, world.dialect is Dialect.CONTAINERS]
 
 

@@ -22,7 +22,7 @@ pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /pro
 
 
 def test_page_and_process_table_agree(world: World) -> None:
-    page = metrics_page.values(world.first.http("/metrics").body.decode())
+    page = metrics_page.parse_metrics(world.first.http("/metrics").body.decode())
     usage = process_table.usage(world.first.process.pid)
     assert usage is not None
     assert usage.cpu is not None
@@ -37,7 +37,7 @@ def test_page_and_process_table_agree(world: World) -> None:
 
 def test_goroutines_are_in_the_first_line(world: World) -> None:
     text = world.first.http("/debug/pprof/goroutine?debug=1").body.decode()
-    assert metrics_page.goroutines(text) >= 1
+    assert metrics_page.parse_goroutine_count(text) >= 1
 
 
 def targets(world: World) -> list[sampling.Target]:
@@ -65,15 +65,15 @@ def test_a_crash_is_noticed(fresh_world: World, tmp_path: Path) -> None:
 def test_the_leader_complains_of_a_follower_that_is_gone(fresh_world: World) -> None:
     """The simulator's Raft library logs nothing."""
     leader = fresh_world.api.leader()
-    begin = log_lines.mark(str(fresh_world.nodes[leader].folder / "stderr"))
+    begin = log_lines.end_position(str(fresh_world.nodes[leader].folder / "stderr"))
     follower = next(name for name in fresh_world.nodes if name != leader)
     fresh_world.nodes[follower].process.stop(signal.SIGKILL)
 
     def complains() -> bool:
-        counts = log_lines.since(begin)
+        counts = log_lines.count_since(begin)
         return counts is not None and counts.counts["error"] > 0
 
     fresh_world.eventually(complains, 5, "the leader logs an error")
-    found = log_lines.since(begin)
+    found = log_lines.count_since(begin)
     assert found is not None
     assert "raft: failed to" in found.first["error"]

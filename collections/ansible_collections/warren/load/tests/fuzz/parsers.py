@@ -22,7 +22,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.channel import PLAINTEXT
-from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
@@ -236,16 +236,18 @@ def read_limactl(content: bytes) -> None:
 
 def read_page(content: bytes) -> None:
     """As the sampler does."""
-    assert all(map(math.isfinite, metrics_page.values(content.decode("utf-8", "replace"), lambda _line: None).values()))
+    assert all(
+        map(math.isfinite, metrics_page.parse_metrics(content.decode("utf-8", "replace"), lambda _line: None).values())
+    )
 
 
 def read_log(content: bytes) -> None:
     """Half of it was there before the run."""
     path = file(content[: len(content) // 2])
-    begin = log_lines.mark(str(path))
+    begin = log_lines.end_position(str(path))
     with path.open("ab") as stream:
         stream.write(content[len(content) // 2 :])
-    counts = log_lines.since(begin)
+    counts = log_lines.count_since(begin)
     assert counts is not None
     json.dumps(counts.row())
 
@@ -265,13 +267,13 @@ def read_journal(content: bytes) -> None:
     """As the phases after a create do."""
     events = list(journal.read(file(content)))
     write_audit.writes(events)
-    container_ids.of_run(events)
+    container_ids.service_histories(events)
 
 
 def read_containers(content: bytes) -> None:
     """As the sampler does with containerd's events, and with what it kept of them."""
     lines = content.decode("utf-8", "replace").splitlines(keepends=True)
-    json.dumps([*map(containerd_events.event, lines), containerd_events.lives(lines)])
+    json.dumps([*map(containerd_events.parse_event_line, lines), containerd_events.parse_lifetimes(lines)])
 
 
 def read_database(content: bytes) -> None:
@@ -284,7 +286,7 @@ def read_results(document: t.Any) -> None:
     """As `report.yml` does."""
     path = file(json.dumps(document).encode())
     found = results.load(path)
-    with results.whole(path):
+    with results.reporting_damaged_results(path):
         reports.files(found, path.parent)
 
 
@@ -300,11 +302,11 @@ def read_archive(content: bytes) -> None:
 
 def read_records(content: bytes) -> None:
     """As the phases do that look at the cluster."""
-    services = list(decoded("ListServices", content).services)
-    containers = list(decoded("ListContainers", content).containers)
-    nodes = list(decoded("ListNodes", content).nodes)
+    services = list(decode_reply("ListServices", content).services)
+    containers = list(decode_reply("ListContainers", content).containers)
+    nodes = list(decode_reply("ListNodes", content).nodes)
     observing.by_run(services, containers)
-    observing.foreign(services)
+    observing.foreign_service_names(services)
     observing.ready_workers(nodes)
     claims.claims_among(services)
     claims.leaders_time(nodes)
@@ -370,7 +372,7 @@ def database() -> bytes:
     """A bbolt file: two meta pages, and a free list."""
     header = footprint.PAGE.pack(0, 4, 0, 0)
     metas = [header + footprint.META.pack(footprint.MAGIC, 2, 128, 0, 3, 0, 4, 10, number) for number in (7, 8)]
-    free = footprint.PAGE.pack(4, footprint.FREELIST, footprint.MANY, 0) + (3).to_bytes(8, "little")
+    free = footprint.PAGE.pack(4, footprint.FREELIST, footprint.COUNT_OVERFLOW, 0) + (3).to_bytes(8, "little")
     return b"".join(page.ljust(size, b"\0") for page, size in zip([*metas, free], (128, 384, 128), strict=True))
 
 

@@ -9,7 +9,7 @@ import json
 import os
 import sys
 
-from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import Picture, journals
+from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import ClusterSnapshot, journald_notes
 from ansible_collections.warren.load.tests.support import systemd_host
 from ansible_collections.warren.load.tests.support.plays import eventually
 from ansible_collections.warren.load.tests.support.worlds import python_environment
@@ -70,6 +70,6 @@ def test_the_journal_is_read_from_a_mark_on_and_across_its_rotation() -> None:
     assert row["signs"]["in_use"]["count"] == 1
     assert "Scheduler error: before" in packed
     assert "address already in use" in packed
-    assert journals(Picture([], [], {"host": {"processes": [row, row | {"name": "b", "log_file": "/log"}]}}, {})) == [
-        f"- The log of manager-1 came from the journal: journalctl -u {UNIT}.service"
-    ]
+    assert journald_notes(
+        ClusterSnapshot([], [], {"host": {"processes": [row, row | {"name": "b", "log_file": "/log"}]}}, {})
+    ) == [f"- The log of manager-1 came from the journal: journalctl -u {UNIT}.service"]

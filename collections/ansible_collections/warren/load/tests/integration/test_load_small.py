@@ -196,7 +196,7 @@ def test_a_cluster_that_does_not_come_up(sandbox: Sandbox) -> None:
     address = f"127.0.0.1:{sandbox.port_base}"
     with socket.create_server(("127.0.0.1", sandbox.port_base)):
         run = sandbox.play("load-small", **FEW)
-        owner = ports.owner(address)
+        owner = ports.describe_listener(address)
     assert run.rc == 2
     assert sandbox.processes() == {}
     sentence = (

@@ -99,11 +99,11 @@ def test_a_second_time_changes_nothing_and_more_hosts_are_added(hosts: Hosts) ->
 
 def test_looking_makes_and_removes_nothing(hosts: Hosts) -> None:
     before = Machine.now(hosts)
-    wanted = netns_hosts.Wanted("/test", hosts.range, HOSTS)
-    assert netns_hosts.up(hosts.directory, hosts.name, wanted, only_look=True).made == list(HOSTS)
+    wanted = netns_hosts.NetworkSpec("/test", hosts.range, HOSTS)
+    assert netns_hosts.up(hosts.directory, hosts.name, wanted, check_mode=True).made == list(HOSTS)
     assert new(hosts, before) == {}
     hosts.up()
-    assert netns_hosts.down(hosts.directory, hosts.name, "/test", only_look=True).removed == list(HOSTS)
+    assert netns_hosts.down(hosts.directory, hosts.name, "/test", check_mode=True).removed == list(HOSTS)
     assert not hosts.up().changed
 
 
@@ -125,7 +125,7 @@ def test_a_torn_network_is_mended_and_programs_live_on(hosts: Hosts, what: str) 
     switch = namespaces.holders(f"{hosts.directory}/{hosts.name}/switch")
     pid = next(iter(switch.values()))
     if what == "switch":
-        assert namespaces.end([pid]) == []
+        assert namespaces.kill_holders([pid]) == []
     elif what == "interface":
         subprocess.run(["ip", "link", "delete", f"wl-{hosts.name}"], check=True)
     else:
@@ -276,7 +276,7 @@ def test_an_interface_of_somebody_else(hosts: Hosts) -> None:
 
 def test_a_kernel_without_netem_is_told_before_anything_is_made(hosts: Hosts, monkeypatch: pytest.MonkeyPatch) -> None:
     before = Machine.now(hosts)
-    monkeypatch.setattr(iproute, "can_shape", lambda: False)
+    monkeypatch.setattr(iproute, "supports_netem", lambda: False)
     with pytest.raises(netns_hosts.NetnsError, match="need the kernel's netem, which this kernel lacks"):
         hosts.up(latency=5.0)
     assert new(hosts, before) == {}
@@ -297,7 +297,7 @@ def test_latency_and_loss_are_told_to_tc(hosts: Hosts, monkeypatch: pytest.Monke
     assert (tmp_path / "told").read_text().splitlines()[-1] == "qdisc delete dev eth0 root"
 
 
-@pytest.mark.skipif(not (usable() and iproute.can_shape()), reason="this kernel has no netem")
+@pytest.mark.skipif(not (usable() and iproute.supports_netem()), reason="this kernel has no netem")
 def test_latency_is_there(hosts: Hosts) -> None:
     hosts.up(latency=100.0)
     hosts.serve("worker-1")

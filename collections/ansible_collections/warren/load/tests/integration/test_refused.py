@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.module_utils.phases import preflight
-from ansible_collections.warren.load.plugins.module_utils.phases.runner import connect, sentence
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import connect, error_message
 from ansible_collections.warren.load.tests.support.worlds import Program, World, real, simulator
 
 from .conftest import Sandbox
@@ -211,7 +211,7 @@ class Asked:
         with pytest.raises((WarrenError, ValueError)) as caught:
             asyncio.run(preflight.run(lambda: connect(params), preflight.Options(**options)))
         assert services(self.world) == before
-        return sentence(caught.value).splitlines()
+        return error_message(caught.value).splitlines()
 
 
 def test_a_wrong_ca(secure: World, stranger: World) -> None:

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import concluded
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import add_conclusions
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, rows
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.tests.benchmark import bench_ab
@@ -61,4 +61,4 @@ def trial(services, *failures):
 def search(*trials, largest=20000):
     """Return the measurements of a search for services that tried these sizes."""
     found = {"dimension": "services", "sizes": list(trials), "max_size": largest, "ended": "", "predict": None}
-    return {"capacity": concluded(found)}
+    return {"capacity": add_conclusions(found)}

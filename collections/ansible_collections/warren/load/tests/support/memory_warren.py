@@ -192,7 +192,7 @@ def load_test(warren, scenario, folder):
             broken[name] = str(error)
             break
     found = fold(built_in_steps(scenario), records, broken)
-    applying = per_step.applying(rows.load_rows(objectives()), "load", ())
+    applying = per_step.applicable_objectives(rows.load_rows(objectives()), "load", ())
     return assemble(
         {
             "run": {"id": run_id, "scenario": scenario, "scale": "small", "services": SERVICES, "replicas": REPLICAS},

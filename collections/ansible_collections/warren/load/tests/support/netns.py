@@ -69,7 +69,7 @@ class Hosts:
         return f"10.251.{self.number}.0/24"
 
     def up(self, hosts: dict[str, str] | None = None, owner: str = "/test", **values: Any) -> netns_hosts.Outcome:
-        wanted = netns_hosts.Wanted(**{"owner": owner, "range": self.range, "hosts": hosts or HOSTS} | values)
+        wanted = netns_hosts.NetworkSpec(**{"owner": owner, "range": self.range, "hosts": hosts or HOSTS} | values)
         outcome = netns_hosts.up(self.directory, self.name, wanted)
         for pid in namespaces.holders(self.directory).values():
             if (name := namespace_of(pid)) not in self.seen:
@@ -97,7 +97,7 @@ class Hosts:
 
     def kill(self, host: str) -> None:
         """End a host as if its power had failed, and wait until it is gone."""
-        assert namespaces.end([self.there().hosts[host].pid]) == []
+        assert namespaces.kill_holders([self.there().hosts[host].pid]) == []
 
     def connect(self, host: str, target: str) -> str:
         """What becomes of a TCP connection from one host to a port of another; the answer is its hostname."""

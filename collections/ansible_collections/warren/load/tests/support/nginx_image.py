@@ -13,7 +13,7 @@ import subprocess
 import tarfile
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.node.programs import own_architecture
+from ansible_collections.warren.load.plugins.module_utils.node.programs import local_architecture
 
 NGINX = "/usr/sbin/nginx"
 FILES = ("/etc/nginx", "/var/www/html")
@@ -35,7 +35,7 @@ def write(path: Path) -> Path:
             layer.add(f"/{name}", recursive=False)
         _add(layer, ACCOUNTS)
     config = {
-        "architecture": own_architecture(),
+        "architecture": local_architecture(),
         "os": "linux",
         "config": {"Entrypoint": [NGINX, "-g", "daemon off;"]},
         "rootfs": {"type": "layers", "diff_ids": [f"sha256:{hashlib.sha256(packed.getvalue()).hexdigest()}"]},

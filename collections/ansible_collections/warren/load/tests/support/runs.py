@@ -137,9 +137,9 @@ class Tasks:
 
     def __call__(self, stage, host="", **variables):
         """Return the task's result."""
-        run_variables.adopt(self.run(**variables))
+        run_variables.adopt_variables(self.run(**variables))
         try:
-            return stages.perform(stage, self.run(**variables), self.host, host)
+            return stages.run_stage(stage, self.run(**variables), self.host, host)
         except StageError as error:
             result = {"failed": True, "msg": str(error), "phase": error.phase}
         task = {"name": stage, "action": "warren.load._run", "no_log": False}
@@ -152,7 +152,7 @@ class Tasks:
             assert not self(stage).get("failed")
         self("watch", "localhost")
         self("prepare")
-        for step in steps.lane(self.run()):
+        for step in steps.steps_for_host(self.run()):
             self("start_step", load_step=step)
         self("end_steps")
         self("collect", "localhost")

@@ -14,17 +14,17 @@ import threading
 import typing as t
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-LARGEST_REQUEST = 16 << 10  # maximum bytes of request line plus headers; the body is never read
-SILENCE = 30.0  # socket timeout for an idle client, in seconds
-CONNECTIONS = 64  # maximum open connections; at the limit, the oldest one that has sent no request is closed
+MAX_REQUEST_BYTES = 16 << 10  # maximum bytes of request line plus headers; the body is never read
+IDLE_TIMEOUT = 30.0  # socket timeout for an idle client, in seconds
+MAX_CONNECTIONS = 64  # maximum open connections; at the limit, the oldest one that has sent no request is closed
 
 
-class _Bounded:
+class _LimitedReader:
     """A stream wrapper that limits how many bytes of a request can be read."""
 
     def __init__(self, stream: t.Any) -> None:
         self._stream = stream
-        self.left = LARGEST_REQUEST
+        self.left = MAX_REQUEST_BYTES
 
     def readline(self, limit: int = -1) -> bytes:
         line: bytes = self._stream.readline(self.left if limit < 0 else min(limit, self.left))
@@ -40,24 +40,24 @@ class _Bounded:
 class BoundedHandler(BaseHTTPRequestHandler):
     """Handles requests without reading a body. Subclasses define the ``do_…`` methods."""
 
-    timeout = SILENCE
+    timeout = IDLE_TIMEOUT
     server: BoundedServer
 
     def setup(self) -> None:
         """Wrap the input stream to limit the request size."""
         super().setup()
-        self.rfile = t.cast("t.Any", _Bounded(self.rfile))
+        self.rfile = t.cast("t.Any", _LimitedReader(self.rfile))
 
     def handle_one_request(self) -> None:
         """Reset the size limit, then handle the connection's next request."""
-        t.cast("_Bounded", self.rfile).left = LARGEST_REQUEST
+        t.cast("_LimitedReader", self.rfile).left = MAX_REQUEST_BYTES
         super().handle_one_request()
 
     def parse_request(self) -> bool:
         """Parse the request. If it is valid, mark the connection so that it is not evicted at the connection limit."""
         good = super().parse_request()
         if good:
-            self.server.asked(self.connection)
+            self.server.mark_active(self.connection)
         return good
 
     def log_message(self, format: str, *arguments: t.Any) -> None:  # noqa: A002
@@ -75,7 +75,7 @@ class BoundedServer(ThreadingHTTPServer):
         self._open: dict[t.Any, bool] = {}  # connection -> whether it has sent a request
         super().__init__(address, handler)
 
-    def asked(self, connection: t.Any) -> None:
+    def mark_active(self, connection: t.Any) -> None:
         """Record that ``connection`` has sent a complete request."""
         with self._lock:
             if connection in self._open:
@@ -84,7 +84,7 @@ class BoundedServer(ThreadingHTTPServer):
     def verify_request(self, request: t.Any, client_address: t.Any) -> bool:
         """Admit a new connection, closing an idle one if at the limit. Return False if all connections are busy."""
         with self._lock:
-            if len(self._open) >= CONNECTIONS:
+            if len(self._open) >= MAX_CONNECTIONS:
                 silent = next((each for each, asked in self._open.items() if not asked), None)
                 if silent is None:
                     return False

@@ -20,9 +20,9 @@ from .errors import NotFound, NotLeader, WarrenError, from_message, is_transient
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Mapping
 
-BUCKETS = 25  # latency histogram resolution: each bucket is about 4 % (1/25) wider than the previous one
-SHORTEST = 1e-3  # minimum recorded latency in ms; faster calls are rounded up to it
-MOST_TEXTS = 10  # maximum number of distinct error messages per RPC
+LOG_RESOLUTION = 25  # latency histogram resolution: each bucket is about 4 % (1/25) wider than the previous one
+MIN_LATENCY_MS = 1e-3  # minimum recorded latency in ms; faster calls are rounded up to it
+MAX_ERROR_MESSAGES = 10  # maximum number of distinct error messages per RPC
 
 
 class Counts(t.TypedDict):
@@ -126,14 +126,14 @@ def timing(method: str) -> Iterator[None]:
     current().add(method, time.monotonic() - started)
 
 
-def milliseconds(bucket: str) -> float:
+def bucket_to_ms(bucket: str) -> float:
     """Convert a histogram bucket to its latency in ms, rounded to two significant digits."""
-    return float(f"{math.exp(int(bucket) / BUCKETS):.2g}")
+    return float(f"{math.exp(int(bucket) / LOG_RESOLUTION):.2g}")
 
 
 def _bucket(ms: float) -> int:
-    return round(math.log(max(SHORTEST, ms)) * BUCKETS)
+    return round(math.log(max(MIN_LATENCY_MS, ms)) * LOG_RESOLUTION)
 
 
 def _count(counts: Counter[str], text: str, times: int) -> None:
-    counts[text if text in counts or len(counts) < MOST_TEXTS else "other errors"] += times
+    counts[text if text in counts or len(counts) < MAX_ERROR_MESSAGES else "other errors"] += times

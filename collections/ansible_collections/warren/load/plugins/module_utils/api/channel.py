@@ -359,7 +359,7 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
 def open_channel(address: str, resolved: Resolved, *, own_connection: bool = False) -> t.Any:
     """Open a ``grpc.aio.Channel`` to ``address``. Must be called inside a running event loop.
 
-    Replies are limited to untrusted.REPLY bytes, and proxy environment variables are ignored. gRPC retries only calls
+    Replies are limited to untrusted.MAX_REPLY_BYTES bytes, and proxy environment variables are ignored. gRPC retries only calls
     that the server has not started to process. Channels with equal options share one TCP connection unless
     ``own_connection`` is set.
     """
@@ -367,7 +367,7 @@ def open_channel(address: str, resolved: Resolved, *, own_connection: bool = Fal
         raise GRPC_IMPORT_ERROR
     options: Sequence[tuple[str, t.Any]] = (
         ("grpc.enable_http_proxy", 0),
-        ("grpc.max_receive_message_length", untrusted.REPLY),
+        ("grpc.max_receive_message_length", untrusted.MAX_REPLY_BYTES),
         ("grpc.max_send_message_length", -1),
         ("grpc.initial_reconnect_backoff_ms", 100),
         ("grpc.min_reconnect_backoff_ms", 5000),  # despite its name, this option is the connect timeout

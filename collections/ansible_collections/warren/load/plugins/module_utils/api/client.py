@@ -23,16 +23,16 @@ if PROTOBUF_IMPORT_ERROR is None:
 CALL_TIMEOUT = 10.0  # seconds; the same timeout as Warren's own CLI
 
 
-def whole(method: str, reply: bytes | None) -> bytes:
+def require_reply(method: str, reply: bytes | None) -> bytes:
     """Return ``reply`` unchanged, or raise WarrenError if gRPC reported success but delivered no message (None)."""
     if reply is None:
         raise classify("INTERNAL", "the reply is an incomplete message", method)
     return reply
 
 
-def decoded(method: str, reply: bytes | None) -> t.Any:
+def decode_reply(method: str, reply: bytes | None) -> t.Any:
     """Decode a reply from Client.raw() into the response message of ``method``. Raises WarrenError if invalid."""
-    reply = whole(method, reply)
+    reply = require_reply(method, reply)
     try:
         return message(METHODS[method].response).FromString(reply)
     except DecodeError as error:
@@ -89,7 +89,7 @@ class Client:
                 reply = await self._calls[method](request, timeout=timeout)
             except grpc.RpcError as error:
                 raise from_rpc(error, method) from error
-        return decoded(method, reply)
+        return decode_reply(method, reply)
 
     def raw(self, method: str) -> t.Any:
         """Return a function that calls ``method`` with an encoded request and returns the encoded reply.
@@ -124,3 +124,8 @@ async def detect_dialect(address: str, resolved: Resolved, timeout: float = CALL
         except Unimplemented:
             return Dialect.TASKS
         return Dialect.CONTAINERS
+
+
+# Deprecated aliases
+whole = require_reply
+decoded = decode_reply

@@ -15,7 +15,7 @@ import urllib.parse
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
-LONGEST = 2000  # a server's error text is truncated to this many characters
+MAX_ERROR_LENGTH = 2000  # a server's error text is truncated to this many characters
 
 
 class WarrenError(Exception):
@@ -80,7 +80,7 @@ class ReplyTooLarge(WarrenError):
 
 def too_large(method: str) -> ReplyTooLarge:
     """Return the error for a reply that exceeds our size limit."""
-    limit = untrusted.megabytes(untrusted.REPLY)
+    limit = untrusted.megabytes(untrusted.MAX_REPLY_BYTES)
     return ReplyTooLarge(
         f"the reply exceeds the limit of {limit}: check which program listens on that address, or remove old "
         "container records with the playbook cleanup",
@@ -176,7 +176,7 @@ def _classify_text(details: str, method: str) -> WarrenError:
 
 def classify(code: str, details: str, method: str = "") -> WarrenError:
     """Return the typed error for a gRPC status. ``code`` is its name (``"UNKNOWN"``), ``details`` the server's text."""
-    details = untrusted.line(details[:LONGEST])
+    details = untrusted.line(details[:MAX_ERROR_LENGTH])
     if code == "UNKNOWN":
         return _classify_text(details, method)
     if code == "UNAVAILABLE":
@@ -233,3 +233,7 @@ def outcome_is_unknown(error: WarrenError) -> bool:
 def is_transient(error: WarrenError) -> bool:
     """Return whether retrying a read that failed with ``error`` may succeed. For writes, see outcome_is_unknown()."""
     return isinstance(error, (Unreachable, DeadlineExceeded, OutcomeUnknown, NoLeader, NotLeader))
+
+
+# Deprecated aliases
+LONGEST = MAX_ERROR_LENGTH

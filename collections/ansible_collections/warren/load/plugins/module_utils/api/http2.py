@@ -430,7 +430,7 @@ class Connection(asyncio.Protocol):
         if call is None:
             self._pop_call(stream)
             return
-        if len(call.reply) + len(payload) > untrusted.REPLY + 5:
+        if len(call.reply) + len(payload) > untrusted.MAX_REPLY_BYTES + 5:
             call.end(too_large(call.method))
             self._cancel(stream)
             self._on_streams_freed()

@@ -7,7 +7,7 @@
 from __future__ import annotations
 
 
-def unfit(image: str, setting: str = "warren_load_image") -> str:
+def image_name_error(image: str, setting: str = "warren_load_image") -> str:
     """Check that ``image`` is a fully qualified image name. Return an error message if it is not, or else "".
 
     ``setting`` is the name of the setting to mention in the message.
@@ -26,3 +26,7 @@ def unfit(image: str, setting: str = "warren_load_image") -> str:
         f"{setting} is {image!r}, which {problem}: Warren does not expand short image names, so workers could never "
         f"pull the image; use the full name, such as {full_name}."
     )
+
+
+# Deprecated aliases
+unfit = image_name_error

@@ -30,9 +30,9 @@ if t.TYPE_CHECKING:
 
     from .dialect import Dialect
 
-LOOK_PERIOD = 0.1  # maximum seconds between checks for cancelled and timed-out calls
-SWEEP_PERIOD = LOOK_PERIOD  # a deprecated alias of LOOK_PERIOD
-FINEST = 0.001  # resolution of deadline checks, in seconds
+MAX_CHECK_INTERVAL = 0.1  # maximum seconds between checks for cancelled and timed-out calls
+SWEEP_PERIOD = MAX_CHECK_INTERVAL  # a deprecated alias of MAX_CHECK_INTERVAL
+MIN_CHECK_INTERVAL = 0.001  # resolution of deadline checks, in seconds
 TIMEOUT_MAX = 99_999_999  # maximum call timeout in ms; the grpc-timeout header allows at most eight digits
 REFUSALS = 4  # maximum retries of a call that the server refuses; the first retry is immediate
 REQUESTS_KEPT = 1024  # maximum encoded requests cached per method; a load test repeats its requests
@@ -248,13 +248,13 @@ class LeanClient:
     def _schedule_check(self, deadline: float) -> None:
         """Schedule the next check for expired and cancelled calls.
 
-        The check runs at ``deadline``, or after LOOK_PERIOD seconds if that is sooner.
+        The check runs at ``deadline``, or after MAX_CHECK_INTERVAL seconds if that is sooner.
         """
         if self._check_timer:
             self._check_timer.cancel()
         loop = asyncio.get_running_loop()
         now = loop.time()
-        self._next_check_at = max(now + FINEST, min(deadline, now + LOOK_PERIOD))
+        self._next_check_at = max(now + MIN_CHECK_INTERVAL, min(deadline, now + MAX_CHECK_INTERVAL))
         self._check_timer = loop.call_at(self._next_check_at, self._check_deadlines)
 
     def _check_deadlines(self) -> None:
@@ -277,3 +277,8 @@ if not t.TYPE_CHECKING:
         if name.isupper() and hasattr(http2, name):
             return getattr(http2, name)
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+
+
+# Deprecated aliases
+LOOK_PERIOD = MAX_CHECK_INTERVAL
+FINEST = MIN_CHECK_INTERVAL

@@ -18,7 +18,7 @@ _NEEDED_FOR = {SCALE: "resizing", UPDATE: "a rolling update"}
 PROBE_TIMEOUT = 5.0
 
 
-def unsupported(method: str) -> str:
+def unsupported_message(method: str) -> str:
     """Return the error message for a Warren version that lacks the RPC ``method``."""
     return (
         f"This Warren has no RPC {method}, which {_NEEDED_FOR[method]} needs: test a Warren that has it, such as "
@@ -26,7 +26,7 @@ def unsupported(method: str) -> str:
     )
 
 
-async def implemented(cluster: Cluster, method: str) -> bool:
+async def is_implemented(cluster: Cluster, method: str) -> bool:
     """Return whether the leader implements the RPC ``method``. The check sends an empty request, which is harmless."""
     try:
         with call_times.recording():  # discard the stats of this call, which is expected to fail

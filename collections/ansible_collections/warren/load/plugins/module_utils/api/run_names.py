@@ -39,7 +39,7 @@ def claim_name(run_id: str) -> str:
     return f"{PREFIX}{run_id}-claim"
 
 
-def claiming_run(name: str) -> str | None:
+def run_id_of_claim(name: str) -> str | None:
     """Return the run id from a name built by claim_name(), or None for any other service name."""
     match = _CLAIM.fullmatch(name)
     return match.group(1) if match else None
@@ -53,7 +53,7 @@ def probe_name(run_id: str, index: int) -> str:
     return f"{PREFIX}{run_id}-probe-{index:04d}"
 
 
-def probing_run(name: str) -> str | None:
+def run_id_of_probe(name: str) -> str | None:
     """Return the run id from a name built by probe_name(), or None for any other service name."""
     match = _PROBE.fullmatch(name)
     return match.group(1) if match else None
@@ -67,7 +67,7 @@ def node_prefix(run_id: str) -> str:
     return f"x{PREFIX}{run_id}-"
 
 
-def adding_run(node_id: str) -> str | None:
+def run_id_of_node(node_id: str) -> str | None:
     """Return the id of the run that added a hollow (simulated) worker node, or None for any other node."""
     match = _NODE.fullmatch(node_id)
     return match.group(1) if match else None
@@ -75,7 +75,7 @@ def adding_run(node_id: str) -> str | None:
 
 def owning_run(name: str) -> str | None:
     """Return the id of the run that created the service ``name``, or None if it is not a load or probe service."""
-    return run_id_of(name) or probing_run(name)
+    return run_id_of(name) or run_id_of_probe(name)
 
 
 def run_id_of(name: str) -> str | None:
@@ -88,3 +88,9 @@ def index_of(name: str) -> int:
     """Return the index in the name of a load service (the inverse of service_name()), or 0 for any other name."""
     match = _SERVICE.fullmatch(name)
     return int(match.group(2)) if match else 0
+
+
+# Deprecated aliases
+claiming_run = run_id_of_claim
+probing_run = run_id_of_probe
+adding_run = run_id_of_node

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.growth import FEWEST_SIZES, Growth
+from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES, Growth
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
 from .search import size_text
@@ -50,7 +50,7 @@ class Failure(t.TypedDict):
     evidence: str
 
 
-def ranked(row: Mapping[str, t.Any]) -> list[Failure]:
+def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
     """Return the failures at one load size, with Warren's own failures first and causes before their symptoms.
 
     If a manager was starved of CPU, failures that starvation can cause are attributed to the host instead of Warren.
@@ -69,7 +69,7 @@ def ranked(row: Mapping[str, t.Any]) -> list[Failure]:
     return sorted(failures, key=lambda one: one["of"] != WARREN)
 
 
-def bracket(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
+def bracketing_rows(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
     """Return the result rows of the largest load size that passed and the smallest that failed.
 
     Rows of recovery checks, which repeat a smaller size after a failure, are ignored.
@@ -80,13 +80,13 @@ def bracket(rows: Sequence[Data]) -> tuple[Data | None, Data | None]:
     return max(held, key=lambda row: row["size"], default=None), failed
 
 
-def concluded(search: Mapping[str, t.Any]) -> Data:
+def add_conclusions(search: Mapping[str, t.Any]) -> Data:
     """Return a copy of the ``search`` record with conclusions: capacity, bottleneck, summary and growth curves.
 
     The record must have the keys ``dimension``, ``sizes``, ``max_size`` and ``predict``.
     """
-    held, failed = bracket(search["sizes"])
-    failures = ranked(failed) if failed else []
+    held, failed = bracketing_rows(search["sizes"])
+    failures = rank_failures(failed) if failed else []
     root: Mapping[str, t.Any] = failures[0] if failures else {}
     warren_at_fault = root.get("of") == WARREN
     found = {
@@ -132,7 +132,7 @@ def _capacity_measurement(name: str, found: Data, held: Data | None, failed: Dat
     return capacity
 
 
-def fits(rows: Sequence[Data]) -> dict[str, Growth]:
+def fit_growth_curves(rows: Sequence[Data]) -> dict[str, Growth]:
     """Fit a curve of each metric against load size. Metrics with too few points and sizes that failed are skipped.
 
     Measurements of an overloaded cluster would distort the curve.
@@ -143,13 +143,13 @@ def fits(rows: Sequence[Data]) -> dict[str, Growth]:
         # Memory stays high for a while after an overload, so ignore memory readings after the first failure.
         usable = rows[:first_failure] if name == "memory" else rows
         points = [row for row in usable if not (row["failures"] or row["recovery"]) and (row[name] or 0) > 0]
-        if len({row["size"] for row in points}) >= FEWEST_SIZES:
+        if len({row["size"] for row in points}) >= MIN_SIZES:
             found[name] = Growth([row["size"] for row in points], [row[name] for row in points])
     return found
 
 
 def _growth_and_prediction(search: Mapping[str, t.Any]) -> Data:
-    curves, size = fits(search["sizes"]), search["predict"]
+    curves, size = fit_growth_curves(search["sizes"]), search["predict"]
     growth = {
         name: {"exponent": _interval(curve.exponent, "1"), "superlinear": curve.superlinear}
         for name, curve in curves.items()

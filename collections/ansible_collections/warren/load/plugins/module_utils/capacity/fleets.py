@@ -26,13 +26,13 @@ if t.TYPE_CHECKING:
 
 Snapshot = dict[str, dict[str, t.Any]]  # the statistics of each process, keyed by the path of its stats file
 
-PER_PROCESS = 1000  # maximum hollow workers per process, because a process can use only one core
+WORKERS_PER_PROCESS = 1000  # maximum hollow workers per process, because a process can use only one core
 STOP_TIMEOUT = 10.0
-STALE = 15.0  # seconds without a statistics update after which a process counts as dead
-FEWEST_FAILURES = 2  # fewer failed calls than this are ignored, because a single one can be a fluke
-LATE_SHARE = 0.25  # maximum fraction of late calls before the hollow workers count as overloaded
+STALE_AFTER = 15.0  # seconds without a statistics update after which a process counts as dead
+MIN_FAILED_CALLS = 2  # fewer failed calls than this are ignored, because a single one can be a fluke
+MAX_LATE_FRACTION = 0.25  # maximum fraction of late calls before the hollow workers count as overloaded
 FEWEST_LATE = 10
-BUSY = 90.0  # a process is overloaded if it uses this percentage of a core
+BUSY_CPU_PERCENT = 90.0  # a process is overloaded if it uses this percentage of a core
 CALLS = {"heartbeats": "heartbeat", "polls": "container poll"}
 
 
@@ -63,7 +63,7 @@ class Fleets:
     def added(self) -> int:
         return sum(one.count for one in self._added)
 
-    def runs(self, node_id: str) -> bool:
+    def is_running(self, node_id: str) -> bool:
         """Return whether an added hollow worker with this node id is still running."""
         return any(node_id in one.node_ids for one in self._added)
 
@@ -75,7 +75,7 @@ class Fleets:
         while self.added > count:
             await self._stop(self._added.pop())
         while self.added < count:
-            self._start(min(PER_PROCESS, count - self.added), manager)
+            self._start(min(WORKERS_PER_PROCESS, count - self.added), manager)
 
     def _start(self, count: int, manager: str) -> None:
         stats_file = self._folder / f"hollow-workers-{self._next_number}.json"
@@ -111,7 +111,7 @@ class Fleets:
                 continue  # the process has not written its statistics yet
         return found
 
-    def gave_out(self, before: Snapshot, after: Snapshot) -> str:
+    def health_problem(self, before: Snapshot, after: Snapshot) -> str:
         """Return an error message if a hollow worker process exited, hung or was overloaded between two snapshots.
 
         Return "" if all processes were healthy.
@@ -119,13 +119,13 @@ class Fleets:
         if any(one.process.poll() is not None for one in self._added):
             return f"a process that runs hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
         for path, now in after.items():
-            if time.time() - now["time"] > STALE:
+            if time.time() - now["time"] > STALE_AFTER:
                 return f"a process that runs hollow workers has been silent for {time.time() - now['time']:.0f} s"
             if (then := before.get(path)) is None or now["time"] <= then["time"]:
                 continue
             late, sent = (sum(now[kind][key] - then[kind][key] for kind in CALLS) for key in ("late", "sent"))
             cpu = 100 * (now["cpu_seconds"] - then["cpu_seconds"]) / (now["time"] - then["time"])
-            if cpu >= BUSY or late >= max(FEWEST_LATE, LATE_SHARE * sent):
+            if cpu >= BUSY_CPU_PERCENT or late >= max(FEWEST_LATE, MAX_LATE_FRACTION * sent):
                 workers = many(now["nodes"], "hollow worker")
                 return (
                     f"the process that runs {workers} used {cpu:.0f} % of a core, and sent {late} of {sent} calls late"
@@ -138,7 +138,7 @@ def failed_calls(snapshot: Snapshot) -> int:
     return sum(stats[kind]["failed"] for stats in snapshot.values() for kind in CALLS)
 
 
-def failing(before: Snapshot, after: Snapshot) -> str:
+def describe_failed_calls(before: Snapshot, after: Snapshot) -> str:
     """Describe the worker calls that failed between two snapshots, or return "" if too few failed to matter."""
 
     def gained(*keys: str) -> Counter[str]:
@@ -152,7 +152,7 @@ def failing(before: Snapshot, after: Snapshot) -> str:
 
     for kind, call in CALLS.items():
         counts = gained(kind)
-        if counts["failed"] < FEWEST_FAILURES:
+        if counts["failed"] < MIN_FAILED_CALLS:
             continue
         nodes = gained("missed_by", kind)
         if not nodes:

@@ -10,8 +10,8 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
-    adding_run,
     owning_run,
+    run_id_of_node,
     service_name,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases import added_nodes, create
@@ -94,7 +94,7 @@ class Load:
         if wanted < before:
             run_id = self._options.run_id
             await added_nodes.remove(
-                self._cluster, lambda name: adding_run(name) == run_id and not self._fleets.runs(name)
+                self._cluster, lambda name: run_id_of_node(name) == run_id and not self._fleets.is_running(name)
             )
 
     async def _leader_address(self) -> str:

@@ -63,9 +63,9 @@ class Options:
             )
         workload(self.kinds, self.image, self.replicas)
         parse_mix(self.methods)
-        self.rows()
+        self.objective_rows()
 
-    def rows(self) -> list[Row]:
+    def objective_rows(self) -> list[Row]:
         """Validate the objectives and return them as Row objects. Raise ValueError if any is invalid."""
         try:
             return load_rows(self.objectives)
@@ -73,7 +73,7 @@ class Options:
             raise ValueError(f"objectives: {error}") from error
 
     @property
-    def largest(self) -> int:
+    def largest_size(self) -> int:
         """The largest load size that the capacity search may try."""
         largest = self.max_size or MAX_SIZES[self.dimension]
         heaviest = max(kind.replicas for kind in workload(self.kinds, self.image, self.replicas).kinds)
@@ -83,13 +83,13 @@ class Options:
     @property
     def capped_by(self) -> str:
         """What limits the largest load size, as text for reports: the workers' free memory, or a setting's name."""
-        limited = self.largest < (self.max_size or MAX_SIZES[self.dimension])
+        limited = self.largest_size < (self.max_size or MAX_SIZES[self.dimension])
         return "the workers' free memory" if limited else "warren_load_capacity_max"
 
     @property
-    def first(self) -> int:
+    def first_size(self) -> int:
         """The first load size that the capacity search tries."""
-        return min(self.largest, self.start or FIRST_SIZES.get(self.dimension) or getattr(self, self.dimension))
+        return min(self.largest_size, self.start or FIRST_SIZES.get(self.dimension) or getattr(self, self.dimension))
 
     def journaled(self) -> dict[str, t.Any]:
         """Return the options to record in the journal."""

@@ -21,27 +21,37 @@ PRECISION = 1.1  # bisection stops when the size that failed is within this fact
 
 
 def next_size(
-    holds: int, fails_at: int | None, least: int, most: int, landmarks: Iterable[int] = (), *, near: bool = False
+    largest_passed: int,
+    smallest_failed: int | None,
+    min_size: int,
+    max_size: int,
+    target_sizes: Iterable[int] = (),
+    *,
+    near_limit: bool = False,
 ) -> int | None:
     """Return the next load size to try, or None if the search is done.
 
-    ``holds`` is 0 until a size passes, and ``fails_at`` is None until one fails.
+    ``largest_passed`` is 0 until a size passes, and ``smallest_failed`` is None until one fails.
 
-    ``landmarks`` are the sizes that objectives require. After bisection, any of them that is still undecided is tried
+    ``target_sizes`` are the sizes that objectives require. After bisection, any of them that is still undecided is tried
     too.
 
-    Pass ``near`` if a metric was close to its limit at the last size. The size then grows by only 10 %, which avoids a
+    Pass ``near_limit`` if a metric was close to its limit at the last size. The size then grows by only 10 %, which avoids a
     heavy overload that could slow Warren down permanently, and makes bisection unnecessary.
     """
-    if fails_at is None:
-        larger = math.floor(holds * PRECISION) if near else _rounded(holds * GROWTH)
-        return None if holds >= most else min(most, max(holds + 1, larger))
-    if not holds:
-        return None if fails_at <= least else max(least, fails_at // 2)
-    if fails_at > max(holds + 1, PRECISION * holds):
-        middle = math.sqrt(holds * fails_at)
-        return next(size for size in (_rounded(middle), round(middle), holds + 1) if holds < size < fails_at)
-    return next((size for size in landmarks if holds < size < fails_at), None)
+    if smallest_failed is None:
+        larger = math.floor(largest_passed * PRECISION) if near_limit else _rounded(largest_passed * GROWTH)
+        return None if largest_passed >= max_size else min(max_size, max(largest_passed + 1, larger))
+    if not largest_passed:
+        return None if smallest_failed <= min_size else max(min_size, smallest_failed // 2)
+    if smallest_failed > max(largest_passed + 1, PRECISION * largest_passed):
+        middle = math.sqrt(largest_passed * smallest_failed)
+        return next(
+            size
+            for size in (_rounded(middle), round(middle), largest_passed + 1)
+            if largest_passed < size < smallest_failed
+        )
+    return next((size for size in target_sizes if largest_passed < size < smallest_failed), None)
 
 
 def size_text(size: int, dimension: str) -> str:

@@ -19,13 +19,13 @@ from ansible_collections.warren.load.plugins.module_utils.phases import latency
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import default_count
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watched
-from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplySummary, added
-from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MOST_PLANNED
+from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
+from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplySummary, merge_summaries
+from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, quantity
 
-from .answer import CPU, CPU_WAIT_LIMIT, GENERATOR, HOLLOW, WARREN, Failure, ranked
-from .fleets import failed_calls, failing
+from .answer import CPU, CPU_WAIT_LIMIT, GENERATOR, HOLLOW, WARREN, Failure, rank_failures
+from .fleets import describe_failed_calls, failed_calls
 from .options import SCENARIO
 
 if t.TYPE_CHECKING:
@@ -35,22 +35,28 @@ if t.TYPE_CHECKING:
     from .fleets import Fleets, Snapshot
     from .load import Load, Shape
     from .options import Options
-    from .vitals import Use, Vitals
+    from .vitals import ResourceUsage, Vitals
 
 Data = dict[str, t.Any]
 
-# A load size fails if the cluster makes no progress for STANDSTILL seconds (less on a fast simulator).
-# While worker calls to the managers are failing, the stall timeout is only HOPELESS seconds.
-STANDSTILL, HOPELESS = NODE_DOWN_WITHIN, 4 * HEARTBEAT
+# A load size fails if the cluster makes no progress for STALL_TIMEOUT seconds (less on a fast simulator).
+# While worker calls to the managers are failing, the stall timeout is only FAILING_STALL_TIMEOUT seconds.
+STALL_TIMEOUT, FAILING_STALL_TIMEOUT = NODE_DOWN_WITHIN, 4 * HEARTBEAT
 # The stall timeout is at least this many real seconds, because a faster simulator clock does not speed up the host.
-SHORTEST_WAIT = 4.0
+MIN_STALL_TIMEOUT = 4.0
 RECOVERY_FACTOR = 2  # multiplier for the stall timeout while checking that the cluster recovers from an overload
-NEAR = 0.7  # a value above this fraction of its limit counts as close to the limit
-POLL_PAUSE = 10  # the pause between polls, as a multiple of a poll's duration, so that polling adds little load
+NEAR_LIMIT_FRACTION = 0.7  # a value above this fraction of its limit counts as close to the limit
+POLL_PAUSE_FACTOR = 10  # the pause between polls, as a multiple of a poll's duration, so that polling adds little load
 # The failure cause to report when an objective fails, keyed by the measurement that the objective checks.
-READS = {"resources": "memory", "await": "scheduler", "latency": "calls"}
-OVERLOAD = ("unreachable", "heartbeats", "nodes")  # the kinds of failure after which Warren may mark workers down
-AFTERMATH = 2 * NODE_DOWN_WITHIN  # seconds for which Warren may keep replacing containers after a worker overload
+CAUSE_BY_MEASUREMENT = {"resources": "memory", "await": "scheduler", "latency": "calls"}
+OVERLOAD_CAUSES = (
+    "unreachable",
+    "heartbeats",
+    "nodes",
+)  # the kinds of failure after which Warren may mark workers down
+OVERLOAD_SETTLE_TIME = (
+    2 * NODE_DOWN_WITHIN
+)  # seconds for which Warren may keep replacing containers after a worker overload
 FIGURES = {
     "latency_p50": ("response_time", "p50"),
     "latency_p99": ("response_time", "p99"),
@@ -89,7 +95,7 @@ class Trials:
         self._fleets = fleets
         self._vitals = vitals
         self._observer = Observer(cluster)
-        self._rows = [row for row in options.rows() if any(map(row.reads, READS))]
+        self._rows = [row for row in options.objective_rows() if any(map(row.reads, CAUSE_BY_MEASUREMENT))]
 
     async def run(self, shape: Shape, reporter: Reporter, *, recovery: bool) -> Data:
         """Test one load size, and return its measurements and ``failures``.
@@ -99,13 +105,13 @@ class Trials:
         since, removes_nodes = time.time(), shape.nodes < self._load.nodes + self._fleets.added
         row = await self._try(shape, reporter, recovery)
         # Do not blame Warren for replacing containers if the search itself removed or overloaded their workers.
-        if removes_nodes or reporter.stopped() or any(one["cause"] in OVERLOAD for one in row["failures"]):
+        if removes_nodes or reporter.stopped() or any(one["cause"] in OVERLOAD_CAUSES for one in row["failures"]):
             self._disturbed_at = time.time()
             reporter.event(EXCUSED, since=since, until=None, services=None)
         elif (
             self._disturbed_at
             and not row["failures"]
-            and time.time() > self._disturbed_at + self._wall_seconds(AFTERMATH)
+            and time.time() > self._disturbed_at + self._wall_seconds(OVERLOAD_SETTLE_TIME)
         ):
             self._disturbed_at = None
             reporter.event(EXCUSED, since=since, until=time.time(), services=None)
@@ -114,7 +120,7 @@ class Trials:
     async def _try(self, shape: Shape, reporter: Reporter, recovery: bool) -> Data:
         began = time.time()
         try:
-            async with self._vitals.watching():
+            async with self._vitals.sampling():
                 refused = await self._load.resize(shape, reporter)
                 began = time.time()
                 failures = (
@@ -131,9 +137,9 @@ class Trials:
         return row
 
     def _row(self, started: float, ended: float, failures: list[Failure]) -> Data:
-        if exited := self._vitals.exited():
+        if exited := self._vitals.exited_managers():
             failures = [_failure("crash", f"{all_of(exited)} exited"), *failures]
-        use = self._vitals.managers(started, ended)
+        use = self._vitals.manager_usage(started, ended)
         figures = {name: use and round(getattr(use, name), 2) for name in ("memory", "cpu", "cpu_wait")}
         return {"started": started, "ended": ended, "failures": failures, **dict.fromkeys(FIGURES), **figures}
 
@@ -148,12 +154,12 @@ class Trials:
         )
 
     def _wall_seconds(self, warren_seconds: float) -> float:
-        return max(SHORTEST_WAIT, warren_seconds / self._options.clock_factor)
+        return max(MIN_STALL_TIMEOUT, warren_seconds / self._options.clock_factor)
 
     async def _converge(self, shape: Shape, reporter: Reporter, recovery: bool) -> list[Failure]:
         """Wait until all containers run and the workers' calls succeed. Return the failures if progress stalls."""
         total, factor = sum(self._load.replicas.values()), self._options.clock_factor
-        timeout = self._wall_seconds(STANDSTILL) * (RECOVERY_FACTOR if recovery else 1)
+        timeout = self._wall_seconds(STALL_TIMEOUT) * (RECOVERY_FACTOR if recovery else 1)
         before = last = self._fleets.snapshot()
         fewest_left, progress_at, healthy_from = None, time.monotonic(), 0.0
         while not reporter.stopped():
@@ -167,10 +173,10 @@ class Trials:
             last = snapshot
             if not state.left and now >= healthy_from:
                 break
-            calls_failing = not recovery and now < healthy_from and failing(before, snapshot)
+            calls_failing = not recovery and now < healthy_from and describe_failed_calls(before, snapshot)
             if (
-                now - progress_at > (self._wall_seconds(HOPELESS) if calls_failing else timeout)
-                or self._vitals.exited()
+                now - progress_at > (self._wall_seconds(FAILING_STALL_TIMEOUT) if calls_failing else timeout)
+                or self._vitals.exited_managers()
             ):
                 waited = f" after {now - progress_at:.0f} s without progress"
                 return self._worker_failures(shape, state, before, snapshot, waited)
@@ -179,7 +185,7 @@ class Trials:
                 f"{running} of {total} containers running, {shape.nodes - state.not_ready} of {shape.nodes} nodes ready"
             )
             reporter.progress(running, total, "containers", text)
-            await reporter.pause(max(1 / factor, POLL_PAUSE * self._observer.last_time))
+            await reporter.pause(max(1 / factor, POLL_PAUSE_FACTOR * self._observer.last_time))
         return []
 
     def _worker_failures(
@@ -192,13 +198,13 @@ class Trials:
         total = sum(self._load.replicas.values())
         waiting = state.not_running - state.unplaced
         texts = {
-            "heartbeats": failing(before, after),
+            "heartbeats": describe_failed_calls(before, after),
             "nodes": state.not_ready and f"{state.not_ready} of {shape.nodes} nodes were not ready{when}",
             "containers": waiting and f"{waiting} of {total} containers were placed but not running{when}",
             "scheduler": state.unplaced and f"{state.unplaced} of {total} containers were not placed{when}",
         }
         failures = [_failure(cause, text) for cause, text in texts.items() if text]
-        if own := self._fleets.gave_out(before, after):
+        if own := self._fleets.health_problem(before, after):
             return [
                 _failure("heartbeats", own, HOLLOW),
                 *(_failure(one["cause"], one["evidence"], HOLLOW) for one in failures),
@@ -208,7 +214,7 @@ class Trials:
     async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
         """Measure API latency at one load size. Return (result row, whether the size failed conclusively)."""
         options = self._options
-        seconds = min(options.seconds, MOST_PLANNED / shape.rate)
+        seconds = min(options.seconds, MAX_OPEN_LOOP_CALLS / shape.rate)
         calls = latency.Options(
             options.run_id,
             options.methods,
@@ -224,9 +230,9 @@ class Trials:
         )
         before = self._fleets.snapshot()
         part = reporter.part(step)
-        async with self._vitals.watching(), watched(self._cluster, options.run_id, part):
+        async with self._vitals.sampling(), watch_records(self._cluster, options.run_id, part):
             timed = await latency.run(self._cluster, calls, part)
-        self.replies = added(self.replies, timed["replies"])
+        self.replies = merge_summaries(self.replies, timed["replies"])
         workers = self._worker_failures(
             shape, await self._poll(shape), before, self._fleets.snapshot(), " after the timed calls"
         )
@@ -234,7 +240,7 @@ class Trials:
         row |= {name: _value(timed, path) for name, path in FIGURES.items()}
         missed, certain = self._judge(timed, part.audit, row["memory"])
         row["failures"] += missed
-        return row, certain and not workers and all(one["of"] == WARREN for one in ranked(row)[:1])
+        return row, certain and not workers and all(one["of"] == WARREN for one in rank_failures(row)[:1])
 
     def _judge(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
         """Check the objectives at one load size. Return (failures, whether any failure is statistically certain)."""
@@ -244,17 +250,17 @@ class Trials:
             "await": {"scheduling_latency": probes["scheduling_latency"]},
             "resources": {"manager_rss_max": {"value": memory, "unit": "MB"}},
         }
-        generator = self._vitals.generator(timed["started"], timed["ended"])
-        failures, self.near = _wrong_answers(timed), False
+        generator = self._vitals.generator_usage(timed["started"], timed["ended"])
+        failures, self.near = _reply_failures(timed), False
         certain = bool(failures)
         for row in self._rows:
-            cause = next(cause for key, cause in READS.items() if row.reads(key))
+            cause = next(cause for key, cause in CAUSE_BY_MEASUREMENT.items() if row.reads(key))
             judged = judge(measured, audit, [row], scale=options.scale, scenario=SCENARIO, fail_at=options.fail_at)
             for one in judged["judgements"]:
                 if row.path == "resources.manager_rss_max" and one["limit"] is not None and not row.advisory:
                     self.memory_limit = convert(one["limit"], row.unit, "MB")
                 if one["direction"] == "below" and one["value"] is not None and one["limit"] is not None:
-                    self.near |= one["value"] > NEAR * one["limit"]
+                    self.near |= one["value"] > NEAR_LIMIT_FRACTION * one["limit"]
                 if one["failing"] or one["verdict"] == "invalid":
                     failures.append(_objective_failure(cause, dict(one), generator, timed["errors"]))
                     certain |= one["verdict"] == "fail"
@@ -268,7 +274,7 @@ def _failure(cause: str, evidence: str, of: str = WARREN) -> Failure:
     return Failure(cause=cause, of=of, evidence=evidence)
 
 
-def _wrong_answers(timed: Data) -> list[Failure]:
+def _reply_failures(timed: Data) -> list[Failure]:
     """Return the failures for incorrect replies and rejected calls.
 
     Timeouts are excluded, because a busy host can cause them.
@@ -283,7 +289,7 @@ def _wrong_answers(timed: Data) -> list[Failure]:
     return failures
 
 
-def _objective_failure(cause: str, judged: Data, generator: Use | None, errors: dict[str, int]) -> Failure:
+def _objective_failure(cause: str, judged: Data, generator: ResourceUsage | None, errors: dict[str, int]) -> Failure:
     """Build the Failure for a failed objective. It is attributed to the load generator if that may be the cause."""
     value = ("at least " if judged["at_least"] else "") + quantity(judged["value"], judged["unit"])
     limit = limit_text(judged["limit"], judged["unit"], judged["direction"], inclusive=judged["inclusive"])

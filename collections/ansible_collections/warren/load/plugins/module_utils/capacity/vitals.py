@@ -36,7 +36,7 @@ class _Reading(t.NamedTuple):
     stolen: float
 
 
-class Use(t.NamedTuple):
+class ResourceUsage(t.NamedTuple):
     """A process's resource use over a period.
 
     ``memory`` is the peak in MB, and ``cpu`` is in percent of one core. ``cpu_wait`` is the percentage of time spent
@@ -67,7 +67,7 @@ class Vitals:
         self._readings: dict[str, list[_Reading]] = {}
 
     @contextlib.asynccontextmanager
-    async def watching(self) -> AsyncIterator[None]:
+    async def sampling(self) -> AsyncIterator[None]:
         """Discard earlier readings, and take new ones periodically while the block runs."""
 
         async def watch() -> None:
@@ -85,28 +85,31 @@ class Vitals:
             self._read()
 
     def _read(self) -> None:
-        machine, stolen = process_table.busy() or 0.0, process_table.stolen() or 0.0
+        machine, stolen = process_table.machine_cpu_seconds() or 0.0, process_table.steal_seconds() or 0.0
         for name, pid in self._pids.items():
             usage = process_table.usage(pid)
             if usage is not None and usage.start == self._starts[name]:
-                cpu, waited = process_table.cpu_clock(pid) or usage.cpu or 0.0, process_table.waited(pid) or 0.0
+                cpu, waited = (
+                    process_table.cpu_clock(pid) or usage.cpu or 0.0,
+                    process_table.cpu_wait_seconds(pid) or 0.0,
+                )
                 memory = usage.rss / MEGABYTE
                 self._readings[name].append(_Reading(time.time(), memory, cpu, waited, machine, stolen))
 
-    def exited(self) -> list[str]:
+    def exited_managers(self) -> list[str]:
         """Return the names of the managers whose process has exited."""
         return [name for name, pid in self._pids.items() if process_table.start_time(pid) != self._starts[name]]
 
-    def generator(self, start: float, end: float) -> Use | None:
+    def generator_usage(self, start: float, end: float) -> ResourceUsage | None:
         """Return the resource use of the load generator (this process) between two Unix times."""
         return self._use(OWN, start, end)
 
-    def managers(self, start: float, end: float) -> Use | None:
+    def manager_usage(self, start: float, end: float) -> ResourceUsage | None:
         """Return the maximum use across managers between two Unix times, or None if no manager runs on this host."""
         uses = [use for name in self._pids if name != OWN and (use := self._use(name, start, end))]
-        return Use(*map(max, zip(*uses, strict=True))) if uses else None
+        return ResourceUsage(*map(max, zip(*uses, strict=True))) if uses else None
 
-    def _use(self, name: str, start: float, end: float) -> Use | None:
+    def _use(self, name: str, start: float, end: float) -> ResourceUsage | None:
         readings = self._readings.get(name, [])
         inside = [one for one in readings if start <= one.time <= end]
         inside = inside if len(inside) > 1 else readings
@@ -118,6 +121,6 @@ class Vitals:
         waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
             1.0, spent.cpu / spent.time
         )
-        return Use(
+        return ResourceUsage(
             max(one.memory for one in inside), 100 * spent.cpu / spent.time, min(100.0, 100 * waited / spent.time)
         )

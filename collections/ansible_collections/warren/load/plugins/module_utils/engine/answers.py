@@ -32,14 +32,14 @@ def answers(recording: Recording) -> dict[str, t.Any] | None:
     if seconds <= 0:
         return None
     done = sorted(moment for moment in recording.answered().done if moment <= seconds)
-    marks = [0, *(round(1e3 * done[rank - 1]) for rank in _ranks(len(done), min(MARKS, len(done))))]
+    marks = [0, *(round(1e3 * done[rank - 1]) for rank in _evenly_spaced_ranks(len(done), min(MARKS, len(done))))]
     gaps = " ".join(str(later - mark) for mark, later in itertools.pairwise(marks))
     return {"start": recording.origin, "end": recording.origin + seconds, "count": len(done), "gaps": gaps}
 
 
-def _ranks(count: int, marks: int) -> list[int]:
-    """Return ``marks`` evenly spaced positions in the range from 1 to ``count``."""
-    return [math.ceil(count * mark / marks) for mark in range(1, marks + 1)]
+def _evenly_spaced_ranks(count: int, sample_size: int) -> list[int]:
+    """Return ``sample_size`` evenly spaced positions in the range from 1 to ``count``."""
+    return [math.ceil(count * mark / sample_size) for mark in range(1, sample_size + 1)]
 
 
 class Answers:
@@ -49,7 +49,7 @@ class Answers:
         self.start, self.end = float(recorded["start"]), float(recorded["end"])
         gaps = [int(word) for word in str(recorded["gaps"]).split()]
         self._moments = [self.start + mark / 1e3 for mark in itertools.accumulate(gaps, initial=0)]
-        self._totals = [0, *_ranks(int(recorded["count"]), len(gaps))]
+        self._totals = [0, *_evenly_spaced_ranks(int(recorded["count"]), len(gaps))]
 
     def between(self, first: float, last: float) -> float:
         """Estimate the number of calls answered between two Unix times."""

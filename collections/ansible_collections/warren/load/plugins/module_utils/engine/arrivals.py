@@ -49,7 +49,7 @@ def schedule(kind: str, rate: float, calls: int, seed: int) -> list[float]:
     if kind == "constant":
         return [index / rate for index in range(calls)]
     seeded = random.Random(seed)
-    seconds = lasting(kind, rate, calls)
+    seconds = schedule_duration(kind, rate, calls)
     return sorted(seconds * _time_fraction(kind, seeded.random()) for _call in range(calls))
 
 
@@ -58,7 +58,7 @@ def mean_share(kind: str) -> float:
     return {"ramp": 0.5, "steps": (STEPS + 1) / (2 * STEPS)}.get(kind, 1.0)
 
 
-def lasting(kind: str, rate: float, calls: int) -> float:
+def schedule_duration(kind: str, rate: float, calls: int) -> float:
     """Return a schedule's duration in seconds, given its number of calls and its peak rate in calls per second."""
     return calls / (rate * mean_share(kind))
 
@@ -87,3 +87,7 @@ def _time_fraction(kind: str, share: float) -> float:
             due -= step
         return 1.0
     return share
+
+
+# Deprecated aliases
+lasting = schedule_duration

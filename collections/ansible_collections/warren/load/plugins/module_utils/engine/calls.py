@@ -22,7 +22,7 @@ import itertools
 import time
 import typing as t
 
-from .recording import BATCH, CUT_OFF, EDGE, WRONG, Recording, merged, stalled_midway
+from .recording import BATCH, CUT_OFF, EDGE, WRONG_REPLY_PREFIX, Recording, merged, stalled_midway
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Awaitable, Callable, Collection, Iterator, Sequence
@@ -37,10 +37,11 @@ __all__ = [
     "COLUMNS",
     "CUT_OFF",
     "EDGE",
+    "FAILURE_PAUSE",
     "LEAD",
     "UNANSWERED",
     "WATCH_PERIOD",
-    "WRONG",
+    "WRONG_REPLY_PREFIX",
     "Recording",
     "Share",
     "closed_loop",
@@ -53,7 +54,9 @@ __all__ = [
 
 LEAD = 0.02  # seconds from calling open_loop() to the schedule's start, so that the first call is not late
 WATCH_PERIOD = 0.25  # seconds between progress reports and checks for a stop
-AGAIN = 0.01  # seconds to pause after a failed call, so that instant connection failures do not cause a busy loop
+FAILURE_PAUSE = (
+    0.01  # seconds to pause after a failed call, so that instant connection failures do not cause a busy loop
+)
 # A skipped call is blamed on the server if the oldest call in flight has been waiting for this many seconds.
 UNANSWERED = 1.0
 
@@ -140,7 +143,9 @@ class _TimedCaller:
         self._describe = describe
         self._clock = asyncio.get_running_loop().time
 
-    async def make(self, index: int, intended: float | None = None, following: Iterator[int] | None = None) -> None:
+    async def make_call(
+        self, index: int, intended: float | None = None, following: Iterator[int] | None = None
+    ) -> None:
         """Send call number ``index`` and record its timing. ``intended`` is its scheduled time, if it has one.
 
         With LeanClient, also send the calls whose numbers ``following`` yields, one after another, until one fails or
@@ -250,7 +255,7 @@ async def open_loop(
                     recording.refused += 1
                 await asyncio.sleep(0)
                 continue
-            task = loop.create_task(clocked.make(index, offset))
+            task = loop.create_task(clocked.make_call(index, offset))
             pending[task] = clock()
             task.add_done_callback(forget)
             await asyncio.sleep(0)  # yield so that the task can send, even when we are behind schedule
@@ -298,9 +303,9 @@ async def closed_loop(
 
     async def worker() -> None:
         for index in indices:
-            await clocked.make(index, following=indices)
+            await clocked.make_call(index, following=indices)
             if recording.outcome[-1]:
-                await asyncio.sleep(AGAIN)
+                await asyncio.sleep(FAILURE_PAUSE)
 
     async with watch.over(recording):
         start = recording.began = clock()
@@ -327,3 +332,7 @@ async def _cancel(tasks: Collection[asyncio.Task[None]]) -> None:
         task.cancel()
     if tasks:
         await asyncio.wait(tasks)
+
+
+# Deprecated aliases
+AGAIN = FAILURE_PAUSE

@@ -16,7 +16,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 BEGINS, ENDED = "phase-begins", "phase-ended"  # the journal events that mark the start and end of a phase
-HIT = "hit-"  # prefix of the marker file "hit-<node>", created next to the journal when a fault affects that node
+FAULT_MARKER_PREFIX = (
+    "hit-"  # prefix of the marker file "hit-<node>", created next to the journal when a fault affects that node
+)
 FAULT_OVER = "fault-over"  # marker file, created next to the journal once a run's last fault has ended
 
 

@@ -11,7 +11,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import supports
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import has_enough_samples
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
 from .status import STATUS_PERIOD
@@ -21,8 +21,8 @@ if t.TYPE_CHECKING:
 
     from .calls import Recording
 
-SAMPLE = 200  # maximum calls sampled per progress poll, so that the cost does not grow with the call rate
-BUCKETS = 50  # latency histogram resolution: each bucket is about 2 % (1/50) wider than the previous one
+MAX_SAMPLED_CALLS = 200  # maximum calls sampled per progress poll, so that the cost does not grow with the call rate
+LOG_RESOLUTION = 50  # latency histogram resolution: each bucket is about 2 % (1/50) wider than the previous one
 SHARES = {"p50": 0.5, "p99": 0.99}
 
 
@@ -34,17 +34,17 @@ class LiveFigures:
         self.errors = 0
         self._text, self._expires = "", 0.0
 
-    def watching(self, keep: Callable[[Recording], None] | None = None) -> Callable[[Recording], None]:
+    def update_callback(self, keep: Callable[[Recording], None] | None = None) -> Callable[[Recording], None]:
         """Return a callback that updates the live metrics from a recording, then passes the recording to ``keep``."""
         seen = failed = 0
 
         def watch(recording: Recording) -> None:
             nonlocal seen, failed
-            stride = max(1, math.ceil((len(recording) - seen) / SAMPLE))
+            stride = max(1, math.ceil((len(recording) - seen) / MAX_SAMPLED_CALLS))
             for row in range(seen, len(recording), stride):
                 if not recording.outcome[row]:
                     ms = max(1e-3, (recording.done[row] - recording.intended[row]) * 1e3)
-                    self._buckets[round(math.log(ms) * BUCKETS)] += stride
+                    self._buckets[round(math.log(ms) * LOG_RESOLUTION)] += stride
             self.errors += recording.unserved - failed
             seen, failed = len(recording), recording.unserved
             if keep is not None:
@@ -56,11 +56,11 @@ class LiveFigures:
         """Return text such as ``, p50 1.8 ms, p99 7 ms``, or "" if no call has been answered yet."""
         if fresh or not self._text or time.monotonic() >= self._expires:
             self._expires = time.monotonic() + STATUS_PERIOD
-            shares = _supported(self._buckets.total()).items()
+            shares = _percentiles_to_show(self._buckets.total()).items()
             self._text = "".join(f", {name} {self._estimate(share)} ms" for name, share in shares)
         return self._text
 
-    def text(self) -> str:
+    def progress_text(self) -> str:
         """Return the percentiles and the error count as text to append to the progress line's call count."""
         return f"{self.percentiles()}, {many(self.errors, 'error')}"
 
@@ -71,19 +71,23 @@ class LiveFigures:
         while left > 0:
             bucket = next(buckets)
             left -= self._buckets[bucket]
-        return number(float(f"{math.exp(bucket / BUCKETS):.2g}"))
+        return number(float(f"{math.exp(bucket / LOG_RESOLUTION):.2g}"))
 
 
 def final_text(recording: Recording) -> str:
     """Return the exact percentiles and error count for the progress line. Call it after the replies are validated."""
     times = sorted(recording.answered().response_time())
-    shares = _supported(len(times)).items()
+    shares = _percentiles_to_show(len(times)).items()
     percentiles = "".join(f", {name} {number(quantile(times, share))} ms" for name, share in shares)
     wrong = len(times) - (len(recording) - recording.failed)
     text = f"{percentiles}, {many(recording.unserved - wrong, 'error')}"
     return f"{text}, {many(wrong, 'wrong reply', 'wrong replies')}" if wrong else text
 
 
-def _supported(samples: int) -> dict[str, float]:
+def _percentiles_to_show(samples: int) -> dict[str, float]:
     """Return the percentiles to display, by label. If there are too few samples for one, use the maximum instead."""
-    return dict(pair if supports(samples, pair[1]) else ("max", 1.0) for pair in SHARES.items()) if samples else {}
+    return (
+        dict(pair if has_enough_samples(samples, pair[1]) else ("max", 1.0) for pair in SHARES.items())
+        if samples
+        else {}
+    )

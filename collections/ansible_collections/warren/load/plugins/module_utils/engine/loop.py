@@ -68,7 +68,7 @@ def new_loop() -> asyncio.AbstractEventLoop:
 
 
 @contextlib.contextmanager
-def collected() -> Iterator[None]:
+def frozen_gc() -> Iterator[None]:
     """Keep GC pauses short in a ``with`` block, by collecting garbage first and freezing the surviving objects."""
     gc.collect()
     gc.freeze()
@@ -94,3 +94,7 @@ def run(main: Callable[[Stop], Coroutine[t.Any, t.Any, T]]) -> T:
 
     tighten_timers()
     return asyncio_compat.run(guarded(), new_loop)
+
+
+# Deprecated aliases
+collected = frozen_gc

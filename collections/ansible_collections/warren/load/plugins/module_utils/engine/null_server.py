@@ -26,7 +26,7 @@ INITIAL_WINDOW_SIZE = 4
 END_STREAM, ACK, END_HEADERS = 0x1, 0x1, 0x4
 FRAME_MAX = 16384  # maximum frame payload, in bytes
 WINDOW_DEFAULT, WINDOW_MAX = 65535, 2**31 - 1  # HTTP/2 flow-control window sizes, in bytes
-PATIENCE = 10.0  # idle timeout: the server exits after this many seconds without a client or a request
+IDLE_TIMEOUT = 10.0  # idle timeout: the server exits after this many seconds without a client or a request
 _HEAD = struct.Struct(">BHBBI")  # frame header: length (24 bits, in two fields), type, flags, stream id
 
 
@@ -56,9 +56,9 @@ def _reply(stream: int, message: bytes) -> bytes:
 
 def serve(listener: socket.socket, reply_bytes: int) -> None:
     """Accept one client and answer its calls until it disconnects."""
-    listener.settimeout(PATIENCE)
+    listener.settimeout(IDLE_TIMEOUT)
     connection, _address = listener.accept()
-    connection.settimeout(PATIENCE)
+    connection.settimeout(IDLE_TIMEOUT)
     connection.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     connection.sendall(
         _frame(SETTINGS, 0, 0, struct.pack(">HI", INITIAL_WINDOW_SIZE, WINDOW_MAX))
@@ -107,3 +107,7 @@ def running(source: str, reply_bytes: int) -> Iterator[str]:
 
 if __name__ == "__main__":
     serve(socket.socket(fileno=int(sys.argv[1])), int(sys.argv[2]))
+
+
+# Deprecated aliases
+PATIENCE = IDLE_TIMEOUT

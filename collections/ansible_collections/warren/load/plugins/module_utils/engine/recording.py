@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
 BATCH = 512  # calls to buffer before a flush(); a larger buffer would cause a memory allocation each time
 EDGE = 0.1  # seconds of stall-free time that the generator is assumed to need to send a request or read a reply
 CUT_OFF = "cut off: the phase ended before the reply came"
-WRONG = "wrong reply"  # the prefix of the message for a call that was answered with a wrong reply
+WRONG_REPLY_PREFIX = "wrong reply"  # the prefix of the message for a call that was answered with a wrong reply
 
 
 class Recording:
@@ -135,7 +135,7 @@ class Recording:
             return self
         part = Recording()
         part.began, part.origin, part.sending, part.duration = self.began, self.origin, self.sending, self.duration
-        replied = {0, *(position for position, text in enumerate(self.texts) if text.startswith(WRONG))}
+        replied = {0, *(position for position, text in enumerate(self.texts) if text.startswith(WRONG_REPLY_PREFIX))}
         columns = zip(self.index, self.intended, self.sent, self.done, self.outcome, self.ready, strict=True)
         for index, intended, sent, done, position, ready in columns:
             if position in replied:
@@ -147,9 +147,9 @@ class Recording:
         counts = Counter(position for position in self.outcome if position)
         return {self.texts[position]: times for position, times in counts.most_common()}
 
-    def failures(self) -> dict[str, int]:
+    def call_errors(self) -> dict[str, int]:
         """Return the number of failed calls per error message, excluding calls that got a wrong reply."""
-        return {text: times for text, times in self.errors().items() if not text.startswith(WRONG)}
+        return {text: times for text, times in self.errors().items() if not text.startswith(WRONG_REPLY_PREFIX)}
 
     def _latencies_from(self, starts: Sequence[float]) -> list[float]:
         rows = zip(starts, self.done, self.outcome, strict=True)

@@ -18,10 +18,10 @@ if t.TYPE_CHECKING:
 
 MAX_BYTES = 16 << 20
 MAX_REPLIES = 4000  # maximum distinct replies to store, which bounds the time to decode them
-RECENT = 3  # a new reply is compared with this many stored replies of the same length
+MAX_COMPARISONS = 3  # a new reply is compared with this many stored replies of the same length
 # Scales the random rank of a reply with a previously unseen length, making it 100 times likelier to be kept.
-NEW_LENGTH = 0.01
-FRAME = 5  # size of the prefix before a gRPC message, in bytes
+NEW_LENGTH_RANK_FACTOR = 0.01
+GRPC_PREFIX_BYTES = 5  # size of the prefix before a gRPC message, in bytes
 
 
 @dataclasses.dataclass
@@ -61,12 +61,12 @@ class Replies:
             if known.data == data:
                 known.calls.append(index)
                 return
-        rank = self._random() * (1.0 if recent else NEW_LENGTH)
+        rank = self._random() * (1.0 if recent else NEW_LENGTH_RANK_FACTOR)
         if rank >= self._sample_rate:
             return
-        reply = Reply(request.method, request.message[FRAME:], bytes(data), rank)
+        reply = Reply(request.method, request.message[GRPC_PREFIX_BYTES:], bytes(data), rank)
         reply.calls.append(index)
-        self._recent[key] = [reply, *recent][:RECENT]
+        self._recent[key] = [reply, *recent][:MAX_COMPARISONS]
         self.add(reply)
 
     def add(self, reply: Reply) -> None:

@@ -74,17 +74,17 @@ def finished_steps(
             "with."
         )
     for step in (one for one in steps if one["creates"] and one["key"] in results):
-        if differ := _differences(begun[step["key"]].get("options") or {}, step["asked"]):
+        if differ := _changed_settings(begun[step["key"]].get("options") or {}, step["asked"]):
             raise ValueError(
                 f"Run {run_id} created different services from the ones you asked for; these settings differ: "
                 f"{', '.join(differ)}. Use the settings that it was started with."
             )
-    if reason := _obstacle(steps, begun, results):
+    if reason := _resume_blocker(steps, begun, results):
         raise ValueError(f"Run {run_id} was killed {reason}: start a new run.")
     return {step["key"]: results[step["key"]] for step in steps if step["key"] in results}
 
 
-def _obstacle(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], ended: t.Container[str]) -> str:
+def _resume_blocker(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], ended: t.Container[str]) -> str:
     """Return the reason why the run cannot resume at its first unfinished step, or "" if it can."""
     groups = [list(group) for _key, group in itertools.groupby(steps, lambda step: step["beside"] or step["key"])]
     waiting = False  # whether services were created but their `await` step has not finished
@@ -104,7 +104,7 @@ def _obstacle(steps: Sequence[Mapping[str, t.Any]], begun: t.Container[str], end
     return ""
 
 
-def _differences(before: Mapping[str, t.Any], now: Mapping[str, t.Any]) -> list[str]:
+def _changed_settings(before: Mapping[str, t.Any], now: Mapping[str, t.Any]) -> list[str]:
     """Return the names of the settings that differ between the services created earlier and those requested now."""
     differ = [] if before.get("services") == now["services"] else ["number"]
     kinds = before.get("kinds") or []

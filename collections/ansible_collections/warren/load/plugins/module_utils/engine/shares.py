@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 READY, SENT = "ready", "sent"  # a generator waits for the controller twice: before and after sending its calls
 # Files written by the controller: the first gives the start time, the second says which generators succeeded.
 START, OUTCOME = "shared-start.json", "shared-outcome.json"
-LARGEST = 512 * untrusted.MEGABYTE  # maximum uncompressed size of one generator's results: about 5 million calls
+MAX_PART_BYTES = 512 * untrusted.MEGABYTE  # maximum uncompressed size of one generator's results: about 5 million calls
 _UNREADABLE = (EOFError, OSError, RecursionError, zlib.error)
 _DAMAGED = (*_UNREADABLE, ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 _COLUMNS = ("index", "intended", "ready", "sent", "done", "outcome")
@@ -45,17 +45,17 @@ _FIGURES = (
 )
 
 
-def part_file(place: int) -> str:
-    """Return the name of a generator's compressed results file. ``place`` is the generator's zero-based index."""
-    return f"shared-part-{place + 1}.json.gz"
+def part_file(index: int) -> str:
+    """Return the name of a generator's compressed results file. ``index`` is the generator's zero-based index."""
+    return f"shared-part-{index + 1}.json.gz"
 
 
-def samples_file(step: str, place: int) -> str:
+def samples_file(step: str, index: int) -> str:
     """Return the file name of one generator's samples.
 
     The name must not end in -samples.csv, or these calls would be counted twice: here and in the merged samples file.
     """
-    return f"{step}-generator-{place + 1}.csv"
+    return f"{step}-generator-{index + 1}.csv"
 
 
 @dataclasses.dataclass
@@ -86,13 +86,13 @@ def pack(part: Part) -> bytes:
     return gzip.compress(json.dumps(document).encode(), 1)
 
 
-def unpack(content: bytes, numbers: range) -> Part:
+def unpack(content: bytes, call_numbers: range) -> Part:
     """Deserialise a generator's results from the output of pack().
 
-    Raises ValueError if the data is corrupt, or does not cover exactly the call numbers in ``numbers``.
+    Raises ValueError if the data is corrupt, or does not cover exactly the call numbers in ``call_numbers``.
     """
     try:
-        return _parse_part(json.loads(untrusted.unpack(content, "the part", LARGEST)), numbers)
+        return _parse_part(json.loads(untrusted.unpack(content, "the part", MAX_PART_BYTES)), call_numbers)
     except _DAMAGED as error:
         raise ValueError(f"its samples are damaged ({untrusted.line(str(error))})") from error
 
@@ -125,11 +125,11 @@ def _parse_part(document: Mapping[str, t.Any], numbers: range) -> Part:
     for begin, end in document["stalls"]:
         stalls.add(begin, end)
     audit = untrusted.clean(document["audit"])
-    merged_audit({"": audit})  # called only to validate the audit: raises an exception if a field is missing
+    merge_audits({"": audit})  # called only to validate the audit: raises an exception if a field is missing
     return Part(recording, stalls, audit, [untrusted.line(text) for text in document["problems"]])
 
 
-class Merged(Recording):
+class MergedRecording(Recording):
     """The calls of several generators as one recording, in order of completion."""
 
     def __init__(self, parts: Sequence[Part]) -> None:
@@ -155,10 +155,12 @@ class Merged(Recording):
 
     def only(self, wanted: Callable[[int], bool]) -> Recording:
         """Return a merged recording with only the calls for which ``wanted(call number)`` is true."""
-        return Merged([dataclasses.replace(part, recording=part.recording.only(wanted)) for part in self._parts])
+        return MergedRecording(
+            [dataclasses.replace(part, recording=part.recording.only(wanted)) for part in self._parts]
+        )
 
     def answered(self) -> Recording:
-        return Merged([dataclasses.replace(part, recording=part.recording.answered()) for part in self._parts])
+        return MergedRecording([dataclasses.replace(part, recording=part.recording.answered()) for part in self._parts])
 
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
         """Return the latency of each scheduled call as a user would experience it, in ms.
@@ -176,7 +178,7 @@ class Merged(Recording):
         return [waited for _due, waited in sorted(waits)]
 
 
-def merged_audit(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] = ()) -> dict[str, t.Any]:
+def merge_audits(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] = ()) -> dict[str, t.Any]:
     """Merge the health checks (audits) of several generators into one.
 
     Each metric takes its worst value, and each message is prefixed with its generator's name. ``lost`` holds

@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 
 LEASE_AGE = 90.0  # seconds until an unrenewed lease expires; long enough to survive a one-minute laptop sleep
 STATUS_PERIOD = 0.5  # minimum seconds between writes of status.json
-MOST_EXTENSIONS = 10  # even with extensions, a phase may last at most this many times its original time limit
+MAX_DEADLINE_FACTOR = 10  # even with extensions, a phase may last at most this many times its original time limit
 LEASE_PERIOD = 1.0  # seconds between checks of the lease file
 
 
@@ -125,8 +125,8 @@ class Lease:
             if self._extended:
                 return f"nothing has changed for {self._deadline:g} s, so the deadline was reached"
             return f"the deadline of {self._deadline:g} s has passed"
-        if self._deadline is not None and now - self._began >= MOST_EXTENSIONS * self._deadline:
-            return f"it has taken {MOST_EXTENSIONS} times its deadline of {self._deadline:g} s"
+        if self._deadline is not None and now - self._began >= MAX_DEADLINE_FACTOR * self._deadline:
+            return f"it has taken {MAX_DEADLINE_FACTOR} times its deadline of {self._deadline:g} s"
         if self._held and self._lost is None and now - self._checked_at >= LEASE_PERIOD:
             self._checked_at = now
             self._lost = self._check_file(now)
@@ -149,4 +149,4 @@ class Lease:
 
 def lease_text(pid: int) -> str:
     """Return the content of a lease file that is owned by the local process ``pid``."""
-    return f"{process_table.machine()}\n{pid}\n{process_table.start_time(pid) or ''}\n"
+    return f"{process_table.machine_id()}\n{pid}\n{process_table.start_time(pid) or ''}\n"

@@ -27,8 +27,8 @@ if t.TYPE_CHECKING:
     from .recording import Recording
     from .turns import Slots
 
-AHEAD = 0.0005  # read the CPU time this many seconds before a call is due, so that the call is not delayed
-LEAST_QUIET = 0.1  # minimum fraction of time with no call in flight that is needed to estimate background CPU use
+READ_LEAD_TIME = 0.0005  # read the CPU time this many seconds before a call is due, so that the call is not delayed
+MIN_IDLE_FRACTION = 0.1  # minimum fraction of time with no call in flight that is needed to estimate background CPU use
 
 Reading = tuple[float, float]  # (seconds since the schedule started, CPU seconds that the manager has used)
 
@@ -45,7 +45,7 @@ async def cpu_readings(slots: Slots, pid_file: str) -> AsyncIterator[list[Readin
 
     async def read() -> None:
         for offset in sorted([*slots.own, *slots.other]):
-            await asyncio.sleep(slots.start + offset - AHEAD - time.monotonic())
+            await asyncio.sleep(slots.start + offset - READ_LEAD_TIME - time.monotonic())
             if manager and (used := process_table.cpu_clock(manager.pid)) is not None:
                 readings.append((time.monotonic() - slots.start, used))
 
@@ -59,7 +59,7 @@ async def cpu_readings(slots: Slots, pid_file: str) -> AsyncIterator[list[Readin
         os.sched_setaffinity(0, allowed)
 
 
-def costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Number]:
+def cpu_costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Number]:
     """Return the manager's background CPU use (percent) and its CPU time per call (ms). Unknown values are None."""
     sent, done = sorted(recording.sent), sorted(recording.done)
     quiet = [
@@ -70,7 +70,7 @@ def costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Number
     (begin, before), (end, after) = (readings[0], readings[-1]) if readings else ((0.0, 0.0), (0.0, 0.0))
     calls = sum(begin <= moment <= end for moment in recording.answered().done)
     seconds = sum(length for length, _used in quiet)
-    if not calls or seconds <= LEAST_QUIET * (end - begin):
+    if not calls or seconds <= MIN_IDLE_FRACTION * (end - begin):
         return {"background_cpu": number(None, "%", 0), "cpu_per_call": number(None, "ms", 0)}
     background = sum(used for _length, used in quiet) / seconds
     per_call = (after - before - background * (end - begin)) / calls
@@ -80,7 +80,7 @@ def costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Number
     }
 
 
-def overlap(slots: Slots, recording: Recording) -> Number:
+def overlap_percent(slots: Slots, recording: Recording) -> Number:
     """Return the percentage of calls that were still unanswered when the other run's next call was due."""
     late = sum(
         bisect.bisect(slots.other, due) != bisect.bisect(slots.other, done)

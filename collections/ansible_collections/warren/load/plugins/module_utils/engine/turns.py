@@ -24,11 +24,11 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 if t.TYPE_CHECKING:
     from .reporter import Reporter
 
-ARRIVALS = "alternating"  # the name under which the results report this kind of call schedule
+SCHEDULE_NAME = "alternating"  # the name under which the results report this kind of call schedule
 FILE = "turns.json"  # if this file is in a run's folder, the run takes turns with another run
-POLL = 0.01  # seconds between checks of whether the other run is ready
-LEAD = 0.15  # seconds from the moment both runs are ready until the first call
-MEET_TIMEOUT = 30.0  # maximum seconds to wait for the other run to be ready to send its calls
+POLL_INTERVAL = 0.01  # seconds between checks of whether the other run is ready
+START_DELAY = 0.15  # seconds from the moment both runs are ready until the first call
+SYNC_TIMEOUT = 30.0  # maximum seconds to wait for the other run to be ready to send its calls
 # The random variation of the gaps between calls, as a fraction of the mean gap.
 # With equal gaps, each run's calls would always fall at the same point of the kernel's timer tick.
 JITTER = 0.2
@@ -44,7 +44,7 @@ class Slots(t.NamedTuple):
     other: list[float]
 
 
-def alternating(rate: float, calls: int, seed: int) -> list[float]:
+def alternating_offsets(rate: float, calls: int, seed: int) -> list[float]:
     """Return the send times, in seconds from the start, of the alternating calls of two runs.
 
     Each run sends ``calls`` calls, at ``rate`` calls per second.
@@ -72,7 +72,7 @@ class Turns:
     pid_file: str = ""
 
     @classmethod
-    def of(cls, reporter: Reporter) -> Turns | None:
+    def load_for_run(cls, reporter: Reporter) -> Turns | None:
         """Load the turn-taking settings from the run's folder. Return None if the run does not take turns."""
         path = reporter.run_dir / FILE
         return cls(**json.loads(path.read_bytes())) if path.is_file() else None
@@ -95,21 +95,21 @@ class Turns:
         """Signal to the other run that it should stop waiting for this run."""
         self.arrive(_LEFT)
 
-    def awaits(self, point: str) -> bool:
+    def other_is_pending(self, point: str) -> bool:
         """Return whether the other run is still active and has not yet reached the synchronisation point ``point``."""
         return Path(self.other).is_dir() and not (self._other_arrival(point) or self._other_arrival(_LEFT))
 
-    async def take(self, reporter: Reporter, rate: float, calls: int) -> Slots:
+    async def wait_for_slots(self, reporter: Reporter, rate: float, calls: int) -> Slots:
         """Wait until the other run is ready to send this step's calls, then return the send times of both runs.
 
         If the other run has failed, this run still sends only its own half of the calls.
         """
         point = f"{reporter.step}.calls"
         arrived = self.arrive(point)
-        while self.awaits(point) and time.monotonic() < arrived + MEET_TIMEOUT and not reporter.stopped():
-            await reporter.pause(POLL)
-        start = max(arrived, self._other_arrival(point)) + LEAD
-        offsets = alternating(rate, calls, self.seed)
+        while self.other_is_pending(point) and time.monotonic() < arrived + SYNC_TIMEOUT and not reporter.stopped():
+            await reporter.pause(POLL_INTERVAL)
+        start = max(arrived, self._other_arrival(point)) + START_DELAY
+        offsets = alternating_offsets(rate, calls, self.seed)
         return Slots(max(start, time.monotonic()), offsets[not self.first :: 2], offsets[self.first :: 2])
 
     def _other_arrival(self, point: str) -> float:

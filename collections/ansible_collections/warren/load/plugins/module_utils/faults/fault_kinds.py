@@ -16,7 +16,7 @@ from .network import Cut, PacketLoss
 from .process import Kill, Pause
 
 FATAL = ("kill",)  # fault kinds after which the process stays down until it is restarted
-SILENCING = ("kill", "pause", "cut")  # fault kinds that make the target unresponsive
+UNRESPONSIVE_KINDS = ("kill", "pause", "cut")  # fault kinds that make the target unresponsive
 KINDS: dict[str, Callable[[], Kind]] = {
     "kill": Kill,
     "pause": Pause,

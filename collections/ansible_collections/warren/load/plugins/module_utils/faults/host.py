@@ -16,25 +16,25 @@ import time
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
-from .kind import Ask, FaultError, Kind, Plan
-from .process import process_of
+from .kind import FaultError, FaultRequest, Kind, Plan
+from .process import target_process
 
 CGROUPS = "/sys/fs/cgroup"
 BLOCK_DEVICES = "/sys/dev/block"
 ANYWAY = "set warren_load_fault_anyway to true to apply the fault to the whole machine"
-MEMORY_LEFT = 64  # MB that a memory_pressure fault must leave free on the host
-SLICE = 16 << 20  # bytes allocated at a time, so that undoing the fault never waits for the whole allocation
+MIN_FREE_MB = 64  # MB that a memory_pressure fault must leave free on the host
+CHUNK_BYTES = 16 << 20  # bytes allocated at a time, so that undoing the fault never waits for the whole allocation
 PAGE = mmap.PAGESIZE
 
 
 class SlowDisk(Kind):
     """Throttles a process's I/O on the disk that holds its data, by setting io.max in the process's cgroup."""
 
-    def refusal(self, ask: Ask) -> str | None:
+    def refusal(self, ask: FaultRequest) -> str | None:
         if ask.bytes_per_second <= 0 and ask.iops <= 0:
             return "Fault `slow_disk` needs a limit: set warren_load_fault_disk_rate or warren_load_fault_disk_iops."
         try:
-            record = process_of(ask)
+            record = target_process(ask)
         except FaultError as error:
             return str(error)
         group = _control_group(record.pid)
@@ -63,8 +63,8 @@ class SlowDisk(Kind):
             )
         return None
 
-    def prepare(self, ask: Ask) -> Plan:
-        group, disk = _control_group(process_of(ask).pid), _disk_number(ask.path)
+    def prepare(self, ask: FaultRequest) -> Plan:
+        group, disk = _control_group(target_process(ask).pid), _disk_number(ask.path)
         if group is None or disk is None:
             raise FaultError(str(self.refusal(ask)))
         path = os.path.join(group, "io.max")
@@ -92,7 +92,7 @@ class SlowDisk(Kind):
 class ClockStep(Kind):
     """Steps the host's wall clock forward or back by a number of seconds."""
 
-    def refusal(self, ask: Ask) -> str | None:
+    def refusal(self, ask: FaultRequest) -> str | None:
         if ask.offset == 0:
             return "offset is 0: give the clock offset in seconds (warren_load_fault_offset)."
         if ask.shares_kernel and not ask.anyway:
@@ -104,7 +104,7 @@ class ClockStep(Kind):
             return "Fault `clock_step` needs Linux and root on the host: set ansible_become to true."
         return None
 
-    def prepare(self, ask: Ask) -> Plan:
+    def prepare(self, ask: FaultRequest) -> Plan:
         return {"name": ask.name, "offset": ask.offset, "difference": _wall_clock_offset()}
 
     def apply(self, plan: Plan) -> None:
@@ -128,7 +128,7 @@ class MemoryPressure(Kind):
     def __init__(self) -> None:
         self._allocations: list[mmap.mmap] = []
 
-    def refusal(self, ask: Ask) -> str | None:
+    def refusal(self, ask: FaultRequest) -> str | None:
         if ask.memory <= 0:
             return f"memory is {ask.memory}: give the number of MB to allocate (warren_load_fault_memory)."
         if ask.shares_kernel and not ask.anyway:
@@ -139,14 +139,14 @@ class MemoryPressure(Kind):
         free = _memory_free()
         if free is None:
             return "Fault `memory_pressure` needs Linux on the host: set warren_load_fault to `pause`."
-        if ask.memory > free - MEMORY_LEFT:
+        if ask.memory > free - MIN_FREE_MB:
             return (
-                f"Fault `memory_pressure` of {ask.memory} MB leaves less than {MEMORY_LEFT} MB of the {free} MB that "
+                f"Fault `memory_pressure` of {ask.memory} MB leaves less than {MIN_FREE_MB} MB of the {free} MB that "
                 "are free: lower warren_load_fault_memory."
             )
         return None
 
-    def prepare(self, ask: Ask) -> Plan:
+    def prepare(self, ask: FaultRequest) -> Plan:
         return {"name": ask.name, "memory": ask.memory}
 
     def apply(self, plan: Plan) -> None:
@@ -157,7 +157,7 @@ class MemoryPressure(Kind):
             pass
         left = plan["memory"] << 20
         while left > 0:
-            part = mmap.mmap(-1, min(SLICE, left))
+            part = mmap.mmap(-1, min(CHUNK_BYTES, left))
             for offset in range(0, len(part), PAGE):
                 part[offset] = 1  # a page uses physical memory only once it is written to
             self._allocations.append(part)

@@ -37,7 +37,7 @@ class FaultError(Exception):
 
 
 @dataclass(frozen=True)
-class Ask:
+class FaultRequest:
     """A request to inject a fault. Fields that do not apply to the fault's kind are left empty.
 
     Attributes:
@@ -78,11 +78,11 @@ class Kind:
 
     held = False
 
-    def refusal(self, ask: Ask) -> str | None:
+    def refusal(self, ask: FaultRequest) -> str | None:
         """Return a message that says why this host cannot apply the fault and how to fix that, or None if it can."""
         raise NotImplementedError
 
-    def prepare(self, ask: Ask) -> Plan:
+    def prepare(self, ask: FaultRequest) -> Plan:
         """Return the plan that apply() and undo() need, without changing anything. Raises FaultError."""
         raise NotImplementedError
 

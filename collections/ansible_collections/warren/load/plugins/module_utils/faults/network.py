@@ -16,11 +16,11 @@ import sys
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands
 
-from .kind import Ask, FaultError, Kind, Plan
+from .kind import FaultError, FaultRequest, Kind, Plan
 
-RULE = 1913  # the preference (priority) of our routing rules, which also identifies them for removal
+RULE_PRIORITY = 1913  # the preference (priority) of our routing rules, which also identifies them for removal
 FAMILIES = ("-4", "-6")  # the ip options that select IPv4 and IPv6 routing rules
-NO_FAMILY = "family not supported"  # part of ip's error message if the kernel lacks IPv6 or IPv6 routing rules
+NO_IPV6_ERROR = "family not supported"  # part of ip's error message if the kernel lacks IPv6 or IPv6 routing rules
 LOOPBACK = re.compile(r"^(127\.|::1$|localhost$)")
 TIMEOUT = 10  # timeout in seconds for the ip and tc commands
 
@@ -42,7 +42,7 @@ class Cut(Kind):
     traffic also stops within one retransmission.
     """
 
-    def refusal(self, ask: Ask) -> str | None:
+    def refusal(self, ask: FaultRequest) -> str | None:
         if not ask.addresses:
             return "addresses: fault `cut` needs the addresses of Warren's ports; list them as host:port."
         for address in ask.addresses:
@@ -68,7 +68,7 @@ class Cut(Kind):
                 "Fault `cut` needs the program ip: install iproute2 on the host, or set warren_load_fault to `pause`."
             )
         # Test for kernel support by briefly adding a rule that matches no real traffic.
-        trial = ("pref", str(RULE + 1), "ipproto", "tcp", "dport", "1", "blackhole")
+        trial = ("pref", str(RULE_PRIORITY + 1), "ipproto", "tcp", "dport", "1", "blackhole")
         refused = _ip("rule", "add", *trial)
         if refused is not None:
             return (
@@ -78,19 +78,19 @@ class Cut(Kind):
             )
         _ip("rule", "del", *trial)
         try:
-            ruled = _family_with_rule(RULE)
+            ruled = _family_with_rule(RULE_PRIORITY)
         except FaultError as error:
             return str(error)
         if ruled:
             return (
-                f"Fault `cut` needs routing rule preference {RULE}, which is already in use: end the earlier fault "
-                f"with playbook cleanup, or remove the rule with ip {ruled} rule del pref {RULE}."
+                f"Fault `cut` needs routing rule preference {RULE_PRIORITY}, which is already in use: end the earlier fault "
+                f"with playbook cleanup, or remove the rule with ip {ruled} rule del pref {RULE_PRIORITY}."
             )
         return None
 
-    def prepare(self, ask: Ask) -> Plan:
+    def prepare(self, ask: FaultRequest) -> Plan:
         ports = sorted({int(address.rpartition(":")[2]) for address in ask.addresses})
-        return {"name": ask.name, "ports": ports, "preference": RULE}
+        return {"name": ask.name, "ports": ports, "preference": RULE_PRIORITY}
 
     def apply(self, plan: Plan) -> None:
         for family in FAMILIES:
@@ -122,7 +122,7 @@ class Cut(Kind):
 class PacketLoss(Kind):
     """Drops a percentage of the host's outgoing packets, using netem."""
 
-    def refusal(self, ask: Ask) -> str | None:
+    def refusal(self, ask: FaultRequest) -> str | None:
         if not 0 < ask.loss <= 100:
             return f"loss is {ask.loss:g}: give a percentage above 0 and up to 100 (warren_load_fault_loss)."
         if not sys.platform.startswith("linux") or os.geteuid() != 0:
@@ -151,7 +151,7 @@ class PacketLoss(Kind):
             )
         return None
 
-    def prepare(self, ask: Ask) -> Plan:
+    def prepare(self, ask: FaultRequest) -> Plan:
         return {"name": ask.name, "interface": ask.interface or _default_interface(), "loss": ask.loss}
 
     def apply(self, plan: Plan) -> None:
@@ -199,7 +199,7 @@ def _family_with_rule(preference: int) -> str:
 
 def _ipv6_unsupported(family: str, error: str) -> bool:
     """Return whether ip failed because the kernel lacks IPv6, in which case no IPv6 rules exist or are needed."""
-    return family == "-6" and NO_FAMILY in error
+    return family == "-6" and NO_IPV6_ERROR in error
 
 
 def _login_ports() -> set[str]:

@@ -14,10 +14,10 @@ import sys
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table
 
-from .kind import Ask, FaultError, Kind, Plan
+from .kind import FaultError, FaultRequest, Kind, Plan
 
 
-def process_of(ask: Ask) -> identity.Record:
+def target_process(ask: FaultRequest) -> identity.Record:
     """Return the pid file record of the fault's target. Raises FaultError if that process ended or was replaced."""
     record = identity.read_record(ask.pid_file) if ask.pid_file else None
     if record is None:
@@ -43,7 +43,7 @@ def process_of(ask: Ask) -> identity.Record:
     )
 
 
-def send(pid: int, start: str, number: signal.Signals) -> bool:
+def send(pid: int, start: str, signum: signal.Signals) -> bool:
     """Signal the process with this pid and start time, never a later process that reused the pid.
 
     Returns False if the process has ended. Raises OSError if permission is denied.
@@ -55,9 +55,9 @@ def send(pid: int, start: str, number: signal.Signals) -> bool:
         if process_table.start_time(pid) != start:
             return False
         if pidfd is not None:
-            signal.pidfd_send_signal(pidfd, number)  # type: ignore[attr-defined, unused-ignore]
+            signal.pidfd_send_signal(pidfd, signum)  # type: ignore[attr-defined, unused-ignore]
         else:
-            os.kill(pid, number)
+            os.kill(pid, signum)
     except ProcessLookupError:
         return False
     finally:
@@ -71,9 +71,9 @@ class _SignalFault(Kind):
 
     number = signal.SIGKILL
 
-    def refusal(self, ask: Ask) -> str | None:
+    def refusal(self, ask: FaultRequest) -> str | None:
         try:
-            record = process_of(ask)
+            record = target_process(ask)
         except FaultError as error:
             return str(error)
         try:
@@ -87,8 +87,8 @@ class _SignalFault(Kind):
             return f"No such process: {ask.name} (process {record.pid}) has ended; run the playbook again."
         return None
 
-    def prepare(self, ask: Ask) -> Plan:
-        record = process_of(ask)
+    def prepare(self, ask: FaultRequest) -> Plan:
+        record = target_process(ask)
         return {"name": ask.name, "pid": record.pid, "start_time": record.start_time}
 
     def apply(self, plan: Plan) -> None:

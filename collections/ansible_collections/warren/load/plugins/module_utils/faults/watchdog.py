@@ -38,16 +38,16 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 )
 
 from . import fault_kinds
-from .kind import Ask, FaultError, Kind, Plan
+from .kind import FaultError, FaultRequest, Kind, Plan
 
 APPLIED = "Applied"
 FAILED = "Failed: "
 GOING = ("arming", "armed", "active")
-LOOK = 0.1  # seconds between the watchdog's checks of whether the fault should end
-TRIES = 60  # attempts that the watchdog makes to undo a fault, one second apart
-PATIENCE = 20.0  # seconds that the watchdog gets to undo the fault and exit before it is killed
+POLL_INTERVAL = 0.1  # seconds between the watchdog's checks of whether the fault should end
+UNDO_ATTEMPTS = 60  # attempts that the watchdog makes to undo a fault, one second apart
+STOP_TIMEOUT = 20.0  # seconds that the watchdog gets to undo the fault and exit before it is killed
 READY_TIMEOUT = 30.0  # seconds for the watchdog to apply the fault; allocating a lot of memory is slow
-LONGEST = 3600.0  # maximum duration of a fault, in seconds
+MAX_DURATION = 3600.0  # maximum duration of a fault, in seconds
 
 
 @dataclass
@@ -82,13 +82,20 @@ class State:
     clock: float = field(default=0.0)  # time.monotonic() when the fault began
 
     @property
-    def going(self) -> bool:
+    def needs_undo(self) -> bool:
         """Whether the fault may be in effect, and so still has to be undone."""
         return self.state in GOING
 
 
 def arm(
-    folder: str, fault_id: str, ask: Ask, run_id: str, *, seconds: float, lease: float, together: bool = False
+    folder: str,
+    fault_id: str,
+    ask: FaultRequest,
+    run_id: str,
+    *,
+    seconds: float,
+    lease: float,
+    allow_concurrent: bool = False,
 ) -> tuple[State, bool]:
     """Apply a fault for at most ``seconds``. Return its state, and whether this call applied it.
 
@@ -96,17 +103,17 @@ def arm(
     has already applied the same fault, that fault simply continues.
 
     Raises FaultError, without changing anything, if the host cannot apply the fault, or if another fault is
-    active and ``together`` is false.
+    active and ``allow_concurrent`` is false.
     """
-    kind = kind_of(ask.kind)
+    kind = create_kind(ask.kind)
     check(fault_id, seconds, lease)
-    with _guard(folder):
+    with _fault_lock(folder):
         for other in states(folder):
-            if not other.going:
+            if not other.needs_undo:
                 continue
             if (other.id, other.kind, other.name, other.run_id) == (fault_id, ask.kind, ask.name, run_id):
                 return other, False
-            if not together or other.id == fault_id:
+            if not allow_concurrent or other.id == fault_id:
                 raise FaultError(_conflict_message(other))
         refused = kind.refusal(ask)
         if refused is not None:
@@ -154,9 +161,9 @@ def arm(
         return read(fault_dir) or state, True
 
 
-def busy(folder: str) -> str | None:
+def active_fault_error(folder: str) -> str | None:
     """Return an error message if a fault is already active on this host, or None otherwise."""
-    return next((_conflict_message(other) for other in states(folder) if other.going), None)
+    return next((_conflict_message(other) for other in states(folder) if other.needs_undo), None)
 
 
 def _conflict_message(other: State) -> str:
@@ -169,7 +176,7 @@ def _conflict_message(other: State) -> str:
 
 def renew(folder: str, run_id: str) -> list[State]:
     """Renew the leases of the run's active faults, and return those faults."""
-    active = [state for state in states(folder) if state.going and state.run_id == run_id]
+    active = [state for state in states(folder) if state.needs_undo and state.run_id == run_id]
     for state in active:
         os.utime(os.path.join(folder, state.id, "lease"))
     return active
@@ -183,19 +190,19 @@ def undo(folder: str, run_id: str | None = None, fault_id: str | None = None) ->
     if not os.path.isdir(folder):
         return []
     found, failures = [], []
-    with _guard(folder):
+    with _fault_lock(folder):
         for state in states(folder):
             wanted = run_id in (None, state.run_id) and fault_id in (None, state.id)
-            if not wanted or not state.going:
+            if not wanted or not state.needs_undo:
                 continue
             fault_dir = os.path.join(folder, state.id)
             try:
-                supervision.stop(os.path.join(fault_dir, "pid.json"), PATIENCE)
+                supervision.stop(os.path.join(fault_dir, "pid.json"), STOP_TIMEOUT)
             except supervision.SupervisionError as error:
                 failures.append(str(error))
             current = read(fault_dir) or state
-            if current.going:  # the watchdog was killed, or failed to undo the fault
-                current = _undo_from_record(fault_dir, kind_of(current.kind), "undone", "cleanup")
+            if current.needs_undo:  # the watchdog was killed, or failed to undo the fault
+                current = _undo_from_record(fault_dir, create_kind(current.kind), "undone", "cleanup")
             found.append(current)
             failures += [current.error] if current.error else []
     if failures:
@@ -210,13 +217,13 @@ def states(folder: str) -> list[State]:
     return sorted((state for state in found if state is not None), key=lambda state: state.armed)
 
 
-def read(own: str) -> State | None:
-    """Return the fault record in the folder ``own``, or None if it is missing or corrupt.
+def read(fault_dir: str) -> State | None:
+    """Return the fault record in the folder ``fault_dir``, or None if it is missing or corrupt.
 
     Raises FaultError if other users can write to the record.
     """
     try:
-        with state_folder.reading(os.path.join(own, "fault.json")) as stream:
+        with state_folder.open_trusted(os.path.join(fault_dir, "fault.json")) as stream:
             return State(**json.load(stream))
     except state_folder.StateFolderError as error:
         raise FaultError(str(error)) from error
@@ -224,12 +231,12 @@ def read(own: str) -> State | None:
         return None
 
 
-def watchdog_runs(folder: str, fault_id: str) -> bool:
+def watchdog_is_running(folder: str, fault_id: str) -> bool:
     """Return whether the fault's watchdog process is running."""
     return identity.running_record(os.path.join(folder, fault_id, "pid.json")) is not None
 
 
-def kind_of(name: str) -> Kind:
+def create_kind(name: str) -> Kind:
     """Return a new instance of the named fault kind. Raises FaultError for an unknown name."""
     if name not in fault_kinds.KINDS:
         raise FaultError(f"warren_load_fault is {name!r}: choose one of {', '.join(fault_kinds.KINDS)}.")
@@ -249,9 +256,9 @@ class Watchdog:
         if state is None:
             raise FaultError(f"There is no fault in {own}.")
         self.state = state
-        self.kind = kind_of(state.kind)
+        self.kind = create_kind(state.kind)
 
-    def tell(self, _number: int = 0, _frame: FrameType | None = None) -> None:
+    def handle_signal(self, _number: int = 0, _frame: FrameType | None = None) -> None:
         """Handle a signal by making the watchdog undo the fault now."""
         self.told = True
 
@@ -290,7 +297,7 @@ class Watchdog:
             # Also end the fault if its folder was removed: nobody could then renew the lease or signal the watchdog.
             if mtime is None or (self.state.lease and now - renewed >= self.state.lease):
                 return "lease"
-            time.sleep(min(LOOK, max(0.0, deadline - now)))
+            time.sleep(min(POLL_INTERVAL, max(0.0, deadline - now)))
         return "told"
 
     def _lease_mtime(self) -> int | None:
@@ -305,7 +312,7 @@ class Watchdog:
             return None
 
     def _undo(self, final_state: str, undone_by: str) -> None:
-        for attempt in range(TRIES):
+        for attempt in range(UNDO_ATTEMPTS):
             if attempt:
                 time.sleep(1.0)
             _try_undo(self.state, self.kind, final_state, undone_by)
@@ -328,7 +335,7 @@ def main(arguments: list[str]) -> int:
     """Run the watchdog. The only argument is the fault's folder."""
     watchdog = Watchdog(arguments[0])
     for number in (signal.SIGTERM, signal.SIGINT):
-        signal.signal(number, watchdog.tell)
+        signal.signal(number, watchdog.handle_signal)
     signal.signal(signal.SIGHUP, signal.SIG_IGN)
     try:
         watchdog.run()
@@ -345,7 +352,7 @@ def _undo_from_record(fault_dir: str, kind: Kind, final_state: str, undone_by: s
             f"{fault_dir}: the record of the fault is gone; run playbook diagnose to see whether the fault is still in "
             "effect."
         )
-    if state.going:
+    if state.needs_undo:
         if state.boot == process_table.boot_id():
             _try_undo(state, kind, final_state, undone_by)
         else:
@@ -383,9 +390,9 @@ def check(fault_id: str, seconds: float, lease: float) -> None:
     problem = state_folder.name_error("id", fault_id)
     if problem:
         raise FaultError(problem)
-    if not 0 < seconds <= LONGEST:
+    if not 0 < seconds <= MAX_DURATION:
         raise FaultError(
-            f"seconds is {seconds:g}: set warren_load_fault_seconds to more than 0 and at most {LONGEST:g} s."
+            f"seconds is {seconds:g}: set warren_load_fault_seconds to more than 0 and at most {MAX_DURATION:g} s."
         )
     if lease < 0:
         raise FaultError(f"lease is {lease:g}: give a number of seconds, or 0 for none.")
@@ -412,7 +419,7 @@ def _write_state(fault_dir: str, state: State) -> None:
 
 
 @contextmanager
-def _guard(folder: str) -> Iterator[None]:
+def _fault_lock(folder: str) -> Iterator[None]:
     """Hold a file lock so that faults are applied and undone one at a time. The lock is freed if its holder dies."""
     state_folder.make(folder)
     with locked(os.path.join(folder, "guard")):

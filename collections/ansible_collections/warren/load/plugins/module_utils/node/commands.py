@@ -12,17 +12,17 @@ import os
 import subprocess
 from collections.abc import Sequence
 
-PATIENCE = 5.0  # default timeout for a command, in seconds
+DEFAULT_TIMEOUT = 5.0  # default timeout for a command, in seconds
 
 
-def output(argv: list[str], patience: float = PATIENCE) -> str:
+def output(argv: list[str], timeout: float = DEFAULT_TIMEOUT) -> str:
     """Run a command in the C locale and return its stdout, or "" if the command is missing, fails or times out."""
-    return answer(argv, patience) or ""
+    return output_or_none(argv, timeout) or ""
 
 
-def answer(argv: list[str], patience: float = PATIENCE) -> str | None:
+def output_or_none(argv: list[str], timeout: float = DEFAULT_TIMEOUT) -> str | None:
     """Run a command and return its stdout, or None if it fails or times out."""
-    printed, error = run(argv, patience)
+    printed, error = run(argv, timeout)
     return printed if error is None else None
 
 

@@ -24,34 +24,34 @@ from ansible_collections.warren.load.plugins.module_utils.node import containers
 # The sockets of Warren's embedded containerd and of the system's containerd.
 SOCKETS = ("/run/warren-containerd/containerd.sock", "/run/containerd/containerd.sock")
 NAMESPACE = "warren"
-PATIENCE = 30.0  # timeout in seconds for one ctr call; a call can take over 10 s on an emulated host
+CTR_TIMEOUT = 30.0  # timeout in seconds for one ctr call; a call can take over 10 s on an emulated host
 # Timeout in seconds for one ctr call during teardown, when containerd is slow because it queries every shim.
-ENDING = 180.0
-PULL = 60.0  # maximum seconds to wait for image pulls in progress
-STILL = 10.0  # seconds without progress after which an image pull counts as abandoned
-PAUSE = 1.0  # seconds between polls of containerd
-DIAL = "20s"  # ctr's timeout for connecting to containerd
-AT_ONCE = 10  # number of containers to delete with one ctr command
-SIDE_BY_SIDE = 16  # number of ctr delete commands to run in parallel; they mostly wait for the kernel
+TEARDOWN_TIMEOUT = 180.0
+PULL_TIMEOUT = 60.0  # maximum seconds to wait for image pulls in progress
+PULL_STALL_TIMEOUT = 10.0  # seconds without progress after which an image pull counts as abandoned
+POLL_INTERVAL = 1.0  # seconds between polls of containerd
+CONNECT_TIMEOUT = "20s"  # ctr's timeout for connecting to containerd
+DELETE_BATCH_SIZE = 10  # number of containers to delete with one ctr command
+PARALLEL_DELETES = 16  # number of ctr delete commands to run in parallel; they mostly wait for the kernel
 # The HTTP/2 client preface and an empty SETTINGS frame.
-GREETING = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
-UNPACKED = "extract-"  # name prefix of a snapshot whose image layer is still being unpacked
+HTTP2_PREFACE = b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0"
+UNPACKING_PREFIX = "extract-"  # name prefix of a snapshot whose image layer is still being unpacked
 RUNNING, STOPPED = "running", "stopped"
 STATES = {"CREATED": STOPPED, "STOPPED": STOPPED} | dict.fromkeys(("RUNNING", "PAUSED", "PAUSING", "UNKNOWN"), RUNNING)
 IDENTIFIER = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
-LISTS = "ctr's lists"  # how warnings refer to the output of `ctr ... list` when it cannot be parsed
+LIST_OUTPUT_LABEL = "ctr's lists"  # how warnings refer to the output of `ctr ... list` when it cannot be parsed
 
 
 class ContainerdError(Exception):
     """A request to containerd failed. The message is a sentence fragment, for use in a longer error message."""
 
 
-def socket() -> str:
+def socket_path() -> str:
     """Return the path of the first containerd socket that exists, or else the system's default path."""
     return next((path for path in SOCKETS if os.path.exists(path)), SOCKETS[-1])
 
 
-def ask(address: str, *words: str, patience: float = PATIENCE, lenient: bool = False) -> str:
+def run_ctr(address: str, *words: str, timeout: float = CTR_TIMEOUT, lenient: bool = False) -> str:
     """Run ctr in Warren's namespace, and return its stdout.
 
     Raises ContainerdError on failure. With ``lenient``, a non-zero exit code is ignored.
@@ -65,27 +65,29 @@ def ask(address: str, *words: str, patience: float = PATIENCE, lenient: bool = F
             text=True,
             errors="replace",
             check=False,
-            timeout=patience,
+            timeout=timeout,
         )
     except FileNotFoundError as error:
         raise ContainerdError("the program ctr, which comes with containerd, is not installed") from error
     except OSError as error:
         raise ContainerdError(f"ctr: {error.strerror}") from error
     except subprocess.TimeoutExpired as error:
-        raise ContainerdError(f"containerd did not answer within {patience:g} s") from error
+        raise ContainerdError(f"containerd did not answer within {timeout:g} s") from error
     if done.returncode and not lenient:
         raise ContainerdError(_error_reason(done.stderr))
     return done.stdout
 
 
-def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], None] | None = None) -> dict[str, str]:
+def container_states(
+    address: str, timeout: float = CTR_TIMEOUT, on_unreadable: Callable[[str], None] | None = None
+) -> dict[str, str]:
     """Return the state of each container (``running`` or ``stopped``), by id. Raises ContainerdError.
 
-    A container without a task counts as stopped. The callback ``unreadable`` receives each line of ctr output
+    A container without a task counts as stopped. The callback ``on_unreadable`` receives each line of ctr output
     that cannot be parsed.
     """
-    names = [line.strip() for line in ask(address, "containers", "list", "--quiet", patience=patience).splitlines()]
-    heading, *rows = ask(address, "tasks", "list", patience=patience).splitlines() or [""]
+    names = [line.strip() for line in run_ctr(address, "containers", "list", "--quiet", timeout=timeout).splitlines()]
+    heading, *rows = run_ctr(address, "tasks", "list", timeout=timeout).splitlines() or [""]
     tasks = {}
     bad = [heading] if heading.split() != ["TASK", "PID", "STATUS"] and (heading or names) else []
     for line in filter(str.strip, rows):
@@ -96,43 +98,43 @@ def look(address: str, patience: float = PATIENCE, unreadable: Callable[[str], N
             bad.append(line)
     # Containers without a task count as stopped. If any line was unparsable, assume that they are running instead.
     found = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
-    if unreadable is not None:
+    if on_unreadable is not None:
         for line in [*(name for name in names if name and name not in found), *bad]:
-            unreadable(line)
+            on_unreadable(line)
     return found | tasks
 
 
-def present(address: str) -> dict[str, str]:
+def states_with_orphans(address: str) -> dict[str, str]:
     """Return the state of each container (``running`` or ``stopped``), by id.
 
     Includes orphans: containers that containerd no longer lists, but whose shim is still running.
     """
-    known = look(address, ENDING)
-    return {one: RUNNING if runs else STOPPED for one, runs in containers.started_by(address).items()} | known
+    known = container_states(address, TEARDOWN_TIMEOUT)
+    return {one: RUNNING if runs else STOPPED for one, runs in containers.running_by_container(address).items()} | known
 
 
-def hangs(address: str) -> bool:
+def is_hung(address: str) -> bool:
     """Return whether containerd is hung, meaning that it does not answer a new connection in time. Raises OSError.
 
     Only the HTTP/2 handshake is tested, which even a busy containerd answers promptly. The check starts no process.
     """
     with sockets.socket(sockets.AF_UNIX) as connection:
-        connection.settimeout(PATIENCE)
+        connection.settimeout(CTR_TIMEOUT)
         connection.connect(address)
-        connection.sendall(GREETING)
+        connection.sendall(HTTP2_PREFACE)
         # Split the timeout into ten waits, so that if the whole host is suspended, only one of them is used up.
-        return not any(select.select([connection], [], [], PATIENCE / 10)[0] for _step in range(10))
+        return not any(select.select([connection], [], [], CTR_TIMEOUT / 10)[0] for _step in range(10))
 
 
-def doing(address: str) -> str:
+def describe_progress(address: str) -> str:
     """Describe the progress of Warren's containers, such as ``1 download, 150 being unpacked, 12 created``.
 
     Raises ContainerdError.
     """
     pulls = _active_pulls(address)
-    unpacked = sum(pull.startswith(UNPACKED) for pull in pulls)
+    unpacked = sum(pull.startswith(UNPACKING_PREFIX) for pull in pulls)
     downloads = len(pulls) - unpacked
-    states = list(look(address).values())
+    states = list(container_states(address).values())
     counts = {
         "download" if downloads == 1 else "downloads": downloads,
         "being unpacked": unpacked,
@@ -145,43 +147,45 @@ def doing(address: str) -> str:
 def _active_pulls(address: str) -> list[str]:
     """Return a line for each active download, with its size so far, and for each layer that is being unpacked."""
     # Drop the third column, the download's age, which changes even without progress.
-    downloads = [" ".join(line.split()[:2]) for line in ask(address, "content", "active").splitlines()[1:]]
-    return downloads + [line for line in ask(address, "snapshots", "list").splitlines() if line.startswith(UNPACKED)]
+    downloads = [" ".join(line.split()[:2]) for line in run_ctr(address, "content", "active").splitlines()[1:]]
+    return downloads + [
+        line for line in run_ctr(address, "snapshots", "list").splitlines() if line.startswith(UNPACKING_PREFIX)
+    ]
 
 
-def missing(address: str, images: Iterable[str]) -> list[str]:
+def missing_images(address: str, images: Iterable[str]) -> list[str]:
     """Return the images that containerd has not pulled yet. Raises ContainerdError."""
-    pulled = set(ask(address, "images", "list", "--quiet").split())
+    pulled = set(run_ctr(address, "images", "list", "--quiet").split())
     return [image for image in images if image not in pulled]
 
 
-def pull(address: str, image: str, patience: float) -> None:
+def pull(address: str, image: str, timeout: float) -> None:
     """Pull an image in the same way as Warren does. Raises ContainerdError."""
     # Warren uses plain HTTP for registries on localhost.
     local = image.startswith(("127.0.0.1:", "localhost:", "[::1]:"))
-    ask(address, "images", "pull", *(["--plain-http"] if local else []), image, patience=patience)
+    run_ctr(address, "images", "pull", *(["--plain-http"] if local else []), image, timeout=timeout)
 
 
-def left_of(address: str, ids: Iterable[str], patience: float) -> dict[str, str]:
+def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float) -> dict[str, str]:
     """Wait for Warren to remove the containers, and return the state of each one that remains, by id.
 
-    Gives up only after ``patience`` seconds without progress, so a slow host gets as long as it needs. Raises
+    Gives up only after ``stall_timeout`` seconds without progress, so a slow host gets as long as it needs. Raises
     ContainerdError.
     """
     wanted = set(ids)
-    if patience:
+    if stall_timeout:
         _await_pulls(address, wanted)
     seen: set[tuple[str, str | None]] = set()
     last_progress = 0.0
     while True:
-        found = {container: state for container, state in present(address).items() if container in wanted}
+        found = {container: state for container, state in states_with_orphans(address).items() if container in wanted}
         states = {(container, found.get(container)) for container in wanted}
         if states - seen:  # only a container state not seen before counts as progress
             seen |= states
             last_progress = time.monotonic()
-        if not found or time.monotonic() >= last_progress + patience:
+        if not found or time.monotonic() >= last_progress + stall_timeout:
             return found
-        time.sleep(PAUSE)
+        time.sleep(POLL_INTERVAL)
 
 
 def _await_pulls(address: str, wanted: set[str]) -> None:
@@ -189,20 +193,20 @@ def _await_pulls(address: str, wanted: set[str]) -> None:
 
     When a pull finishes, the worker starts its container even if Warren has deleted that container in the meantime.
     """
-    end = time.monotonic() + PULL
+    end = time.monotonic() + PULL_TIMEOUT
     before: list[str] = []
     last_progress = 0.0
-    while time.monotonic() < end and wanted - look(address, ENDING).keys():
+    while time.monotonic() < end and wanted - container_states(address, TEARDOWN_TIMEOUT).keys():
         pulls = _active_pulls(address)
         # A snapshot key contains one space, so it is the first two words of the line.
-        keys = [" ".join(pull.split()[:2]) for pull in pulls if pull.startswith(UNPACKED)]
-        seen = pulls + (ask(address, "snapshots", "usage", *keys, lenient=True).splitlines() if keys else [])
+        keys = [" ".join(pull.split()[:2]) for pull in pulls if pull.startswith(UNPACKING_PREFIX)]
+        seen = pulls + (run_ctr(address, "snapshots", "usage", *keys, lenient=True).splitlines() if keys else [])
         now = time.monotonic()
         if seen != before:
             before, last_progress = seen, now
-        elif not seen or now > last_progress + STILL:
+        elif not seen or now > last_progress + PULL_STALL_TIMEOUT:
             return
-        time.sleep(PAUSE)  # after the last pull, this pause lets the worker create the container
+        time.sleep(POLL_INTERVAL)  # after the last pull, this pause lets the worker create the container
 
 
 def remove(address: str, ids: Iterable[str]) -> set[str]:
@@ -220,7 +224,7 @@ def remove(address: str, ids: Iterable[str]) -> set[str]:
             _delete_in_batches(address, sorted(left))
         except ContainerdError as error:
             failure = error
-        left = before & look(address, ENDING).keys()
+        left = before & container_states(address, TEARDOWN_TIMEOUT).keys()
     if left and failure:
         raise failure
     return left | _kill_shims(wanted - left)
@@ -228,17 +232,17 @@ def remove(address: str, ids: Iterable[str]) -> set[str]:
 
 def _kill_shims(ids: set[str]) -> set[str]:
     """Kill the shims and processes of containers that containerd no longer lists. Return the ids that survive."""
-    end = time.monotonic() + PATIENCE
-    while (shims := containers.shims(ids)) and time.monotonic() < end:
+    end = time.monotonic() + CTR_TIMEOUT
+    while (shims := containers.shim_pids(ids)) and time.monotonic() < end:
         containers.kill(list(shims.values()))
-        time.sleep(PAUSE / 10)
+        time.sleep(POLL_INTERVAL / 10)
     return set(shims)
 
 
 def _delete_in_batches(address: str, wanted: list[str]) -> None:
     """Make one attempt to delete the containers, in parallel batches."""
-    batches = [wanted[start : start + AT_ONCE] for start in range(0, len(wanted), AT_ONCE)]
-    with ThreadPoolExecutor(SIDE_BY_SIDE) as pool:
+    batches = [wanted[start : start + DELETE_BATCH_SIZE] for start in range(0, len(wanted), DELETE_BATCH_SIZE)]
+    with ThreadPoolExecutor(PARALLEL_DELETES) as pool:
         # The first batch that fails cancels the batches that have not started.
         for _done in pool.map(lambda batch: _delete_batch(address, batch), batches):
             pass
@@ -247,14 +251,14 @@ def _delete_in_batches(address: str, wanted: list[str]) -> None:
 def _delete_batch(address: str, ids: list[str]) -> None:
     """Kill and delete one batch of containers, sequentially."""
     # Parallel batches slow each other down, so extend the timeout by one second per container across all batches.
-    patience = ENDING + SIDE_BY_SIDE * len(ids)
+    patience = TEARDOWN_TIMEOUT + PARALLEL_DELETES * len(ids)
     # If one container fails, ctr continues with the rest but exits non-zero, hence lenient=True.
-    ask(address, "tasks", "delete", "--force", *ids, patience=patience, lenient=True)
-    ask(address, "containers", "delete", *ids, patience=patience, lenient=True)
+    run_ctr(address, "tasks", "delete", "--force", *ids, timeout=patience, lenient=True)
+    run_ctr(address, "containers", "delete", *ids, timeout=patience, lenient=True)
 
 
 def ctr_command(address: str, *words: str) -> list[str]:
-    return ["ctr", "--address", address, "--connect-timeout", DIAL, "--namespace", NAMESPACE, *words]
+    return ["ctr", "--address", address, "--connect-timeout", CONNECT_TIMEOUT, "--namespace", NAMESPACE, *words]
 
 
 def _error_reason(stderr: str) -> str:

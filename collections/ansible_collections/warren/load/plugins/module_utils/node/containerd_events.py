@@ -25,18 +25,18 @@ from . import containerd
 
 # containerd applies this event filter itself, so unwanted events cost the sampler nothing.
 EVENTS = 'namespace==warren,topic~="^/tasks/(start|exit|oom)$"'
-RETRY = 2.0  # seconds before retrying after containerd did not respond
-SETTLED = 2.0  # seconds to wait for `ctr events` to subscribe, before listing the containers that already exist
-PULSE = 5.0  # seconds between checks for a hung containerd
-MOST = 200_000  # maximum container events to record, so that a crash loop cannot fill the disk
+RETRY_DELAY = 2.0  # seconds before retrying after containerd did not respond
+SUBSCRIBE_DELAY = 2.0  # seconds to wait for `ctr events` to subscribe, before listing the containers that already exist
+HANG_CHECK_INTERVAL = 5.0  # seconds between checks for a hung containerd
+MAX_EVENTS = 200_000  # maximum container events to record, so that a crash loop cannot fill the disk
 EVENT = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # a line of `ctr events`: time, namespace, topic, JSON
 TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\d\d):?(\d\d)(?: \S+)?)")
 # Matches harmless ctr log messages, such as deprecation warnings. Excludes "cannot unmarshal": that is a lost event.
-REMARK = re.compile(r"(?:ctr: |time=\S+ level=)(?!.*cannot (?:un)?marshal)")
+CTR_LOG_MESSAGE = re.compile(r"(?:ctr: |time=\S+ level=)(?!.*cannot (?:un)?marshal)")
 UNREADABLE = "unreadable"  # the event type recorded for a line that cannot be parsed
 # This Python one-liner runs a command that gets SIGKILL (9) when its parent dies (PR_SET_PDEATHSIG, 1).
 # Running `ctr events` through this wrapper ensures that it does not outlive the sampler.
-MORTAL = "import ctypes, os, sys; ctypes.CDLL(None).prctl(1, 9); os.execvp(sys.argv[1], sys.argv[1:])"
+DIE_WITH_PARENT = "import ctypes, os, sys; ctypes.CDLL(None).prctl(1, 9); os.execvp(sys.argv[1], sys.argv[1:])"
 WATCH_FILE = "containers.csv"
 _WATCH_LINE = re.compile(
     r"(\d{1,12}(?:\.\d+)?),((?:start|oom),[^,]+,|exit,[^,]+,\d{1,10}|seen,[^,]+,(?:running|stopped)"
@@ -46,7 +46,7 @@ _WATCH_LINE = re.compile(
 _NO_EVENT = (0.0, "", "", "")
 
 
-class Lives(TypedDict):
+class ContainerLifetimes(TypedDict):
     """When each container started and ended, and when containerd was down, as parsed from the recorded events."""
 
     since: float | None
@@ -55,7 +55,7 @@ class Lives(TypedDict):
     lives: list[list[Any]]
 
 
-class Watch(threading.Thread):
+class EventRecorder(threading.Thread):
     """A thread that records the events of Warren's containers, by passing one CSV line per event to ``write``.
 
     The event types are:
@@ -84,7 +84,7 @@ class Watch(threading.Thread):
     def run(self) -> None:
         """Stream containerd's events until close(), reconnecting whenever the stream fails."""
         while not self._closed.is_set():
-            address = self._address or containerd.socket()
+            address = self._address or containerd.socket_path()
             try:
                 self._follow(address)
                 why = "it has ended"
@@ -94,7 +94,7 @@ class Watch(threading.Thread):
                 why = f"ctr: {error.strerror}"
             if not self._closed.is_set():
                 self._record_availability(False, why)
-            self._closed.wait(RETRY)
+            self._closed.wait(RETRY_DELAY)
 
     @property
     def pid(self) -> int | None:
@@ -109,10 +109,10 @@ class Watch(threading.Thread):
             self._process.wait()
 
     def _follow(self, address: str) -> None:
-        containerd.ask(address, "version")
+        containerd.run_ctr(address, "version")
         self._record_availability(True, "")
         self._process = subprocess.Popen(  # pylint: disable=ansible-bad-function
-            [sys.executable, "-I", "-c", MORTAL, *containerd.ctr_command(address, "events", EVENTS)],
+            [sys.executable, "-I", "-c", DIE_WITH_PARENT, *containerd.ctr_command(address, "events", EVENTS)],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -120,13 +120,13 @@ class Watch(threading.Thread):
             errors="replace",
         )
         stream_ended = threading.Event()
-        timer = threading.Timer(SETTLED, self._record_existing, [address, stream_ended])
+        timer = threading.Timer(SUBSCRIBE_DELAY, self._record_existing, [address, stream_ended])
         timer.daemon = True
         timer.start()
         threading.Thread(target=self._monitor_hangs, args=(address, stream_ended), daemon=True).start()
         try:
             for line in self._process.stdout or ():
-                when, what, container, value = event(line)
+                when, what, container, value = parse_event_line(line)
                 self._write_event(when or time.time(), what, container, value)
         finally:
             stream_ended.set()
@@ -135,10 +135,10 @@ class Watch(threading.Thread):
 
     def _monitor_hangs(self, address: str, stream_ended: threading.Event) -> None:
         """Check periodically whether containerd is hung, because a hung event stream looks the same as an idle one."""
-        while not stream_ended.wait(PULSE):
+        while not stream_ended.wait(HANG_CHECK_INTERVAL):
             checked_at = time.time()
             try:
-                hung = containerd.hangs(address)
+                hung = containerd.is_hung(address)
             except OSError:
                 continue  # containerd is down; run() records that when the event stream ends
             if stream_ended.is_set():
@@ -153,13 +153,13 @@ class Watch(threading.Thread):
         while not stream_ended.is_set():
             listed_at = time.time()
             try:
-                found = containerd.look(
+                found = containerd.container_states(
                     address,
-                    containerd.PATIENCE,
-                    lambda line: self._write_event(time.time(), UNREADABLE, containerd.LISTS, line),
+                    containerd.CTR_TIMEOUT,
+                    lambda line: self._write_event(time.time(), UNREADABLE, containerd.LIST_OUTPUT_LABEL, line),
                 )
             except containerd.ContainerdError:
-                stream_ended.wait(RETRY)
+                stream_ended.wait(RETRY_DELAY)
                 continue
             for container, state in found.items():
                 self._write_event(listed_at, "seen", container, state)
@@ -171,18 +171,20 @@ class Watch(threading.Thread):
             self._write_event(since or time.time(), "answers" if available else "silent", "", why)
 
     def _write_event(self, when: float, what: str, container: str, value: str) -> None:
-        if what and self._line_count < MOST:
+        if what and self._line_count < MAX_EVENTS:
             self._line_count += 1
             cells = map(csv_cells.cell, (what, container, str(value).replace("\n", " ")))
             self._write(f"{when:.3f},{','.join(cells)}\n")
-            if self._line_count >= MOST:
+            if self._line_count >= MAX_EVENTS:
                 self._write(f"{when:.3f},full,,\n")
 
 
-def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = None) -> Lives:
+def parse_lifetimes(
+    lines: Iterable[str], on_unreadable: Callable[[str, str], None] | None = None
+) -> ContainerLifetimes:
     """Parse the recorded events into container lifetimes and containerd outages. Times are Unix seconds.
 
-    The callback ``unreadable`` receives the source and text of each record that cannot be parsed.
+    The callback ``on_unreadable`` receives the source and text of each record that cannot be parsed.
 
     Returns a dict with these keys:
         since: When the recording began.
@@ -191,7 +193,7 @@ def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = 
         lives: One (container id, start, end, exit code, ran out of memory) per container. Values that were not
             observed are None, so a running container has no end.
     """
-    report = unreadable or (lambda _source, _record: None)
+    report = on_unreadable or (lambda _source, _record: None)
     since: float | None = None
     until: float | None = None
     silent: list[list[float | str | None]] = []
@@ -202,7 +204,7 @@ def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = 
             report(WATCH_FILE, line)
             continue
         when = float(written[1])
-        what, container, value = map(csv_cells.parsed, written[2].split(",", 2))
+        what, container, value = map(csv_cells.parse_cell, written[2].split(",", 2))
         since = when if since is None else since
         if what == UNREADABLE:
             report(container, value)
@@ -228,14 +230,14 @@ def lives(lines: Iterable[str], unreadable: Callable[[str, str], None] | None = 
     return {"since": since, "until": until, "silent": silent, "lives": list(found.values())}
 
 
-def event(line: str) -> tuple[float, str, str, str]:
+def parse_event_line(line: str) -> tuple[float, str, str, str]:
     """Parse a line of `ctr events` into (Unix time, event type, container, value).
 
     For an irrelevant line, all four fields are empty. For a line that cannot be parsed, the result is (0, "unreadable",
     "ctr events", the line).
     """
     line = line.strip()
-    if not line or REMARK.match(line):
+    if not line or CTR_LOG_MESSAGE.match(line):
         return _NO_EVENT
     try:
         return _parse_event(line)
@@ -255,7 +257,7 @@ def _parse_event(line: str) -> tuple[float, str, str, str]:
     if not containerd.IDENTIFIER.fullmatch(container):
         raise ValueError("not a container's id")
     if what != "exit":
-        return unix(head), what, container, ""
+        return parse_timestamp(head), what, container, ""
     process, code = fields["id"], fields.get("exit_status", 0)  # ctr omits fields whose value is 0
     if not containerd.IDENTIFIER.fullmatch(process) or isinstance(code, bool) or not isinstance(code, int) or code < 0:
         raise ValueError("not a process and its exit code")
@@ -268,13 +270,13 @@ def _exited_at(value: str | dict[str, int]) -> float:
 
     containerd 1.6 prints RFC 3339 text; 1.7 and later print ``{"seconds": ..., "nanos": ...}``.
     """
-    when = float(value["seconds"] + value.get("nanos", 0) / 1e9) if isinstance(value, dict) else unix(value)
+    when = float(value["seconds"] + value.get("nanos", 0) / 1e9) if isinstance(value, dict) else parse_timestamp(value)
     if not 0 < when < math.inf:
         raise ValueError("not a time")
     return when
 
 
-def unix(text: str) -> float:
+def parse_timestamp(text: str) -> float:
     """Parse a time such as ``2026-12-18 04:53:41.2233 +0000 UTC`` or ``2026-12-18T04:53:41Z`` into Unix seconds.
 
     Raises ValueError.

@@ -19,7 +19,7 @@ from dataclasses import dataclass
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
-NAME = "containerd-shim"  # the shim's process name: containerd-shim-runc-v2, cut to 15 characters by the kernel
+SHIM_NAME = "containerd-shim"  # the shim's process name: containerd-shim-runc-v2, cut to 15 characters by the kernel
 SHIM = re.compile(r"^\S*containerd-shim\S* .*-namespace warren( |$)")
 
 
@@ -35,7 +35,7 @@ class Containers:
     shims: int
 
 
-def look() -> Containers | None:
+def measure_containers() -> Containers | None:
     """Count Warren's containers on this host and measure their memory. Return None if there is no /proc."""
     if not process_table.has_proc():
         return None
@@ -50,7 +50,7 @@ def look() -> Containers | None:
     )
 
 
-def shims(ids: set[str]) -> dict[str, int]:
+def shim_pids(ids: set[str]) -> dict[str, int]:
     """Return the shim's pid by container id, for each of the given containers that has a running shim."""
     if not process_table.has_proc():
         return {}
@@ -62,7 +62,7 @@ def shims(ids: set[str]) -> dict[str, int]:
     return found
 
 
-def started_by(address: str) -> dict[str, bool]:
+def running_by_container(address: str) -> dict[str, bool]:
     """Return ``{container id: is running}`` for the shims started by the containerd at socket ``address``.
 
     A container counts as running if its shim has a child process.
@@ -96,7 +96,7 @@ def _option_value(words: list[str], name: str) -> str:
 def _shims(processes: dict[int, tuple[str, int]]) -> dict[int, list[str]]:
     """Return the command lines of Warren's shims, by pid."""
     # Filter by name first: reading every command line would cost several times as much as reading the process table.
-    named = [pid for pid, (name, _parent) in processes.items() if name == NAME and process_table.is_safe(pid)]
+    named = [pid for pid, (name, _parent) in processes.items() if name == SHIM_NAME and process_table.is_trusted(pid)]
     lines = {pid: process_table.command_line(pid) for pid in named}
     return {pid: words for pid, words in lines.items() if SHIM.match(" ".join(words))}
 

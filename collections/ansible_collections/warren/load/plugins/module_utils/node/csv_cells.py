@@ -24,16 +24,16 @@ def cell(text: str) -> str:
     return '"' + text.replace('"', '""') + '"' if _SPECIAL.search(text) else text
 
 
-def parsed(written: str) -> str:
+def parse_cell(written: str) -> str:
     """Return the original text of a CSV cell, undoing the quoting and formula escaping of cell().
 
     For callers that split CSV lines themselves. Also accepts the unquoted cells of older files.
     """
     if len(written) > 1 and written[0] == written[-1] == '"':
         written = written[1:-1].replace('""', '"')
-    return unguarded(written)
+    return unescape_formula(written)
 
 
-def unguarded(text: str) -> str:
+def unescape_formula(text: str) -> str:
     """Remove the leading apostrophe that cell() adds to formula-like text. ``text`` must already be unquoted."""
     return text[1:] if text.startswith("'") and _FORMULA.match(text) else text

@@ -28,14 +28,14 @@ if TYPE_CHECKING:
     from collections.abc import Mapping
 
 
-LOOK = 0.5  # seconds over which CPU use is measured
-PATIENCE = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
-LARGEST_LOG = 8 << 20  # maximum bytes that are read from the end of each log
+CPU_SAMPLE_SECONDS = 0.5  # seconds over which CPU use is measured
+HTTP_TIMEOUT = 3.0  # timeout in seconds for fetching a process's metrics or pprof page
+MAX_LOG_BYTES = 8 << 20  # maximum bytes that are read from the end of each log
 # The purpose of each hard-coded Warren port. Ports 8080 and 7946 are not listed, because they are configurable.
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
 STAMP = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[-+]\d\d:?\d\d)?")
 STARTED = re.compile(rb"(?:Manager|Worker) is running\.")
-ROUNDING = 2.0  # seconds by which a rounded timestamp can make a log line seem older than it is
+TIMESTAMP_TOLERANCE = 2.0  # seconds by which a rounded timestamp can make a log line seem older than it is
 SIGNS = {
     "pull": rb"failed to pull image",
     "start": rb"failed to start container|failed to create container",
@@ -94,17 +94,19 @@ class HostState(TypedDict):
     time: float
 
 
-def look(processes: list[dict[str, Any]], path: str) -> HostState:
+def inspect_host(processes: list[dict[str, Any]], path: str) -> HostState:
     """Return the state of the processes, Warren's ports, and the disk that holds ``path``.
 
     Process and disk sizes are in bytes, free memory is in MB, and CPU use is in percent of a core.
     """
     rows = [_process_row(each) for each in processes]
     began = {row["pid"]: _cpu_seconds(row["pid"]) for row in rows if row["pid"]}
-    time.sleep(LOOK if began else 0)
+    time.sleep(CPU_SAMPLE_SECONDS if began else 0)
     for row in rows:
         before, after = (began[row["pid"]], _cpu_seconds(row["pid"])) if row["pid"] else (None, None)
-        row["cpu_share"] = None if before is None or after is None else round(100 * (after - before) / LOOK, 1)
+        row["cpu_share"] = (
+            None if before is None or after is None else round(100 * (after - before) / CPU_SAMPLE_SECONDS, 1)
+        )
     folder = path
     while not os.path.isdir(folder):
         folder = os.path.dirname(folder) or "/"
@@ -115,7 +117,7 @@ def look(processes: list[dict[str, Any]], path: str) -> HostState:
         "disk_free": disk.f_bavail * disk.f_frsize,
         "disk_used": round(100 * (1 - disk.f_bavail / max(1, disk.f_blocks)), 1),
         "memory_free": host.memory()[1],
-        "containerd": os.path.exists(containerd.socket()),
+        "containerd": os.path.exists(containerd.socket_path()),
         "containers": _container_counts() if any(row["kind"] == "worker" for row in rows) else None,
         "time": time.time(),
     }
@@ -129,11 +131,11 @@ def _container_counts() -> dict[str, int | str]:
     """
     bad: list[str] = []
     try:
-        states = list(containerd.look(containerd.socket(), unreadable=bad.append).values())
+        states = list(containerd.container_states(containerd.socket_path(), on_unreadable=bad.append).values())
     except containerd.ContainerdError as error:
         return {"silent": str(error)}
     if bad:
-        return {"unreadable": log_lines.shown(bad[0]) or "an empty list"}
+        return {"unreadable": log_lines.format_line(bad[0]) or "an empty list"}
     return {name: states.count(name) for name in (containerd.RUNNING, containerd.STOPPED)}
 
 
@@ -141,7 +143,7 @@ def _process_row(spec: dict[str, Any]) -> ProcessState:
     target = sampling.Target(**{key: value for key, value in spec.items() if key != "version"})
     pid, why = sampling.find(target)
     usage = process_table.usage(pid) if pid else None
-    log = log_lines.place(target.log_file, pid, target.kind)
+    log = log_lines.find_log(target.log_file, pid, target.kind)
     row: ProcessState = {
         "name": target.name,
         "kind": target.kind,
@@ -157,17 +159,19 @@ def _process_row(spec: dict[str, Any]) -> ProcessState:
         "version": "",
     }
     if pid and target.kind in ("manager", "worker"):
-        program, _why = host.program(pid)
+        program, _why = host.identify_program(pid)
         row["version"] = program["version"] if program else ""
     if pid and target.metrics_url:
         try:
-            row["metrics"] = metrics_page.values(metrics_page.get(target.metrics_url, PATIENCE))
+            row["metrics"] = metrics_page.parse_metrics(metrics_page.get(target.metrics_url, HTTP_TIMEOUT))
             row["goroutines"] = row["metrics"].get("go_goroutines")
         except (OSError, ValueError) as error:
             row["page"] = str(error)
     if pid and target.pprof_url:
         try:
-            row["goroutines"] = metrics_page.goroutines(metrics_page.get(target.pprof_url, PATIENCE, first_line=True))
+            row["goroutines"] = metrics_page.parse_goroutine_count(
+                metrics_page.get(target.pprof_url, HTTP_TIMEOUT, first_line=True)
+            )
         except (OSError, ValueError) as error:
             row["page"] = str(error)
     return row
@@ -188,7 +192,7 @@ def _port_owner(port: int, pids: list[int]) -> str:
 
 
 def _tail(path: str) -> bytes:
-    return log_lines.tail(path, LARGEST_LOG)
+    return log_lines.tail(path, MAX_LOG_BYTES)
 
 
 def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
@@ -203,7 +207,11 @@ def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
         search = re.compile(pattern).search
         if matches := [(line, age) for line, age in lines if search(line)]:
             last, age = matches[0]
-            found[name] = {"count": len(matches), "last": log_lines.shown(last.decode("utf-8", "replace")), "age": age}
+            found[name] = {
+                "count": len(matches),
+                "last": log_lines.format_line(last.decode("utf-8", "replace")),
+                "age": age,
+            }
     return found
 
 
@@ -220,7 +228,7 @@ def _recent_lines(path: str, pid: int | None) -> list[tuple[bytes, float | None]
     for line in reversed(_tail(path).splitlines()):
         written = _timestamp(line) or written
         age = None if written is None else max(0.0, round(now - written, 1))
-        if (pid and STARTED.match(line)) or (age and oldest is not None and age > oldest + ROUNDING):
+        if (pid and STARTED.match(line)) or (age and oldest is not None and age > oldest + TIMESTAMP_TOLERANCE):
             break
         found.append((line, age))
     return found
@@ -240,16 +248,18 @@ def _timestamp(line: bytes) -> float | None:
 
 
 def _last_log_lines(path: str) -> list[str]:
-    return [log_lines.shown(line) for line in _tail(path).decode("utf-8", "replace").splitlines()[-3:]]
+    return [log_lines.format_line(line) for line in _tail(path).decode("utf-8", "replace").splitlines()[-3:]]
 
 
-def pack(processes: list[dict[str, Any]], seen: HostState, target: str, only_logs: bool = False) -> None:
+def pack(processes: list[dict[str, Any]], host_state: HostState, target: str, only_logs: bool = False) -> None:
     """Write an archive of logs, metrics, goroutine dumps and disk usage, with secrets masked. Raises OSError."""
     fd = os.open(target, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
     with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as archive:
-        for row in seen["processes"]:
+        for row in host_state["processes"]:
             log = row["log_file"]
-            older = [file for file in log_lines.rotated(log) if not file.endswith(log_lines.PACKED)] if log else []
+            older = (
+                [file for file in log_lines.rotated_files(log) if not file.endswith(log_lines.PACKED)] if log else []
+            )
             for suffix, file in (("", log), *((".1", file) for file in older[-1:])):
                 content = _tail(file) if file else b""
                 if content:
@@ -259,14 +269,14 @@ def pack(processes: list[dict[str, Any]], seen: HostState, target: str, only_log
         for spec in processes:
             for name, url in _page_urls(spec).items():
                 try:
-                    _add_to_archive(archive, f"{spec['name']}.{name}", metrics_page.get(url, PATIENCE))
+                    _add_to_archive(archive, f"{spec['name']}.{name}", metrics_page.get(url, HTTP_TIMEOUT))
                 except (OSError, ValueError) as error:
                     _add_to_archive(archive, f"{spec['name']}.{name}", f"{url}: {error}\n")
         _add_to_archive(archive, "disk.txt", commands.output(["df", "-h"]) + commands.output(["df", "-i"]))
-        own = [row["pid"] for row in seen["processes"] if row["pid"]]
+        own = [row["pid"] for row in host_state["processes"] if row["pid"]]
         _add_to_archive(archive, "processes.txt", _ps_output(own))
         _add_to_archive(archive, "sockets.txt", _filter_sockets(own, commands.output(["ss", "-lntup"])))
-        _add_to_archive(archive, "seen.json", json.dumps(seen, indent=1))
+        _add_to_archive(archive, "seen.json", json.dumps(host_state, indent=1))
 
 
 def _ps_output(pids: list[int]) -> str:

@@ -24,9 +24,9 @@ if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
 
 
-PATIENCE = 15.0  # timeout in seconds for a pprof request; a heap request waits for a garbage collection
+PPROF_TIMEOUT = 15.0  # timeout in seconds for a pprof request; a heap request waits for a garbage collection
 # Maximum bytes of a pprof response; generous, because a heap profile's totals come at its end.
-LARGEST = 128 << 20
+MAX_PPROF_BYTES = 128 << 20
 # Number of garbage collections to force before measuring the heap. Go needs at least two to free pooled objects.
 COLLECTIONS = 3
 # How warnings refer to each kind of profile when it cannot be parsed.
@@ -41,7 +41,7 @@ PAGE = struct.Struct("<QHHI")  # the header of a bbolt page: id, flags, element 
 MAGIC = 0xED0CDAED
 FREELIST = 0x10
 NO_FREELIST = (1 << 64) - 1
-MANY = 0xFFFF  # if a free list's header has this element count, the real count is in the list's first entry
+COUNT_OVERFLOW = 0xFFFF  # if a free list's header has this element count, the real count is in the list's first entry
 
 
 class Row(TypedDict):
@@ -84,7 +84,7 @@ class Database(NamedTuple):
     transactions: int
 
 
-def database(path: str) -> Database | None:
+def database_stats(path: str) -> Database | None:
     """Return the statistics of a bbolt file, or None if it cannot be read or parsed.
 
     Makes up to three attempts, because the file may be in the middle of a write.
@@ -121,7 +121,7 @@ def read(stream: IO[bytes]) -> Database | None:
         _id, flags, count, _overflow = PAGE.unpack(raw[: PAGE.size])
         if not flags & FREELIST:
             return None
-        free = struct.unpack("<Q", raw[PAGE.size :])[0] if count == MANY else count
+        free = struct.unpack("<Q", raw[PAGE.size :])[0] if count == COUNT_OVERFLOW else count
     return Database(size, max(0, pages - free) * page_size, transaction)
 
 
@@ -135,7 +135,7 @@ def _read_meta(stream: IO[bytes], offset: int) -> tuple[int, int, int, int] | No
     return (page_size, freelist, pages, transaction) if magic == MAGIC else None
 
 
-def look(targets: list[sampling.Target]) -> Footprint:
+def measure_footprint(targets: list[sampling.Target]) -> Footprint:
     """Measure the resources that each target process holds. The heap is measured after a forced garbage collection.
 
     The result has ``rows`` (one for each running process), ``unavailable`` (messages about what could not be
@@ -162,7 +162,7 @@ def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> Row:
     goroutine_page = _pprof_page(target, pid, "goroutine?debug=1")
     usage = process_table.usage(pid)
     files = _databases(pid)
-    counted = containers.look() if target.kind == "worker" else None
+    counted = containers.measure_containers() if target.kind == "worker" else None
     goroutines = metrics_page.GOROUTINES.match(goroutine_page)
     heap = _search_number(HEAP, heap_page)
     if heap_page and heap is None:
@@ -196,7 +196,7 @@ def _pprof_page(target: sampling.Target, pid: int, query: str) -> str:
     if not (target.metrics_url or target.pprof_url) or not sampling.owns_page(target, pid):
         return ""
     try:
-        return metrics_page.get(f"{profiling.base_url(target)}/{query}", PATIENCE, largest=LARGEST)
+        return metrics_page.get(f"{profiling.base_url(target)}/{query}", PPROF_TIMEOUT, largest=MAX_PPROF_BYTES)
     except (OSError, ValueError):
         return ""
 
@@ -222,7 +222,7 @@ def _databases(pid: int) -> dict[str, Database]:
             continue
         if name in (STATE, LOG) and name not in found:
             # Open the file through /proc/PID/fd, which works even if the process has another mount namespace.
-            database_found = database(link)
+            database_found = database_stats(link)
             if database_found is not None:
                 found[name] = database_found
     return found
@@ -239,7 +239,7 @@ def _known_containers(unreadable: Tally) -> int | None:
             bad = [] if heading.split()[:1] == ["CONTAINER"] else [heading]
             bad += [row for row in rows if not containerd.IDENTIFIER.fullmatch(row.partition(" ")[0])]
             for line in bad:
-                unreadable.add(containerd.LISTS, line)
+                unreadable.add(containerd.LIST_OUTPUT_LABEL, line)
             return None if bad else len(rows)
     return None
 

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 MEGABYTE = 1 << 20
 
 
-def look(path: str, name: str) -> tuple[HostFacts, list[str]]:
+def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
     """Return the host's OS, CPU, memory and disk facts, and a message for each fact that could not be determined.
 
     Memory and disk space are in MB. Free space is measured on the disk of ``path``, which need not exist yet.
@@ -83,7 +83,7 @@ def data_dir(pid: int) -> str | None:
     return None
 
 
-def program(pid: int) -> tuple[ProgramFacts | None, str]:
+def identify_program(pid: int) -> tuple[ProgramFacts | None, str]:
     """Identify the program that a process runs. Return ``(facts, "")``, or ``(None, reason)`` on failure.
 
     The facts are the program's path, SHA-256 and version. The version comes from running the program with --version,
@@ -111,7 +111,7 @@ def program(pid: int) -> tuple[ProgramFacts | None, str]:
     except OSError as error:
         return None, f"{path} cannot be read ({error.strerror}): log in as root, or as the user who runs the process"
     can_query_version = (
-        not is_script and process_table.is_safe(pid) and os.path.exists(path) and os.path.samefile(path, readable)
+        not is_script and process_table.is_trusted(pid) and os.path.exists(path) and os.path.samefile(path, readable)
     )
     return {"path": path, "sha256": digest, "version": _version(path) if can_query_version else ""}, ""
 

@@ -22,7 +22,7 @@ from typing import Any
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
-MARK = "WARREN_LOAD_PROCESS"  # environment variable that marks the processes that we start
+MARKER_VARIABLE = "WARREN_LOAD_PROCESS"  # environment variable that marks the processes that we start
 # Matches the value of WARREN_LOAD_PROCESS, which has the form `argument count:argument hash:pid file path`.
 _MARK_VALUE = re.compile(r"([0-9]{1,9}):([^:]*):(.*)", re.DOTALL)
 
@@ -42,13 +42,13 @@ class Record:
     @property
     def running(self) -> bool:
         """Whether the recorded process is still running. A later process that reused its pid does not count."""
-        return process_table.runs(self.pid, self.start_time, self.boot)
+        return process_table.is_running(self.pid, self.start_time, self.boot)
 
 
 def read_record(pid_file: str) -> Record | None:
     """Return a pid file's record, or None if it is unreadable. Raises StateFolderError if others can write to it."""
     try:
-        with state_folder.reading(pid_file) as stream:
+        with state_folder.open_trusted(pid_file) as stream:
             raw: Any = json.load(stream)
         labels = {str(key): str(value) for key, value in dict(raw.get("labels") or {}).items()}
         words = [str(raw[key]) for key in ("name", "start_time", "argv_sha256")]
@@ -67,16 +67,16 @@ def running_record(pid_file: str) -> Record | None:
     return record if record is not None and record.running else None
 
 
-def mark(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
+def marker_environment(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
     """Return an environment variable that lets us recognise a program we started, even if its pid file is lost.
 
     The value includes a hash of the arguments, to distinguish the program from child processes that inherit the
     variable. The hash omits argv[0], because a script's command line starts with its interpreter.
     """
-    return {MARK: f"{len(argv) - 1}:{_digest(argv[1:])}:{os.path.realpath(pid_file)}"}
+    return {MARKER_VARIABLE: f"{len(argv) - 1}:{_digest(argv[1:])}:{os.path.realpath(pid_file)}"}
 
 
-def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
+def recover_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
     """Find a running program whose pid file is missing or stale, and return a record for it, or None if not found.
 
     A process matches if its environment variable WARREN_LOAD_PROCESS names this pid file. It also matches if it listens
@@ -96,7 +96,7 @@ def lost_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
     return None
 
 
-def marked_nodes(folder: str) -> list[str]:
+def running_node_names(folder: str) -> list[str]:
     """Return the names of the nodes under ``folder`` for which a program that we started is still running.
 
     A node's name is the name of the subfolder with its pid file. That path is read from the program's environment, so a
@@ -113,7 +113,7 @@ def _marked_pid_file(pid: int) -> str:
     Returns "" if the variable is missing or malformed, or was merely inherited from a parent process.
     """
     for variable in process_table.environment(pid):
-        if variable.startswith(f"{MARK}=".encode()):
+        if variable.startswith(f"{MARKER_VARIABLE}=".encode()):
             fields = _MARK_VALUE.fullmatch(variable.decode("utf-8", "replace").partition("=")[2])
             if fields is None:
                 return ""
@@ -158,7 +158,7 @@ def find(
                 f"process {matching[0]} has the expected command line, but belongs to {owner}, "
                 "not to root or the login user"
             )
-        if port and process_table.hidden_listener(int(port), host):
+        if port and process_table.has_hidden_listener(int(port), host):
             return None, f"the login user cannot see which process listens on {listens}: log in as root"
         return None, "no such process is running on the host"
     if pid_file:
@@ -171,18 +171,18 @@ def _is_plausible(pid: int, port: int, host: str) -> bool:
 
     Anyone can fake a command line, so an untrusted user's process must also listen on the expected address.
     """
-    if process_table.is_safe(pid):
+    if process_table.is_trusted(pid):
         return True
-    return bool(port and (process_table.listens(pid, port, host) or process_table.hidden_listener(port, host)))
+    return bool(port and (process_table.listens(pid, port, host) or process_table.has_hidden_listener(port, host)))
 
 
 def _running_pid(pid_file: str) -> int | None:
     """Return the pid in a pid file or a load engine's status file, or None if that process is not running."""
     try:
-        with state_folder.reading(pid_file) as stream:
+        with state_folder.open_trusted(pid_file) as stream:
             raw: Any = json.load(stream)
         pid = int(raw["pid"])
         start = str(raw.get("start_time") or process_table.start_time(pid) or "?")
-        return pid if process_table.runs(pid, start, str(raw.get("boot") or "")) else None
+        return pid if process_table.is_running(pid, start, str(raw.get("boot") or "")) else None
     except (OSError, ValueError, KeyError, TypeError, AttributeError, state_folder.StateFolderError):
         return None

@@ -20,14 +20,14 @@ from typing import IO, cast
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table
 
 PREFIX = "journal:"
-OF_GUIDE = f"{PREFIX}warren.service"  # the log location if Warren is installed as its documentation describes
+DEFAULT_LOCATION = f"{PREFIX}warren.service"  # the log location if Warren is installed as its documentation describes
 READ = ("journalctl", "--quiet", "--no-pager", "--output=cat")
 CURSOR = re.compile(r"^-- cursor: (\S+)$", re.MULTILINE)
 START = "start"  # a pseudo-cursor for the position before the first journal entry
-PATIENCE = 20.0  # timeout in seconds for journalctl; the first query of a large journal is slow
+TIMEOUT = 20.0  # timeout in seconds for journalctl; the first query of a large journal is slow
 
 
-def place(pid: int) -> str | None:
+def log_location(pid: int) -> str | None:
     """Return the log location `journal:UNIT` if the process is known to log to the systemd journal, else None."""
     # JOURNAL_STREAM holds the device and inode of the stream that is connected to the journal; see systemd.exec(5).
     stream = re.search(r"(?:^|\0)JOURNAL_STREAM=([\d:]+)", process_table.read_text(f"/proc/{pid}/environ"))
@@ -44,36 +44,36 @@ def place(pid: int) -> str | None:
     return None
 
 
-def has(where: str) -> bool:
+def has_entries(location: str) -> bool:
     """Return whether the journal has any entries for the unit."""
-    return commands.output([*READ, _unit_option(where), "--lines=1"], PATIENCE) != ""
+    return commands.output([*READ, _unit_option(location), "--lines=1"], TIMEOUT) != ""
 
 
-def cursor(where: str) -> str:
+def last_cursor(location: str) -> str:
     """Return the journal cursor of the unit's last entry.
 
     Returns START if the unit has no entries, and "" if the query fails or times out. The journal's overall last cursor
     would not do: given another unit's cursor, journalctl 252 skips this unit's first entry.
     """
     last = [*READ, "--lines=1", "--show-cursor"]
-    if found := CURSOR.findall(commands.output([*last, _unit_option(where)], PATIENCE)):
+    if found := CURSOR.findall(commands.output([*last, _unit_option(location)], TIMEOUT)):
         return str(found[-1])  # use the last match, because the entry's text could look like a cursor line
     # journalctl 252 fails with --show-cursor if the unit has no entries, so query again without that option.
-    if commands.answer([*READ, _unit_option(where), "--lines=1"], PATIENCE) != "":
+    if commands.output_or_none([*READ, _unit_option(location), "--lines=1"], TIMEOUT) != "":
         return ""
     # A journal that we lack permission to read also looks empty, so check that some entry is visible.
-    return START if CURSOR.search(commands.output(last, PATIENCE)) else ""
+    return START if CURSOR.search(commands.output(last, TIMEOUT)) else ""
 
 
 @contextmanager
-def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
+def open_log(location: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
     """Yield a binary stream of the unit's log, including entries in rotated journal files.
 
     ``after`` limits the log to the entries after that cursor, and ``lines`` to that many final lines. The
     caller must read the stream to its end. Raises OSError if journalctl fails, because the output is then
     incomplete.
     """
-    words = [*READ, _unit_option(where)]
+    words = [*READ, _unit_option(location)]
     words += [f"--after-cursor={after}"] if after not in ("", START) else []
     words += [f"--lines={lines}"] if lines else []
     # Stream the output, because the log of a long run may not fit in memory.
@@ -82,7 +82,7 @@ def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
     ) as process:
         try:
             yield cast("IO[bytes]", process.stdout)
-            if process.wait(PATIENCE):
+            if process.wait(TIMEOUT):
                 raise OSError(f"journalctl ended with exit code {process.returncode}")
         except subprocess.TimeoutExpired as error:
             raise OSError("journalctl did not end") from error
@@ -90,9 +90,9 @@ def reading(where: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
             process.kill()
 
 
-def shown(where: str) -> str:
+def format_location(location: str) -> str:
     """Return a log location for display: the journalctl command for a unit, or the unchanged path of a file."""
-    return f"journalctl -u {where[len(PREFIX) :]}" if where.startswith(PREFIX) else where
+    return f"journalctl -u {location[len(PREFIX) :]}" if location.startswith(PREFIX) else location
 
 
 def _unit_option(where: str) -> str:

@@ -28,7 +28,7 @@ NEW_NAMESPACES = 0x00020000 | 0x04000000 | 0x08000000 | 0x20000000 | 0x40000000
 NOSUID, NODEV, NOEXEC, BIND, RECURSIVE, SLAVE = 2, 4, 8, 4096, 16384, 1 << 19
 DETACH = 2  # MNT_DETACH, the umount2() flag for a lazy unmount
 
-MARK = "WARREN_LOAD_NETNS"  # environment variable that labels each process that keeps our namespaces alive
+LABEL_VARIABLE = "WARREN_LOAD_NETNS"  # environment variable that labels each process that keeps our namespaces alive
 FOREVER = "2147483647"  # a practically endless sleep, in seconds; not every sleep command accepts "infinity"
 
 
@@ -36,17 +36,17 @@ class NamespaceError(Exception):
     """The namespaces could not be created. The message is a sentence fragment, for use in a longer error message."""
 
 
-def hold(hostname: str, binds: Iterable[tuple[str, str]], mark: str) -> int:
+def create_namespaces(hostname: str, binds: Iterable[tuple[str, str]], label: str) -> int:
     """Create namespaces, and a "holder" process that keeps them alive. Return the holder's pid as seen by the caller.
 
     ``binds`` are the (source, target) pairs to bind-mount inside the namespaces. On return, all mounts are in
-    place, but no network interface is up yet. ``mark`` is a label that is put in the holder's environment once
+    place, but no network interface is up yet. ``label`` is a label that is put in the holder's environment once
     the setup is complete, so that holders() can find the process.
     """
     read_fd, write_fd = os.pipe()
     child = fork_without_gc()
     if child == 0:
-        _fork_holder(hostname, list(binds), mark, write_fd)
+        _fork_holder(hostname, list(binds), label, write_fd)
     os.close(write_fd)
     os.waitpid(child, 0)
     with os.fdopen(read_fd, "rb") as stream:
@@ -78,7 +78,7 @@ def holders(prefix: str) -> dict[str, int]:
     Only labels that start with ``prefix`` are included.
     """
     found = {}
-    wanted = f"{MARK}={prefix}".encode()
+    wanted = f"{LABEL_VARIABLE}={prefix}".encode()
     for pid in process_table.pids():
         for word in process_table.environment(pid):
             if word.startswith(wanted) and process_table.start_time(pid) is not None:
@@ -86,7 +86,7 @@ def holders(prefix: str) -> dict[str, int]:
     return found
 
 
-def end(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
+def kill_holders(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
     """Kill the processes that keep namespaces alive, which also kills everything inside those namespaces.
 
     Returns the pids that are still running after ``timeout`` seconds.
@@ -124,7 +124,7 @@ def _fork_holder(hostname: str, binds: list[tuple[str, str]], mark: str, write_f
                     os.set_inheritable(int(fd), False)
                 except OSError:
                     pass  # the descriptor that listdir() used is already closed
-        os.execvpe("sleep", ["sleep", FOREVER], {MARK: mark, "PATH": os.environ.get("PATH", os.defpath)})
+        os.execvpe("sleep", ["sleep", FOREVER], {LABEL_VARIABLE: mark, "PATH": os.environ.get("PATH", os.defpath)})
     except BaseException as error:  # a forked child must never return into the caller's code
         os.write(write_fd, _error_text(error).encode())
     finally:
@@ -170,12 +170,12 @@ def _unmount_below(folder: str) -> None:
     Otherwise this namespace would keep mounts such as /run/netns/NAME alive.
     """
     with open("/proc/self/mountinfo", encoding="utf-8", errors="surrogateescape") as stream:
-        mount_points = mounted_below(folder, stream)
+        mount_points = mounts_under(folder, stream)
     for mount_point in mount_points:
         _call_libc("umount2", os.fsencode(mount_point), DETACH, name=mount_point)
 
 
-def mounted_below(folder: str, mountinfo: Iterable[str]) -> list[str]:
+def mounts_under(folder: str, mountinfo: Iterable[str]) -> list[str]:
     """Return the mount points under the folder, innermost first.
 
     Raises OSError if one is a shared mount, because unmounting it would also unmount it outside this namespace.

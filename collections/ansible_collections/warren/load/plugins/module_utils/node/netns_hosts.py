@@ -27,13 +27,25 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from .netns import iproute
 from .netns.cgroups import cgroup_mounts
 from .netns.ip_ranges import AUTO, DEFAULT_RANGES
-from .netns.model import GROUPS, Host, NetnsError, Network, Outcome, Wanted, check_owner, listed, read
+from .netns.model import GROUPS, Host, NetnsError, Network, NetworkSpec, Outcome, check_owner, list_networks, read
 from .netns.resources import SWITCH, NetworkResources
 
-__all__ = ["AUTO", "GROUPS", "Host", "NetnsError", "Network", "Outcome", "Wanted", "down", "listed", "read", "up"]
+__all__ = [
+    "AUTO",
+    "GROUPS",
+    "Host",
+    "NetnsError",
+    "Network",
+    "NetworkSpec",
+    "Outcome",
+    "down",
+    "list_networks",
+    "read",
+    "up",
+]
 
 
-def up(directory: str, name: str, wanted: Wanted, only_look: bool = False) -> Outcome:
+def up(directory: str, name: str, wanted: NetworkSpec, check_mode: bool = False) -> Outcome:
     """Create missing hosts and repair incomplete ones. Raises NetnsError before any change if a precondition fails."""
     _check_request(name, wanted)
     if wanted.containers and "workers" in wanted.hosts.values() and not cgroup_mounts():
@@ -44,19 +56,19 @@ def up(directory: str, name: str, wanted: Wanted, only_look: bool = False) -> Ou
         )
     with _locked(directory):
         resources = NetworkResources(directory, name)
-        network = resources.planned(wanted)
-        todo = resources.todo(network, wanted)
-        if todo.shaped and wanted.shaping and not iproute.can_shape():
+        network = resources.plan_network(wanted)
+        todo = resources.pending_changes(network, wanted)
+        if todo.shaped and wanted.shaping and not iproute.supports_netem():
             raise NetnsError(
                 "warren_load_netns_latency and warren_load_netns_loss need the kernel's netem, which this kernel "
                 "lacks (module sch_netem, CONFIG_NET_SCH_NETEM): load the module, or leave both settings at 0."
             )
-        if todo.changed and not only_look:
+        if todo.changed and not check_mode:
             resources.bring_up(network, wanted, todo)
         return todo
 
 
-def down(directory: str, name: str, owner: str, only_look: bool = False) -> Outcome:
+def down(directory: str, name: str, owner: str, check_mode: bool = False) -> Outcome:
     """Remove all hosts of the network, including the files in their private folders."""
     _check_machine(name)
     with _locked(directory):
@@ -70,9 +82,9 @@ def down(directory: str, name: str, owner: str, only_look: bool = False) -> Outc
         holders = resources.holders()
         outcome = Outcome(
             removed=sorted((set(network.hosts) if network else set()) | set(holders) - {SWITCH}),
-            network=SWITCH in holders or os.path.lexists(resources.folder) or resources.last(),
+            network=SWITCH in holders or os.path.lexists(resources.folder) or resources.mountpoints_unused(),
         )
-        if outcome.changed and not only_look:
+        if outcome.changed and not check_mode:
             resources.take_down(holders)
         return outcome
 
@@ -111,7 +123,7 @@ def _lock(directory: str) -> int:
         os.close(handle)
 
 
-def _check_request(name: str, wanted: Wanted) -> None:
+def _check_request(name: str, wanted: NetworkSpec) -> None:
     """Raise NetnsError if the machine is unsuitable, or if the name, range, latency or loss is invalid."""
     _check_machine(name)
     try:

@@ -15,22 +15,22 @@ import socket
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
-LONGEST = 60  # maximum characters of a program name in a message
+MAX_NAME_LENGTH = 60  # maximum characters of a program name in a message
 UDP = "udp:"
 
 
-def well_formed(address: str) -> bool:
+def has_valid_port(address: str) -> bool:
     """Return whether the address ends with a valid port number."""
     number = address.rpartition(":")[2]
     return number.isascii() and number.isdigit() and 0 < int(number) < 65536
 
 
-def taken(address: str) -> bool:
+def is_in_use(address: str) -> bool:
     """Return whether the address is in use. Other bind errors, such as a lack of permission, do not count as in use."""
     return _bind_errno(address) == errno.EADDRINUSE
 
 
-def forbidden(address: str) -> bool:
+def is_forbidden(address: str) -> bool:
     """Return whether the current user lacks permission to listen on the address."""
     return _bind_errno(address) in (errno.EACCES, errno.EPERM)
 
@@ -51,10 +51,10 @@ def _bind_errno(address: str) -> int:
     return 0
 
 
-def owner(address: str) -> str:
+def describe_listener(address: str) -> str:
     """Describe the process that listens on the address: `nginx (process 4711)`, or `another program` if unknown."""
     pid = process_table.listener(int(address.rpartition(":")[2]), datagrams=address.startswith(UDP))
     words = process_table.command_line(pid) if pid is not None else []
     # Sanitise the name: it is untrusted input.
-    name = untrusted.line(os.path.basename(words[0]))[:LONGEST] if words else ""
+    name = untrusted.line(os.path.basename(words[0]))[:MAX_NAME_LENGTH] if words else ""
     return f"{name} (process {pid})" if name else "another program"

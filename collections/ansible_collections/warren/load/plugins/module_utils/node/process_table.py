@@ -19,8 +19,8 @@ from dataclasses import dataclass
 from ansible_collections.warren.load.plugins.module_utils.node import commands
 
 PROC = "/proc"
-LARGEST = 16 << 20  # maximum characters that read_text() returns
-PIECE = 1 << 16  # characters that read_text() reads at a time
+MAX_READ_CHARS = 16 << 20  # maximum characters that read_text() returns
+READ_CHUNK_CHARS = 1 << 16  # characters that read_text() reads at a time
 PAGE = os.sysconf("SC_PAGE_SIZE")
 TICKS = os.sysconf("SC_CLK_TCK")
 
@@ -48,7 +48,9 @@ def read_text(path: str) -> str:
     try:
         with open(path, encoding="utf-8", errors="replace") as stream:
             # Read in chunks: the kernel rejects reads of several MB from files in /proc/sys.
-            return "".join(itertools.islice(iter(lambda: stream.read(PIECE), ""), LARGEST // PIECE))
+            return "".join(
+                itertools.islice(iter(lambda: stream.read(READ_CHUNK_CHARS), ""), MAX_READ_CHARS // READ_CHUNK_CHARS)
+            )
     except OSError:
         return ""
 
@@ -88,7 +90,7 @@ def boot_id() -> str:
     return commands.output(["sysctl", "-n", "kern.bootsessionuuid"]).strip()
 
 
-def machine() -> str:
+def machine_id() -> str:
     """Return an id for the scope in which pids are valid: the current boot and pid namespace.
 
     Containers on the same machine therefore get different ids.
@@ -96,12 +98,12 @@ def machine() -> str:
     return f"{boot_id()} {_readlink(os.path.join(PROC, 'self/ns/pid'))}".strip()
 
 
-def runs(pid: int, start: str, boot: str = "") -> bool:
+def is_running(pid: int, start: str, boot: str = "") -> bool:
     """Return whether the process with this pid and start time is running. A ``boot`` id, if given, must be current."""
     return start_time(pid) == start and boot in ("", boot_id())
 
 
-def hidden(pid: int) -> bool:
+def is_hidden(pid: int) -> bool:
     """Return whether a process with this pid exists, but is hidden from us by /proc's hidepid mount option."""
     if pid <= 0 or not has_proc() or _stat_fields(pid) is not None:
         return False
@@ -114,18 +116,18 @@ def hidden(pid: int) -> bool:
     return False
 
 
-def may_run(pid: int, start: str) -> bool:
+def may_be_running(pid: int, start: str) -> bool:
     """Return whether the process with this pid and start time may be running. A pid hidden by hidepid counts too."""
-    return runs(pid, start) or hidden(pid)
+    return is_running(pid, start) or is_hidden(pid)
 
 
-def owner_alive(where: str, pid: int, start: str) -> bool | None:
+def owner_alive(owner_machine: str, pid: int, start: str) -> bool | None:
     """Return whether the process that owns a lock or a run may still be running.
 
-    ``where`` is the value that machine() returned in that process. The result is None if no pid is given, or if
+    ``owner_machine`` is the value that machine_id() returned in that process. The result is None if no pid is given, or if
     the process belongs to another machine or container and so cannot be checked.
     """
-    return may_run(pid, start) if pid and where == machine() else None
+    return may_be_running(pid, start) if pid and owner_machine == machine_id() else None
 
 
 def users(pid: int) -> set[int]:
@@ -139,7 +141,7 @@ def users(pid: int) -> set[int]:
     return {int(word) for word in (_ps(pid, "uid=,ruid=") or "").split()}
 
 
-def is_safe(pid: int) -> bool:
+def is_trusted(pid: int) -> bool:
     """Return whether the process is trusted, meaning that each of its user ids is root or the current user."""
     found = users(pid)
     return bool(found) and found <= {0, os.geteuid()}
@@ -237,7 +239,7 @@ def _read_thread_files(pid: int, name: str) -> list[str]:
         return []
 
 
-def waited(pid: int) -> float | None:
+def cpu_wait_seconds(pid: int) -> float | None:
     """Return the total seconds that a process's threads have waited for a CPU, or None if unknown."""
     waits = [text.split() for text in _read_thread_files(pid, "schedstat")]
     nanoseconds = [int(words[1]) for words in waits if len(words) == 3]  # skip threads that have just exited
@@ -261,7 +263,7 @@ def runnable(pid: int) -> bool | None:
     return "R" in states if states else None
 
 
-def busy() -> float | None:
+def machine_cpu_seconds() -> float | None:
     """Return the CPU seconds that the whole machine has used since boot, or None without /proc/stat."""
     times = _cpu_times()
     if not times:
@@ -270,7 +272,7 @@ def busy() -> float | None:
     return sum((user, nice, system, *interrupts))
 
 
-def stolen() -> float | None:
+def steal_seconds() -> float | None:
     """Return the CPU seconds that the hypervisor has withheld since boot (steal time), or None without /proc/stat."""
     times = _cpu_times()
     return times[7] if times else None
@@ -308,7 +310,7 @@ def listener(port: int, *, datagrams: bool = False, host: str = "") -> int | Non
     return next((pid for pid in pids() if _has_socket(pid, sockets)), None) if sockets else None
 
 
-def hidden_listener(port: int, host: str = "") -> bool:
+def has_hidden_listener(port: int, host: str = "") -> bool:
     """Return whether the port has a listener whose process we lack permission to see."""
     return bool(_listening_sockets(port, host=host)) and listener(port, host=host) is None
 

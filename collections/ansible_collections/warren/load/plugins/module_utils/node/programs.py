@@ -24,7 +24,7 @@ SYSTEMS = {"linux": "Linux", "darwin": "macOS", "windows": "Windows", "freebsd":
 # The magic numbers of macOS executables: two for single-architecture files, then two for universal files.
 MACH_O = (b"\xcf\xfa\xed\xfe", b"\xce\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"\xca\xfe\xba\xbf")
 ELF_FREEBSD = b"\x09"
-PATIENCE = 20.0  # timeout in seconds for the program's --help and --version
+TIMEOUT = 20.0  # timeout in seconds for the program's --help and --version
 # Warren v1.4 and later exits if it cannot create this socket, and no flag changes the path.
 SOCKET = "/var/run/warren.sock"
 FLAGS = ("--manager-only", "--external-containerd")
@@ -86,12 +86,12 @@ def check_platform(path: str, host_system: str, host_architecture: str) -> None:
             )
 
 
-def own_system() -> str:
+def local_system() -> str:
     """Return this host's operating system as a GOOS value."""
     return platform.system().lower()
 
 
-def own_architecture() -> str:
+def local_architecture() -> str:
     """Return this host's architecture as a GOARCH value."""
     machine = platform.machine().lower()
     return NAMES.get(machine, machine)
@@ -112,18 +112,18 @@ def features(path: str) -> Features:
     The version cannot be used for this, because every release reports "dev". Raises ProgramError if the file is not a
     Warren binary that runs on this host.
     """
-    check_platform(path, own_system(), own_architecture())
+    check_platform(path, local_system(), local_architecture())
     if os.statvfs(path).f_flag & getattr(os, "ST_NOEXEC", 0):  # macOS has no ST_NOEXEC
         raise ProgramError(
             f"{path} is on a file system that is mounted noexec: set warren_load_state_dir to a folder on another one."
         )
-    root = commands.output([path, "--help"], PATIENCE)
-    init = commands.output([path, "cluster", "init", "--help"], PATIENCE)
+    root = commands.output([path, "--help"], TIMEOUT)
+    init = commands.output([path, "cluster", "init", "--help"], TIMEOUT)
     if "cluster" not in root or "--data-dir" not in init:
         raise ProgramError(
             f"{path} is not a Warren program that runs on this host: check the output of {path} --help on the host."
         )
-    version = commands.output([path, "--version"], PATIENCE).split("\n")[0].strip()
+    version = commands.output([path, "--version"], TIMEOUT).split("\n")[0].strip()
     return {
         # Warren v1.1 introduced both the init command and the new RPC names, so the command reveals the dialect.
         "dialect": "containers" if re.search(r"^  init ", root, re.MULTILINE) else "tasks",
@@ -133,7 +133,7 @@ def features(path: str) -> Features:
     }
 
 
-def dialect_in(path: str) -> str:
+def detect_dialect(path: str) -> str:
     """Detect a Warren binary's API dialect by searching the file for RPC names.
 
     Returns "" if none is found, as in a script or a compressed binary. Unlike features(), this works for a binary that

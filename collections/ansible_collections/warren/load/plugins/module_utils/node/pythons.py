@@ -25,11 +25,11 @@ from ansible_collections.warren.load.plugins.module_utils.node import commands, 
 
 OLDEST = (3, 10)
 NAMES = ("python3", *(f"python3.{minor}" for minor in range(OLDEST[1], 20)))
-USUAL_PLACES = ("/usr/local/bin", "/usr/bin")  # also searched for Python, as a task's PATH may lack them
-PATIENCE = 120.0  # timeout in seconds for the first import of the libraries, which compiles them to bytecode
+FALLBACK_DIRS = ("/usr/local/bin", "/usr/bin")  # also searched for Python, as a task's PATH may lack them
+IMPORT_TIMEOUT = 120.0  # timeout in seconds for the first import of the libraries, which compiles them to bytecode
 VERSION = "import sys; print(*sys.version_info[:2])"
 IMPORT = "import importlib, sys; [importlib.import_module(name) for name in sys.argv[1:]]"
-NARROW = {"x86_64": "i686", "aarch64": "armv7l"}  # maps a 64-bit architecture to its 32-bit counterpart
+ARCH_32_BIT = {"x86_64": "i686", "aarch64": "armv7l"}  # maps a 64-bit architecture to its 32-bit counterpart
 
 
 class PythonError(Exception):
@@ -51,7 +51,7 @@ class Python:
 
 def find(named: str = "") -> Python:
     """Find the Python with the given name or path, or by default the first that is new enough. Raises PythonError."""
-    search_path = os.pathsep.join(filter(None, [os.environ.get("PATH"), *USUAL_PLACES]))
+    search_path = os.pathsep.join(filter(None, [os.environ.get("PATH"), *FALLBACK_DIRS]))
     older = ""
     for name in [named] if named else [sys.executable, *NAMES]:
         path = shutil.which(name, path=search_path) if name else None
@@ -68,12 +68,12 @@ def find(named: str = "") -> Python:
     )
 
 
-def place(parent: str, asked: str, python: Python) -> str:
+def library_folder(parent: str, libraries_id: str, python: Python) -> str:
     """Return the folder under ``parent`` in which to install a set of libraries for the given interpreter.
 
-    ``asked`` is a string that identifies the set of libraries.
+    ``libraries_id`` is a string that identifies the set of libraries.
     """
-    name = f"{asked} {python.path} {python.target}"
+    name = f"{libraries_id} {python.path} {python.target}"
     return os.path.join(parent, hashlib.sha256(name.encode()).hexdigest()[:16])
 
 
@@ -85,7 +85,7 @@ def launcher(folder: str) -> str:
     return os.path.join(folder, "python")
 
 
-def take(archive: str, sha256: str, folder: str, python: Python) -> None:
+def install_libraries(archive: str, sha256: str, folder: str, python: Python) -> None:
     """Unpack the libraries into ``folder`` atomically, and remove older library folders that are not in use.
 
     Raises PythonError, StateFolderError or OSError.
@@ -126,7 +126,7 @@ def _query_version(path: str) -> tuple[int, int] | None:
 
 def _machine() -> str:
     machine = platform.machine().lower()
-    return machine if sys.maxsize > 2**32 else NARROW.get(machine, machine)
+    return machine if sys.maxsize > 2**32 else ARCH_32_BIT.get(machine, machine)
 
 
 def _system() -> str:
@@ -149,7 +149,7 @@ def _check_imports(folder: str, compiled: list[str], python: Python) -> None:
         text=True,
         errors="replace",
         check=False,
-        timeout=PATIENCE,
+        timeout=IMPORT_TIMEOUT,
     )
     if done.returncode:
         reason = untrusted.line((done.stderr.strip().splitlines() or ["no reason was given"])[-1])
@@ -159,8 +159,8 @@ def _check_imports(folder: str, compiled: list[str], python: Python) -> None:
         )
 
 
-def _remove_unused(parent: str, kept: str) -> None:
-    """Remove the library folders under ``parent``, except ``kept`` and those that a running process uses."""
+def _remove_unused(parent: str, keep: str) -> None:
+    """Remove the library folders under ``parent``, except ``keep`` and those that a running process uses."""
     if not process_table.has_proc():
         return
     used = {
@@ -171,5 +171,5 @@ def _remove_unused(parent: str, kept: str) -> None:
     }
     for name in os.listdir(parent):
         folder = os.path.join(parent, name)
-        if folder != kept and os.path.isfile(launcher(folder)) and folder not in used:
+        if folder != keep and os.path.isfile(launcher(folder)) and folder not in used:
             state_folder.remove(folder)

@@ -32,18 +32,18 @@ if TYPE_CHECKING:
 
 MARKER = ".warren-load"
 MARKER_TEXT = "warren.load made this folder, and removes it with all that is in it.\n"
-OF_ROOT = "/var/lib/warren-load"
+ROOT_STATE_DIR = "/var/lib/warren-load"
 # The state folder of a virtual host built from Linux namespaces. Each virtual host mounts its own copy at this path.
-OF_NAMESPACES = f"{OF_ROOT}/host"
+NAMESPACE_STATE_DIR = f"{ROOT_STATE_DIR}/host"
 NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,99}")
 NAME_RULE = "use at most 100 letters, digits, dots, colons, dashes and underscores, and do not start with a dot or dash"
 REMEDY = "Set warren_load_cluster to another name, or warren_load_state_dir to another folder."
-MOST_LINKS = 40  # maximum symlinks to follow in one path, the same limit as the kernel's
+MAX_SYMLINKS = 40  # maximum symlinks to follow in one path, the same limit as the kernel's
 OTHERS_WRITE = stat.S_IWGRP | stat.S_IWOTH
 # Flags for opening a folder. O_PATH needs no permission to list the folder, but macOS lacks it.
 LOOK = os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC | getattr(os, "O_PATH", os.O_RDONLY)
 # The name of the file that stores pinned certificate fingerprints. The API client writes it even in an unmarked folder.
-PIN = "pin"
+PIN_FILE = "pin"
 
 
 class StateFolderError(Exception):
@@ -55,7 +55,7 @@ def is_root() -> bool:
     return os.geteuid() == 0 and (not os.path.exists("/var") or os.stat("/var").st_uid == 0)
 
 
-def not_written(what: str, place: str, error: Exception) -> str:
+def write_error_message(what: str, place: str, error: Exception) -> str:
     """Return the error message for a failed write to a state folder. ``what`` describes the data being written."""
     reason = getattr(error, "strerror", None) or str(error)
     free = "free up space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
@@ -76,7 +76,7 @@ def check(path: str) -> bool:
     return True
 
 
-def has(path: str) -> bool:
+def has_file(path: str) -> bool:
     """Return whether the file exists. Raises StateFolderError if another user could have tampered with its folder.
 
     If the folder is missing, return False without looking for the file, because another user could create both just
@@ -99,12 +99,12 @@ def make(path: str, marked: bool = True) -> None:
         write(os.path.join(path, MARKER), MARKER_TEXT)
 
 
-def foreign(path: str) -> str:
+def foreign_files_error(path: str) -> str:
     """Return an error message if the folder has files that we did not create, else "". Raises StateFolderError."""
-    return f"{_foreign_message(path)} {REMEDY}" if check(path) and os.listdir(path) and not made_here(path) else ""
+    return f"{_foreign_message(path)} {REMEDY}" if check(path) and os.listdir(path) and not created_by_us(path) else ""
 
 
-def made_here(path: str) -> bool:
+def created_by_us(path: str) -> bool:
     """Return whether this collection created the folder or one of its parents, after resolving symlinks."""
     real = os.path.realpath(path)
     # Check for a marker file twice, because a concurrent task may add one while the folder's contents are inspected.
@@ -118,9 +118,9 @@ def check_removal(path: str) -> None:
 
     A folder, or a link to a folder, is unsafe to remove if it has contents and this collection did not create it.
     """
-    if os.path.isdir(path) and not (os.path.islink(path) and made_here(os.path.dirname(path))):
+    if os.path.isdir(path) and not (os.path.islink(path) and created_by_us(os.path.dirname(path))):
         check(path)
-        if os.listdir(path) and not made_here(path):
+        if os.listdir(path) and not created_by_us(path):
             raise StateFolderError(
                 f"{_foreign_message(path)} Nothing in it was removed: remove it yourself if it is no longer needed."
             )
@@ -148,7 +148,7 @@ def write(path: str, content: str | bytes) -> None:
 
 
 @contextmanager
-def reading(path: str) -> Iterator[IO[str]]:
+def open_trusted(path: str) -> Iterator[IO[str]]:
     """Open a file for reading, after checking that no other user could have tampered with it.
 
     The file must be in a safe folder, and must not be a symlink or be writable by other users. Raises StateFolderError
@@ -198,7 +198,7 @@ def _open_folder(path: str, make: bool) -> int:
                 links += 1
                 # Follow trusted symlinks, such as /tmp on macOS.
                 # A symlink is unsafe if other users can write to its folder, or if it is the path's last component.
-                if not private or not names or status.st_uid not in _trusted_uids() or links > MOST_LINKS:
+                if not private or not names or status.st_uid not in _trusted_uids() or links > MAX_SYMLINKS:
                     raise StateFolderError(
                         f"{where} is a link owned by {user_name(status.st_uid)}, and is not followed: remove it, or "
                         "set warren_load_state_dir to the target folder."
@@ -299,7 +299,7 @@ def _unmarked_state_folder(path: str) -> str:
 
     Old releases of this collection did not write marker files into their state folders.
     """
-    return next((place for place in _path_and_parents(path) if unmarked_state.recognised(place, _is_ours)), "")
+    return next((place for place in _path_and_parents(path) if unmarked_state.is_old_state_folder(place, _is_ours)), "")
 
 
 def _migrate(path: str) -> None:
@@ -320,7 +320,7 @@ def _is_ours(entry: os.DirEntry[str]) -> bool:
     """
     if entry.is_dir(follow_symlinks=False):
         return _is_marked(entry.path)
-    return entry.name.startswith(MARKER) or (entry.name == PIN and _holds_pins(entry.path))
+    return entry.name.startswith(MARKER) or (entry.name == PIN_FILE and _holds_pins(entry.path))
 
 
 def _holds_only_ours(path: str, depth: int = 2) -> bool:

@@ -16,7 +16,7 @@ import signal
 from . import commands, process_table
 
 VARIABLE = "WARREN_LOAD_STEP"
-PASSES = 5  # killing is repeated up to this many times, because a process may fork just before it dies
+MAX_KILL_ROUNDS = 5  # killing is repeated up to this many times, because a process may fork just before it dies
 
 
 def kill(step: str, seconds: float) -> int:
@@ -25,8 +25,10 @@ def kill(step: str, seconds: float) -> int:
     Older processes belong to earlier tasks of the step, which may have started a daemon on purpose.
     """
     killed: set[int] = set()
-    for _pass in range(PASSES):
-        found = {pid for pid in _marked(f"{VARIABLE}={step}") if (process_table.age(pid) or 0.0) <= seconds} - killed
+    for _pass in range(MAX_KILL_ROUNDS):
+        found = {
+            pid for pid in _pids_with_env(f"{VARIABLE}={step}") if (process_table.age(pid) or 0.0) <= seconds
+        } - killed
         for pid in found:
             with contextlib.suppress(OSError):
                 os.kill(pid, signal.SIGKILL)
@@ -36,7 +38,7 @@ def kill(step: str, seconds: float) -> int:
     return len(killed)
 
 
-def _marked(entry: str) -> list[int]:
+def _pids_with_env(entry: str) -> list[int]:
     """Return the pids of the visible processes whose environment contains ``entry``, a NAME=value string."""
     if not process_table.has_proc():
         rows = (row.split() for row in commands.output(["ps", "-axwwE", "-o", "pid=,command="]).splitlines())

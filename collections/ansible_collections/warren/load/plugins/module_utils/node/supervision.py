@@ -25,25 +25,25 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import ports, process_table, state_folder, systemd
 from ansible_collections.warren.load.plugins.module_utils.node.identity import (
     Record,
-    lost_record,
-    mark,
+    marker_environment,
     read_record,
+    recover_record,
     running_record,
 )
 
-__all__ = ["Program", "Record", "SupervisionError", "read_record", "running_record", "send", "start", "stop"]
+__all__ = ["Program", "Record", "SupervisionError", "read_record", "running_record", "send_signal", "start", "stop"]
 
 POLL = 0.05
-MOST = 10  # maximum number of processes that stop() terminates for one program
+MAX_PROCESSES = 10  # maximum number of processes that stop() terminates for one program
 # A program that is starting up counts as making progress if it uses at least this fraction of a core.
-COMPUTING = 0.1
+MIN_BUSY_CPU_SHARE = 0.1
 # If a program keeps using CPU while it starts up, its ready_timeout is extended by up to this factor.
-MOST_WAITS = 10
+MAX_TIMEOUT_FACTOR = 10
 KEPT_LOGS = 9  # the number of rotated logs kept from earlier starts
 TAIL_LINES = 20
 # Matches the usage text that Warren prints after any error.
 USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)
-TAIL = 16384  # bytes read from the end of a log to find its last lines
+TAIL_BYTES = 16384  # bytes read from the end of a log to find its last lines
 
 
 class SupervisionError(Exception):
@@ -98,17 +98,17 @@ def start(program: Program) -> tuple[Record, float]:
     is not ready in time. In that case, nothing is left running.
     """
     check_wipe(program.pid_file, program.wipe, [*program.unused, *program.files])
-    check_ready(program)
-    check_rights(program)
+    validate_readiness_options(program)
+    check_permissions(program)
     for port in dict.fromkeys([*program.ready_ports, *program.free_ports]):
-        if ports.taken(port):
+        if ports.is_in_use(port):
             remedy = program.port_remedies.get(port, "choose other ports")
             raise SupervisionError(
-                f"{program.name} cannot start: {ports.owner(port)} listens on {port} already; stop it, or {remedy}."
+                f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; stop it, or {remedy}."
             )
     _make_directories([os.path.dirname(program.pid_file)])
     remove(program.wipe)
-    for path in existing(program.unused):
+    for path in existing_paths(program.unused):
         raise SupervisionError(
             f"{program.name} cannot start on the data that an earlier start left in {path}: remove the data with -e "
             "wipe=true, or use another folder."
@@ -134,11 +134,11 @@ def start(program: Program) -> tuple[Record, float]:
         _write_record(program.pid_file, record)
         _await_ready(program, child, began)
     except BaseException:
-        _end(record, 2.0)
-        child.forget()
+        _terminate(record, 2.0)
+        child.clean_up()
         remove([program.pid_file, *program.unused])
         raise
-    child.leave()
+    child.detach()
     return record, time.monotonic() - began
 
 
@@ -146,25 +146,25 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
     """Stop the program in the pid file, then remove the pid file and the paths in ``wipe``.
 
     The process gets SIGTERM. If it still runs after ``timeout`` seconds, its process group gets SIGKILL. Other
-    processes of the program, found by identity.lost_record(), are stopped too. A process is never signalled without
+    processes of the program, found by identity.recover_record(), are stopped too. A process is never signalled without
     proof that this collection started it.
 
     Returns (whether a process was stopped, whether SIGKILL was needed). If a process survives SIGKILL, raises
     SupervisionError and keeps the pid file.
     """
-    record = running_record(pid_file) or lost_record(pid_file, addresses)
+    record = running_record(pid_file) or recover_record(pid_file, addresses)
     stopped = killed = False
-    for _turn in range(MOST):
+    for _turn in range(MAX_PROCESSES):
         if record is None:
             break
-        killed = _end(record, timeout) or killed
+        killed = _terminate(record, timeout) or killed
         if record.unit:
             _forget_unit(record)
         if record.running:
             raise SupervisionError(
                 f"{record.name} cannot be stopped: process {record.pid} survived SIGKILL; check what it is blocked on."
             )
-        stopped, record = True, lost_record(pid_file, addresses)
+        stopped, record = True, recover_record(pid_file, addresses)
     if record is not None:
         raise SupervisionError(
             f"{record.name} cannot be stopped: something keeps restarting it (process {record.pid})."
@@ -173,7 +173,7 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
     return stopped, killed
 
 
-def send(pid_file: str, name: str) -> None:
+def send_signal(pid_file: str, name: str) -> None:
     """Send a signal, such as USR1, to the process in the pid file if it is running."""
     number = getattr(signal, "SIG" + name.upper(), None)
     if not isinstance(number, signal.Signals):
@@ -198,7 +198,7 @@ def check_wipe(pid_file: str, paths: Sequence[str], later: Sequence[str] = ()) -
         state_folder.check_removal(path)
 
 
-def check_ready(program: Program) -> None:
+def validate_readiness_options(program: Program) -> None:
     """Validate the readiness pattern and the ports before anything is started."""
     try:
         re.compile(program.ready_pattern or "")
@@ -207,18 +207,18 @@ def check_ready(program: Program) -> None:
             f"ready_pattern: {program.ready_pattern!r} is not a regular expression: {error}."
         ) from error
     for port in [*program.ready_ports, *program.free_ports]:
-        if not ports.well_formed(port):
+        if not ports.has_valid_port(port):
             raise SupervisionError(f"ready_ports: {port!r} is not an address: write host:port, such as 127.0.0.1:8080.")
 
 
-def check_rights(program: Program) -> None:
+def check_permissions(program: Program) -> None:
     """Raise SupervisionError if the current user may not write to the program's files or listen on its ports.
 
     Without this check, the program would at best log the error.
     """
     refused = next((f"write to {path}" for path in program.writes if not _writable(path)), "")
     addresses = [*program.ready_ports, *program.free_ports]
-    refused = refused or next((f"listen on {port}" for port in addresses if ports.forbidden(port)), "")
+    refused = refused or next((f"listen on {port}" for port in addresses if ports.is_forbidden(port)), "")
     if refused:
         user = state_folder.user_name(os.geteuid())
         raise SupervisionError(
@@ -234,7 +234,7 @@ def _writable(path: str) -> bool:
     return os.access(path, os.W_OK)
 
 
-def existing(paths: list[str]) -> list[str]:
+def existing_paths(paths: list[str]) -> list[str]:
     """Return the paths that exist."""
     return [path for path in paths if os.path.lexists(path)]
 
@@ -250,8 +250,8 @@ def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
     try:
         with open(path, "rb") as stream:
             stream.seek(0, os.SEEK_END)
-            stream.seek(max(0, stream.tell() - TAIL))
-            text = stream.read(TAIL).decode("utf-8", "replace")
+            stream.seek(max(0, stream.tell() - TAIL_BYTES))
+            text = stream.read(TAIL_BYTES).decode("utf-8", "replace")
     except OSError:
         return []
     # Mask secrets before selecting the last lines, because a secret may span several lines.
@@ -270,7 +270,7 @@ class _Child:
 
     def __init__(self, program: Program) -> None:
         _keep_old_logs(program)
-        environment = {**os.environ, **program.environment, **mark(program.pid_file, program.argv)}
+        environment = {**os.environ, **program.environment, **marker_environment(program.pid_file, program.argv)}
         try:
             with open(program.log_file, "ab") as log:  # append mode allows truncating the log while in use
                 os.chmod(program.log_file, 0o600)  # the log may contain tokens
@@ -290,15 +290,15 @@ class _Child:
             raise SupervisionError(f"{program.name} cannot start: {what}: {error.strerror}.") from error
         self.pid = self._process.pid
 
-    def ended(self) -> int | None:
+    def exit_code(self) -> int | None:
         """Return the exit code, or None while the process runs."""
         return self._process.poll()
 
-    def forget(self) -> None:
+    def clean_up(self) -> None:
         """Reap the terminated child process."""
         self._process.wait()
 
-    def leave(self) -> None:
+    def detach(self) -> None:
         """Leave the process running, and suppress Popen's warning that it is still running."""
         self._process.returncode = 0
 
@@ -313,7 +313,7 @@ class _Unit:
             os.chmod(program.log_file, 0o600)  # the log may contain tokens
         # Put the command and its secrets in a private script, because systemd units and the journal are world-readable.
         script = f"{program.pid_file}.start"
-        environment = {**program.environment, **mark(program.pid_file, program.argv)}
+        environment = {**program.environment, **marker_environment(program.pid_file, program.argv)}
         with open(os.open(script, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o700), "w", encoding="utf-8") as stream:
             stream.write(systemd.start_script(program.argv, environment, program.log_file))
         try:
@@ -325,19 +325,19 @@ class _Unit:
         finally:
             remove([script])
 
-    def ended(self) -> int | None:
+    def exit_code(self) -> int | None:
         """Return the exit code, or None while the unit runs."""
         try:
             return systemd.exit_code(self.unit)
         except systemd.SystemdError as error:
             raise SupervisionError(f"Unit {self.unit}: {error}.") from error
 
-    def forget(self) -> None:
+    def clean_up(self) -> None:
         """Remove the systemd unit of the terminated process."""
         with contextlib.suppress(systemd.SystemdError):
-            systemd.forget(self.unit)
+            systemd.remove_unit(self.unit)
 
-    def leave(self) -> None:
+    def detach(self) -> None:
         """Do nothing: systemd supervises the running process."""
 
 
@@ -368,7 +368,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
     waits, cpu = 1, 0.0
     while True:
         # Check for an exit first: if Warren cannot bind its port, it logs that it is ready and then exits with 0.
-        code = child.ended()
+        code = child.exit_code()
         if code is not None:
             raise SupervisionError(
                 f"{program.name} ended with exit code {code} before it was ready.",
@@ -384,8 +384,8 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
             # Generating an RSA key takes a random time, which can be minutes on a slow host.
             usage = process_table.usage(child.pid)
             before, cpu = cpu, (usage.cpu if usage else None) or 0.0
-            computing = cpu - before >= COMPUTING * program.ready_timeout
-            if not computing or waits == MOST_WAITS:
+            computing = cpu - before >= MIN_BUSY_CPU_SHARE * program.ready_timeout
+            if not computing or waits == MAX_TIMEOUT_FACTOR:
                 waited = f"{waits * program.ready_timeout:g} s{' of CPU time' if computing else ''}"
                 missing = "it does not listen yet" if matched else f"its log does not show {program.ready_pattern!r}"
                 raise SupervisionError(
@@ -395,7 +395,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
         time.sleep(POLL)
 
 
-def _end(record: Record, timeout: float) -> bool:
+def _terminate(record: Record, timeout: float) -> bool:
     """Stop a process with SIGTERM, and SIGKILL its group if it outlives the timeout. Return True if it was killed."""
     if not record.running:
         return False
@@ -415,7 +415,7 @@ def _end(record: Record, timeout: float) -> bool:
 
 def _forget_unit(record: Record) -> None:
     try:
-        systemd.forget(record.unit)
+        systemd.remove_unit(record.unit)
     except systemd.SystemdError as error:
         raise SupervisionError(f"{record.name} cannot be stopped: {error}.") from error
 

@@ -14,7 +14,7 @@ import subprocess
 import time
 
 BOOTED = "/run/systemd/system"  # exists if the host was booted with systemd; see sd_booted(3)
-PATIENCE = 15.0  # seconds to wait for systemd to start the program
+START_TIMEOUT = 15.0  # seconds to wait for systemd to start the program
 NOFILE = 65536
 # Restart=no is set because Warren cannot restart on a data directory that it has already used.
 # KillMode=control-group makes systemd also stop Warren's embedded containerd and its shims.
@@ -43,7 +43,7 @@ def start_script(argv: list[str], environment: dict[str, str], log_file: str) ->
 
 def start(unit: str, script: str, description: str, folder: str | None, stop_timeout: float) -> int:
     """Start ``script`` as a transient unit, and return the program's pid. The script can be deleted afterwards."""
-    forget(unit)  # a failed unit with the same name may still be loaded
+    remove_unit(unit)  # a failed unit with the same name may still be loaded
     words = ["systemd-run", "--quiet", f"--unit={unit}", f"--description={description}", "--service-type=exec"]
     words += [f"--property={each}" for each in (*PROPERTIES, f"TimeoutStopSec={stop_timeout:g}")]
     words += [f"--working-directory={folder}"] if folder else []
@@ -54,7 +54,7 @@ def start(unit: str, script: str, description: str, folder: str | None, stop_tim
             raise SystemdError(f"it ended with exit code {code} at once", code)
         reason = errors[0] if errors else f"systemd-run ended with exit code {done.returncode}"
         raise SystemdError(f"systemd: {reason.rstrip('.')}", done.returncode)
-    deadline = time.monotonic() + PATIENCE
+    deadline = time.monotonic() + START_TIMEOUT
     while time.monotonic() < deadline:
         properties = _show(unit)
         pid = int(properties.get("MainPID") or 0)
@@ -63,7 +63,7 @@ def start(unit: str, script: str, description: str, folder: str | None, stop_tim
         if properties.get("ActiveState") in ("failed", "inactive"):
             raise SystemdError(f"it ended with exit code {properties.get('ExecMainStatus')} at once", exit_code(unit))
         time.sleep(0.02)
-    raise SystemdError(f"systemd has not started it after {PATIENCE:g} s")
+    raise SystemdError(f"systemd has not started it after {START_TIMEOUT:g} s")
 
 
 def exit_code(unit: str) -> int | None:
@@ -74,7 +74,7 @@ def exit_code(unit: str) -> int | None:
     return int(properties.get("ExecMainStatus") or 0)
 
 
-def forget(unit: str) -> None:
+def remove_unit(unit: str) -> None:
     """Stop the unit if it is running, and clear any failed state so that systemd unloads it."""
     for verb in ("stop", "reset-failed"):
         _run(["systemctl", verb, f"{unit}.service"])
@@ -98,7 +98,7 @@ def _run(words: list[str]) -> subprocess.CompletedProcess[str]:
     try:
         # We need the exit code, the output and a timeout; AnsibleModule.run_command has no timeout.
         return subprocess.run(  # pylint: disable=ansible-bad-function
-            words, capture_output=True, stdin=subprocess.DEVNULL, text=True, check=False, timeout=PATIENCE + 60
+            words, capture_output=True, stdin=subprocess.DEVNULL, text=True, check=False, timeout=START_TIMEOUT + 60
         )
     except (OSError, subprocess.TimeoutExpired) as error:
         raise SystemdError(f"{words[0]} did not work: {error}") from error

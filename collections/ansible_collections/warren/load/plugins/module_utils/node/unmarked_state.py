@@ -26,14 +26,14 @@ NETWORK_KEYS = {"owner", "range", "gateway", "hosts"}
 RUN_FOLDER = r"\d{8}-\d{6}-[0-9a-f]{4}|cleanup|sampler|sampler-now"
 NODE_FILE = r"pid\.json(\.\w+)?|log(\.1)?|stats\.json(\.\w+)?"
 NODE_FOLDER = r"data|home|containerd"
-HEAD = 1 << 16  # maximum bytes read from the start of each file
+HEAD_BYTES = 1 << 16  # maximum bytes read from the start of each file
 
 
-class _Foreign(Exception):
+class _ForeignEntryError(Exception):
     """Raised for a folder entry that the old release of this collection (2c78807) cannot have written."""
 
 
-def recognised(path: str, is_ours: Callable[[os.DirEntry[str]], bool]) -> bool:
+def is_old_state_folder(path: str, is_ours: Callable[[os.DirEntry[str]], bool]) -> bool:
     """Return whether ``path`` is a state folder that an old release of this collection (2c78807) created.
 
     Entries for which ``is_ours`` returns true are already known to be ours, and are ignored.
@@ -44,9 +44,9 @@ def recognised(path: str, is_ours: Callable[[os.DirEntry[str]], bool]) -> bool:
         entries = [entry for entry in _entries(path) if not is_ours(entry)]
         if any(entry.name == "network.json" for entry in entries):
             return _is_network(path, entries)
-        # Use a list, not a generator, so that every entry is checked: any of them may raise _Foreign.
-        proofs = [_proves(entry, os.path.basename(path)) for entry in entries]
-    except (_Foreign, OSError, ValueError):
+        # Use a list, not a generator, so that every entry is checked: any of them may raise _ForeignEntryError.
+        proofs = [_proves_ownership(entry, os.path.basename(path)) for entry in entries]
+    except (_ForeignEntryError, OSError, ValueError):
         return False
     return any(proofs)
 
@@ -56,10 +56,10 @@ def _is_network(path: str, entries: list[os.DirEntry[str]]) -> bool:
     return _json_keys(os.path.join(path, "network.json")) == NETWORK_KEYS
 
 
-def _proves(entry: os.DirEntry[str], cluster: str) -> bool:
+def _proves_ownership(entry: os.DirEntry[str], cluster: str) -> bool:
     """Return whether a directory entry proves that this collection created the cluster's state folder.
 
-    Raises _Foreign if the old release cannot have written the entry. May also raise OSError or ValueError.
+    Raises _ForeignEntryError if the old release cannot have written the entry. May also raise OSError or ValueError.
     """
     if _fits(entry, files=r"warren-simulator\.pyz"):
         return _require(_is_simulator(entry.path))
@@ -80,10 +80,10 @@ def _proves(entry: os.DirEntry[str], cluster: str) -> bool:
     if entry.name == "logs":
         _require(all(_fits(each, files=r".+\.(log|tar\.gz)") for each in inside))
         return False
-    return _proves_node(entry.path, inside)
+    return _proves_node_ownership(entry.path, inside)
 
 
-def _proves_node(path: str, inside: list[os.DirEntry[str]]) -> bool:
+def _proves_node_ownership(path: str, inside: list[os.DirEntry[str]]) -> bool:
     """Return whether a node's folder proves that this collection created it.
 
     The proof is a pid file in our format or, for a stopped node, a log that contains the node's startup banner.
@@ -144,7 +144,7 @@ def _json_keys(path: str) -> set[str]:
 
 def _head(path: str) -> bytes:
     with open(path, "rb") as stream:
-        return stream.read(HEAD)
+        return stream.read(HEAD_BYTES)
 
 
 def _entries(path: str) -> Iterator[os.DirEntry[str]]:
@@ -154,5 +154,5 @@ def _entries(path: str) -> Iterator[os.DirEntry[str]]:
 
 def _require(fits: bool) -> bool:
     if not fits:
-        raise _Foreign
+        raise _ForeignEntryError
     return True

@@ -40,7 +40,7 @@ def family(entry: t.Mapping[str, object]) -> str:
     return next((found for found, prefixes in FAMILIES.items() if name.startswith(prefixes)), name)
 
 
-def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
+def group_by_cause(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
     """Group missed objectives by their likely cause.
 
     In each group, the first objective is the cause and the rest are its symptoms. Root causes are listed first.
@@ -58,12 +58,12 @@ def grouped(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
     return groups
 
 
-def is_root(entry: t.Mapping[str, object]) -> bool:
+def is_root_cause(entry: t.Mapping[str, object]) -> bool:
     """Return whether this objective is a root cause: if it fails, other objectives fail as a result."""
     return family(entry) in ("crash", "replies", "writes")
 
 
-def breaks_off(entry: t.Mapping[str, object]) -> bool:
+def blocks_later_steps(entry: t.Mapping[str, object]) -> bool:
     """Return whether a failure of this objective prevents the later steps of a run from finishing."""
     return family(entry) in ("crash", "writes")
 

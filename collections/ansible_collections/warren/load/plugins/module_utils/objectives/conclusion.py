@@ -61,7 +61,7 @@ def conclude(
         so_far = summary.partition(": ")[2]  # drop the verdict prefix
         if verdict != "fail":
             summary = f"error: {failed}; {so_far}"
-        elif not any(entry["verdict"] == "fail" and causes.breaks_off(entry) for entry in judgements):
+        elif not any(entry["verdict"] == "fail" and causes.blocks_later_steps(entry) for entry in judgements):
             summary += f"; and {failed}"
         verdict = "fail" if verdict == "fail" else "error"
     return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}
@@ -77,7 +77,7 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
     if verdict == "not judged":
         return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
     if verdict == "fail":  # list only the root causes, not the failures that follow from them
-        worst = [group[0] for group in causes.grouped(worst)]
+        worst = [group[0] for group in causes.group_by_cause(worst)]
     shown = some([_format_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":
         return f"invalid: something other than Warren may have affected the result: {shown}"

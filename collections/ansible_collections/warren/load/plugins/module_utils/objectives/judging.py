@@ -79,8 +79,8 @@ from .limits import (
     limit_text,
 )
 from .measured import Measured, as_maximum, format_value, parse_measurement, quantile_of
-from .model import Judged, Judgement
-from .notes import explain, samples_needed, too_few_note
+from .model import JudgedRun, Judgement
+from .notes import explain, samples_needed, too_few_samples_note
 from .rows import Row, search
 from .validity import audit_reasons, shortfalls, why_invalid
 
@@ -114,15 +114,15 @@ def judge(
     fail_at: str = "missed",
     marks: t.Sequence[str] = (),
     steps: t.Sequence[Mapping[str, object]] = (),
-) -> Judged:
+) -> JudgedRun:
     """Judge every objective that applies to the scenario, once for each step whose measurements it uses.
 
     Return ``{judgements, verdict, green, counts, summary}``, as documented in the ``judge`` module.
     """
     cases = [
         (*one, own_audit)
-        for row in per_step.applying(rows, scenario, ())
-        for own_row, own, own_audit in per_step.views(row, as_tree(measurements), audit, steps)
+        for row in per_step.applicable_objectives(rows, scenario, ())
+        for own_row, own, own_audit in per_step.split_by_step(row, as_tree(measurements), audit, steps)
         for one in _split_by_method(own_row, own)
     ]
     rows = [row for row, _measurements, _audit in cases]
@@ -227,7 +227,7 @@ def _judge_row(
             row, measured = as_maximum(row, measured)
             judgement |= {"label": row.label, "statistic": row.statistic}
         elif not check.fails(measured.value):
-            undecided = too_few_note(row, measured)
+            undecided = too_few_samples_note(row, measured)
     return _judge_value(judgement, row, measured, LimitCheck(row, limits, fail_at), measurements, audit, undecided)
 
 

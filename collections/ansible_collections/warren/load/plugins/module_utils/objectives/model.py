@@ -50,7 +50,7 @@ class Conclusion(t.TypedDict):
     summary: str
 
 
-class Judged(Conclusion):
+class JudgedRun(Conclusion):
     """The result of judging a run."""
 
     judgements: list[Judgement]

@@ -45,7 +45,7 @@ def explain(row: Row, judgement: Judgement, measured: Measured, verdict: str) ->
     return ""
 
 
-def too_few_note(row: Row, measured: Measured) -> str:
+def too_few_samples_note(row: Row, measured: Measured) -> str:
     """Return the note for an inconclusive percentile that has too few samples and a maximum beyond the limit."""
     count, largest = measured.n or 0, quantity(measured.max or 0.0, row.unit)
     return (

@@ -20,7 +20,9 @@ class _Step(t.TypedDict):
     stands_for: list[str]
 
 
-def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added: Collection[str] = ()) -> list[Row]:
+def applicable_objectives(
+    rows: Sequence[Row], scenario: str, absent: Collection[str], added: Collection[str] = ()
+) -> list[Row]:
     """Return the objectives that apply to the scenario. Raise ObjectiveError if a required one can never be judged.
 
     ``absent`` lists the measurement keys that no step produces. ``added`` lists the ids of the user's own objectives.
@@ -38,7 +40,7 @@ def applying(rows: Sequence[Row], scenario: str, absent: Collection[str], added:
     return found
 
 
-def views(
+def split_by_step(
     row: Row, measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]
 ) -> Iterator[tuple[Row, Tree, Tree]]:
     """Yield (objective, measurements, audit) for each scenario step whose measurements the objective uses.

@@ -20,7 +20,7 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import claim_name, claiming_run
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import claim_name, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import Stop
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, nanoseconds
@@ -37,7 +37,7 @@ if t.TYPE_CHECKING:
 IMAGE = "warren-load/claim"  # never pulled, because a claim's service has no replicas
 DEADLINE = 10.0  # timeout in seconds for creating or deleting a claim, including any leader changes
 RENEWAL_DEADLINE = 3.0  # timeout in seconds for a renewal call; short, because a phase waits for it before ending
-LATEST = 1e11  # the largest Unix time accepted in a claim; some platforms cannot format larger ones
+MAX_TIMESTAMP = 1e11  # the largest Unix time accepted in a claim; some platforms cannot format larger ones
 _ENV_PREFIX = "WARREN_LOAD_"
 
 
@@ -55,7 +55,7 @@ class Claimed(ValueError):
 
 def claim_of(service: ServiceRecord) -> Claim | None:
     """Return the claim that a service represents, or None for an ordinary service."""
-    run_id = claiming_run(service.name)
+    run_id = run_id_of_claim(service.name)
     if run_id is None:
         return None
     env = service.env
@@ -66,7 +66,7 @@ def claim_of(service: ServiceRecord) -> Claim | None:
         machine=env.get(f"{_ENV_PREFIX}MACHINE", ""),
         pid=int(_bounded_number(env.get(f"{_ENV_PREFIX}PID", ""))),
         start=env.get(f"{_ENV_PREFIX}START", ""),
-        since=_bounded_number(nanoseconds(service.created_at) / 1e9, LATEST),
+        since=_bounded_number(nanoseconds(service.created_at) / 1e9, MAX_TIMESTAMP),
         seconds=_bounded_number(env.get(f"{_ENV_PREFIX}SECONDS", "")),
         renewed=nanoseconds(service.updated_at) / 1e9,
     )
@@ -178,3 +178,7 @@ def _bounded_number(value: str | float, maximum: float = 2**31 - 1) -> float:
     except ValueError:
         return 0.0
     return number if 0 <= number <= maximum else 0.0
+
+
+# Deprecated aliases
+LATEST = MAX_TIMESTAMP

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 # The timeout is long because the lease is not renewed while the cluster starts up.
 SILENCE = 600.0
 
-LOOK = 2.5  # seconds to watch a lease file; a live owner renews its lease within this time
+LEASE_WATCH_SECONDS = 2.5  # seconds to watch a lease file; a live owner renews its lease within this time
 
 
 @dataclass(frozen=True)
@@ -54,14 +54,14 @@ class Lock:
     # Identifies the owner's process, which can be checked only on the owner's machine.
     controller: dict[str, Any] | None = None
 
-    def stale(self, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
+    def stale_reason(self, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
         """Return why the lock is stale, or None if it is still valid. ``now`` is the uptime in seconds.
 
         A local owner keeps the lock for as long as its process runs. A remote owner shows that it is alive by renewing
         its run's lease under ``runs_dir``, if given. ``dead`` is the id of a run that the controller knows to have
         ended.
         """
-        if self.machine != process_table.machine() and self.machine.partition(" ")[0] != process_table.boot_id():
+        if self.machine != process_table.machine_id() and self.machine.partition(" ")[0] != process_table.boot_id():
             return "the machine has been restarted since"
         alive = process_table.owner_alive(self.machine, self.pid, self.pid_start)
         if alive is not None:
@@ -120,7 +120,7 @@ def new_lock(cluster: str, run_id: str, expiry: float, now: float, pid: int | No
     """
     pid_start = (process_table.start_time(pid) or "") if pid else ""
     since = time.time()
-    machine = process_table.machine()
+    machine = process_table.machine_id()
     return Lock(cluster, run_id, owner_name(pid), pid or 0, pid_start, since, since + expiry, machine, now, silence)
 
 
@@ -130,7 +130,7 @@ def read(path: str) -> Lock | None:
     Raises OSError if the file cannot be read, because the lock may still be valid.
     """
     try:
-        with state_folder.reading(path) as stream:
+        with state_folder.open_trusted(path) as stream:
             raw: Any = json.load(stream)
         return _from_old_format(raw) if "host" in raw else Lock(**raw)
     except (FileNotFoundError, NotADirectoryError, ValueError, TypeError, KeyError):
@@ -141,7 +141,7 @@ def _from_old_format(raw: dict[str, Any]) -> Lock:
     """Convert a lock from an old release (2c78807), which stored only a host name and wall-clock times."""
     if raw.pop("host") != socket.gethostname():
         raw["pid"] = 0
-    return Lock(**raw, machine=process_table.machine(), clock=uptime() - (time.time() - raw["since"]))
+    return Lock(**raw, machine=process_table.machine_id(), clock=uptime() - (time.time() - raw["since"]))
 
 
 def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
@@ -150,7 +150,7 @@ def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead
         held = read(path)
         note = None
         if held is not None and held.run_id != lock.run_id:
-            reason = held.stale(now, runs_dir, dead)
+            reason = held.stale_reason(now, runs_dir, dead)
             if reason is None:
                 raise Locked(held)
             note = f"The lock of run {held.run_id} was taken over: {reason}."
@@ -171,7 +171,7 @@ def release(
         held = read(path)
         if held is None:
             return None
-        reason = held.stale(now, runs_dir, dead)
+        reason = held.stale_reason(now, runs_dir, dead)
         if run_id is None and reason is None:
             raise Locked(held)
         if run_id is not None and held.run_id != run_id:
@@ -180,10 +180,10 @@ def release(
         return held, reason or "its run released it"
 
 
-def end_runs(runs_dir: str, patience: float) -> list[str]:
+def stop_abandoned_runs(runs_dir: str, timeout: float) -> list[str]:
     """Stop the load engines of abandoned runs by revoking their leases, and return the ids of those runs.
 
-    Call this only when no run holds the lock. Waits up to ``patience`` seconds for the engines to exit.
+    Call this only when no run holds the lock. Waits up to ``timeout`` seconds for the engines to exit.
     """
     waiting, ended = {}, []
     for run_id in sorted(os.listdir(runs_dir)) if state_folder.check(runs_dir) else []:
@@ -196,7 +196,7 @@ def end_runs(runs_dir: str, patience: float) -> list[str]:
             # An engine that is still starting has a lease, but no status file yet.
             if pid is not None or (os.path.isfile(lease) and not os.path.exists(status)):
                 _revoke_lease(lease)
-    deadline = time.monotonic() + patience
+    deadline = time.monotonic() + timeout
     while any(process_table.start_time(pid) == start for pid, start in waiting.items()) and time.monotonic() < deadline:
         time.sleep(0.1)
     return list(dict.fromkeys(ended))
@@ -215,7 +215,7 @@ def _engine_pid(status_file: str) -> int | None:
     try:
         with open(status_file, encoding="utf-8") as stream:
             status = json.load(stream)
-        return int(status["pid"]) if process_table.runs(int(status["pid"]), str(status["pid_start"])) else None
+        return int(status["pid"]) if process_table.is_running(int(status["pid"]), str(status["pid_start"])) else None
     except (OSError, ValueError, KeyError, TypeError):
         return None
 
@@ -232,7 +232,7 @@ def _is_renewed(path: str) -> bool:
     """Watch the file briefly, and return whether it was touched. Its age is unreliable if the clock was changed."""
     try:
         before = os.stat(path).st_mtime_ns
-        time.sleep(LOOK)
+        time.sleep(LEASE_WATCH_SECONDS)
         return os.stat(path).st_mtime_ns != before
     except OSError:
         return False

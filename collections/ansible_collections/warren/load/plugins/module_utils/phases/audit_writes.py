@@ -35,7 +35,7 @@ if t.TYPE_CHECKING:
 
 LEADER_PATIENCE = 30.0  # maximum seconds to wait for a leader to acknowledge a write
 # A pending write can take effect for up to this many seconds. After that, it is safe to send again.
-SETTLES = ENQUEUE_TIMEOUT + ENQUEUE_SLACK
+SETTLE_SECONDS = ENQUEUE_TIMEOUT + ENQUEUE_SLACK
 
 
 @dataclasses.dataclass(frozen=True)
@@ -51,7 +51,7 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Compare the journal with the leader's service list. Return the ``audit_writes`` module's measurements."""
     damaged = Tally()
-    events = journal.read(reporter.run_dir / "journal.jsonl", damaged.of("journal.jsonl"))
+    events = journal.read(reporter.run_dir / "journal.jsonl", damaged.callback_for("journal.jsonl"))
     journaled = {name: write for name, write in writes(events).items() if run_id_of(name) == options.run_id}
     if not journaled:
         raise ValueError(
@@ -60,7 +60,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.progress(0, len(journaled), "writes", f"{len(journaled)} creates to check", now=True)
     # Wait until the last unanswered create can no longer take effect.
     unsettled = max((write.time for write in journaled.values() if write.said == AMBIGUOUS), default=0.0)
-    await reporter.pause(unsettled + SETTLES - time.time())
+    await reporter.pause(unsettled + SETTLE_SECONDS - time.time())
     # Send a no-op write as a barrier: once it is acknowledged, the leader has applied all earlier writes.
     barrier = message("DeleteServiceRequest")(id=f"barrier-audit-{options.run_id}")
     deadline = max(1.0, min(LEADER_PATIENCE, reporter.time_left()))
@@ -71,7 +71,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         return list((await retries(lambda: cluster.read("ListServices", manager=answer.manager))).services)
 
     listed = await ConfirmedList().read(fetch)
-    found = audit(journaled, [(one.name, one.id) for one in listed if run_id_of(one.name) == options.run_id], SETTLES)
+    found = audit(
+        journaled, [(one.name, one.id) for one in listed if run_id_of(one.name) == options.run_id], SETTLE_SECONDS
+    )
     reporter.problems.extend(sentences(found))
     verdict = "all as acknowledged" if found.kept else f"{measurements(found)['broken']} are not as acknowledged"
     reporter.progress(
@@ -84,3 +86,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         measured["broken"] = broken | {"coverage": "unreadable records in the run's journal", "complete": False}
         measured["unreadable"] = damaged.rows()
     return measured
+
+
+# Deprecated aliases
+SETTLES = SETTLE_SECONDS

@@ -19,11 +19,11 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
-from .await_pace import Pace
-from .await_report import TickRow, by_looks, by_ticks, missing, scheduler_ticks, ticks
-from .container_ids import of_run
+from .await_pace import ProgressMonitor
+from .await_report import TickRow, add_tick_intervals, adjust_for_polling, explain_missing, scheduler_ticks, ticks
+from .container_ids import service_histories
 from .create import CAP, CAPPED
-from .early_sightings import Seen, from_journal
+from .early_sightings import PollResults, from_journal
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
 from .probe_services import ProbeServices, check_probes
 from .record_watch import ENDED, Changes
@@ -36,13 +36,13 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord, NodeRecord
 
-LOOK_SHARE = 20  # wait at least this many times a poll's duration between polls, to keep the polling load low
-DECODE = 7.4e-6  # CPU seconds that a manager spends on each polled record (measured with Warren's own decoder)
+POLL_INTERVAL_FACTOR = 20  # wait at least this many times a poll's duration between polls, to keep the polling load low
+DECODE_SECONDS = 7.4e-6  # CPU seconds that a manager spends on each polled record (measured with Warren's own decoder)
 NODES_EVERY = 10.0  # seconds between polls of the node list
 # Give up after this many seconds without a ready worker. Warren takes 40 s to mark a worker as down.
-HOPELESS = 60.0
+NO_WORKER_TIMEOUT = 60.0
 # The allowance for clock skew, in seconds: a container's measured duration may exceed the total wait by this much.
-CLOCKS = 5.0
+MAX_CLOCK_SKEW = 5.0
 ATTEMPTS = 3  # give up once every service has had this many container failures for each of its replicas
 COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
@@ -50,7 +50,7 @@ COLUMNS = (
 )
 
 
-class _Scheduler(t.TypedDict):
+class _SchedulerSummary(t.TypedDict):
     """Measurements of Warren's scheduler: its periodic passes (ticks), and how fast it placed the containers."""
 
     ticks: int
@@ -116,7 +116,7 @@ def _journaled_services(events: list[dict[str, t.Any]], options: Options) -> dic
 class _ContainerTracker:
     """The state of the run's containers, accumulated over all polls."""
 
-    def __init__(self, options: Options, early: Seen) -> None:
+    def __init__(self, options: Options, early: PollResults) -> None:
         self._options = options
         self.records: dict[str, ContainerRecord] = {}  # the latest record of each container
         self.running_at = early.running_at  # Unix time of the first poll that saw each container running
@@ -133,7 +133,7 @@ class _ContainerTracker:
         self._pulled: set[tuple[str, str]] = set()  # the node and image of each container that has run or ended
         self._polled_at = early.polled_at
 
-    def take(self, containers: list[ContainerRecord]) -> list[ContainerRecord]:
+    def record_poll(self, containers: list[ContainerRecord]) -> list[ContainerRecord]:
         """Update the state from a poll's container records, and return those seen running for the first time."""
         now = time.time()
         self.records_read += len(containers)
@@ -162,12 +162,12 @@ class _ContainerTracker:
     def running(self) -> int:
         return sum(is_running(one) for one in self.records.values())
 
-    def complete(self, wanted: dict[str, _ExpectedService]) -> bool:
+    def all_running(self, wanted: dict[str, _ExpectedService]) -> bool:
         """Return whether every service has all of its replicas running."""
         running = Counter(one.service_name for one in self.records.values() if is_running(one))
         return all(running[name] >= service.replicas for name, service in wanted.items())
 
-    def lost(self, wanted: dict[str, _ExpectedService]) -> str | None:
+    def reason_to_give_up(self, wanted: dict[str, _ExpectedService]) -> str | None:
         """Return a reason to give up if no container is running and all keep failing with the same error, else None."""
         failures = self._ended.values()
         ended = Counter(name for name, _error in failures)
@@ -185,7 +185,7 @@ class _ContainerTracker:
         return sum(one.desired_state == "running" for one in self.records.values())
 
     @property
-    def pulling(self) -> int:
+    def pulling_count(self) -> int:
         """The number of containers that may be waiting for an image pull, as their node has not yet run that image."""
         wanted = (one for one in self.records.values() if one.desired_state == "running")
         return sum((one.node_id, one.image) not in self._pulled for one in wanted)
@@ -200,7 +200,7 @@ class _WorkerMonitor:
         self._last_poll = self._ready_at = time.monotonic()
         self.text = ""  # suffix for the progress line if some nodes are not ready
 
-    async def look(self) -> str | None:
+    async def poll(self) -> str | None:
         """Poll the nodes if due. Return a reason to give up if no worker has been ready for too long, else None."""
         now = time.monotonic()
         if now - self._last_poll >= NODES_EVERY:
@@ -215,7 +215,7 @@ class _WorkerMonitor:
             if ready:
                 self._ready_at = now
         silence = self._last_poll - self._ready_at
-        return f"no worker has been ready for {silence:.0f} s" if silence >= HOPELESS else None
+        return f"no worker has been ready for {silence:.0f} s" if silence >= NO_WORKER_TIMEOUT else None
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
@@ -225,12 +225,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     wanted = _journaled_services(events, options)
     stamps: dict[str, int] = {}  # each service's creation time on the leader's clock, in ns
     retries = Retries(reporter)
-    rolled_out = {row["id"]: row["rollouts"][-1][2] for row in of_run(events) if "rollouts" in row}
+    rolled_out = {row["id"]: row["rollouts"][-1][2] for row in service_histories(events) if "rollouts" in row}
     asked = time.time()
     services = await retries(observer.services)
-    await lost_writes.find(cluster, reporter, {one.id for one in services}, asked)
+    await lost_writes.record_lost_writes(cluster, reporter, {one.id for one in services}, asked)
     events = list(journal.read(reporter.journal.path))
-    lost = set(lost_writes.journaled(events).values()) & wanted.keys()
+    lost = set(lost_writes.lost_creates(events).values()) & wanted.keys()
     lost_replicas = sum(wanted.pop(name).replicas for name in lost)
     for service in services:
         if options.owns(service.name):
@@ -250,7 +250,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     polls = Observer(cluster)
     workers = _WorkerMonitor(observer, reporter)
-    changes, pace = Changes(reporter), Pace(expected, reporter)
+    changes, pace = Changes(reporter), ProgressMonitor(expected, reporter)
     started = time.monotonic()
     settled = False
     slowest = options.interval
@@ -261,17 +261,19 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             poll_started = time.monotonic()
             try:
                 polled = await polls.containers()
-                begun = sightings.take(polled)
+                begun = sightings.record_poll(polled)
                 table.append(samples.lines(_sample_row(one, wanted, stamps, sightings) for one in begun))
                 retries.answered()
                 changes.take((one for one in polled if run_id_of(one.service_name) == options.run_id), time.time())
             except WarrenError as error:
                 retries.failed(error)
             running = sightings.running
-            settled = running >= expected and (options.expected is not None or sightings.complete(wanted))
-            give_up_reason = await workers.look() or retries.gone() or (None if settled else sightings.lost(wanted))
+            settled = running >= expected and (options.expected is not None or sightings.all_running(wanted))
+            give_up_reason = (
+                await workers.poll() or retries.gone() or (None if settled else sightings.reason_to_give_up(wanted))
+            )
             if not (settled or give_up_reason):
-                give_up_reason = pace.reason_to_give_up(running, sightings.placed, sightings.pulling)
+                give_up_reason = pace.reason_to_give_up(running, sightings.placed, sightings.pulling_count)
             text = f"{running} of {expected} containers running, {sightings.placed} placed on nodes{workers.text}"
             reporter.progress(running, expected, "containers", text, now=settled or give_up_reason is not None)
             if settled:
@@ -279,7 +281,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             if reporter.stopped() or give_up_reason:
                 reporter.end_early(give_up_reason or "it was stopped")
                 break
-            interval = max(options.interval, LOOK_SHARE * polls.last_time)
+            interval = max(options.interval, POLL_INTERVAL_FACTOR * polls.last_time)
             slowest = max(slowest, interval)
             await reporter.pause(interval - (time.monotonic() - poll_started))
     duration, ended = time.monotonic() - started, time.time()
@@ -292,7 +294,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         reporter.problems.append(f"the ready nodes could not be counted at the end of the phase ({error})")
     times = _compute_times(wanted, stamps, sightings)
     reporter.samples(COLUMNS, times.rows)
-    rows = _tick_rows(wanted, stamps, sightings)
+    rows = _timeline_rows(wanted, stamps, sightings)
     scheduler = _scheduler_summary(wanted, stamps, sightings)
     creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
     # If rate-limited service creation took at least half of the scheduling time, mark the scheduling rate as capped.
@@ -300,7 +302,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         scheduler["rate"]["capped"] = CAP
     sentences = []
     if not settled:
-        sentences = missing(
+        sentences = explain_missing(
             sightings.records.values(),
             nodes,
             unscheduled=times.unscheduled,
@@ -320,7 +322,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "ended": ended,
         "states": dict(Counter(one.actual_state for one in sightings.records.values()).most_common()),
         "scheduling_latency": censored(
-            by_ticks(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
+            add_tick_intervals(summary(times.scheduling, "s"), scheduler["ticks"]), times.unscheduled_for
         ),
         "create_to_running": _create_to_running(times),
         "placement": dict(
@@ -338,7 +340,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "poll_time": polls.time,
         "poll_share": 100 * polls.time / duration if duration else None,
         "poll_bytes": polls.bytes,
-        "poll_cpu_estimate": sightings.records_read * DECODE,
+        "poll_cpu_estimate": sightings.records_read * DECODE_SECONDS,
         "last_running": max(sightings.running_at.values(), default=None),
     }
     probes = ProbeServices(cluster, options, reporter)
@@ -347,8 +349,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     return found | _clock_caveats(found, times.impossible)
 
 
-def _clock_caveats(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
-    """Return updates to the measurements ``found`` that flag impossible container timings.
+def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
+    """Return updates to the measurements ``measurements`` that flag impossible container timings.
 
     ``impossible`` is the number of durations that are negative or too long, for example after a clock adjustment. If it
     is not 0, the timings are marked as unreliable, so that they cannot pass an objective.
@@ -357,13 +359,16 @@ def _clock_caveats(found: dict[str, t.Any], impossible: int) -> dict[str, t.Any]
     if impossible:
         caveat = {"complete": False, "coverage": f"the times of {many(impossible, 'container')} are impossible"}
         for name in ("scheduling_latency", "create_to_running"):
-            overrides[name] = {key: {**one, **caveat} for key, one in found[name].items()}
-        rate = {**found["scheduler"]["rate"], "unjudged": caveat["coverage"]}  # one bad timestamp can skew the rate
-        overrides["scheduler"] = {**found["scheduler"], "rate": rate}
+            overrides[name] = {key: {**one, **caveat} for key, one in measurements[name].items()}
+        rate = {
+            **measurements["scheduler"]["rate"],
+            "unjudged": caveat["coverage"],
+        }  # one bad timestamp can skew the rate
+        overrides["scheduler"] = {**measurements["scheduler"], "rate": rate}
     return overrides
 
 
-def _tick_rows(
+def _timeline_rows(
     wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
 ) -> list[dict[str, float]]:
     """Return a timeline of the cumulative numbers of created, placed and running containers since the first create.
@@ -382,7 +387,7 @@ def _tick_rows(
 
 def _scheduler_summary(
     wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
-) -> _Scheduler:
+) -> _SchedulerSummary:
     """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
     first = min(stamps.values(), default=0)
     sent = min((one.sent for one in wanted.values() if one.sent is not None), default=first / 1e9)
@@ -418,7 +423,7 @@ def _create_to_running(times: _Times) -> dict[str, Number]:
 
     An unusually long gap between two polls affects only the containers that started during that gap.
     """
-    spread = by_looks(censored(summary(times.to_running, "s"), times.not_running_for), times.resolution)
+    spread = adjust_for_polling(censored(summary(times.to_running, "s"), times.not_running_for), times.resolution)
     for name, earliest in summary(times.earliest, "s").items():
         low = spread[name]["low"]
         if low is not None and earliest["value"] is not None:
@@ -449,18 +454,18 @@ class _Times:
         """
         return statistics.median_high(self.gaps) if self.gaps else None
 
-    def keep_running(self, taken: float, earliest: float, waited: float) -> None:
+    def add_start_time(self, taken: float, earliest: float, waited: float) -> None:
         """Record a container's time from create to running: at least ``earliest`` and at most ``taken`` seconds."""
-        self.keep(self.to_running, taken, waited)
+        self.add_duration(self.to_running, taken, waited)
         if len(self.earliest) < len(self.to_running):
             self.earliest.append(min(earliest, taken))
 
-    def keep(self, times: list[float], taken: float, waited: float) -> None:
+    def add_duration(self, times: list[float], taken: float, waited: float) -> None:
         """Append the duration ``taken`` to ``times`` if it is plausible. Otherwise, count it as impossible.
 
         A clock change or a missing timestamp can make a duration negative, or longer than the total wait ``waited``.
         """
-        if 0 <= taken <= waited + CLOCKS:
+        if 0 <= taken <= waited + MAX_CLOCK_SKEW:
             times.append(taken)
         else:
             self.impossible += 1
@@ -495,7 +500,9 @@ def _compute_times(wanted: dict[str, _ExpectedService], stamps: dict[str, int], 
         waited = now - service.sent if service.sent is not None else float("inf")
         if stamp is not None:
             for one in first:
-                times.keep(times.scheduling, (nanoseconds(one.created_at) - stamp) / 1e9, waited if stamp else -CLOCKS)
+                times.add_duration(
+                    times.scheduling, (nanoseconds(one.created_at) - stamp) / 1e9, waited if stamp else -MAX_CLOCK_SKEW
+                )
         missing = service.replicas - len(first)
         times.unscheduled += missing
         times.rows += [("", name, "", "", "", "unscheduled", "", service.sent or "", "", "")] * missing
@@ -505,12 +512,19 @@ def _compute_times(wanted: dict[str, _ExpectedService], stamps: dict[str, int], 
         if service.sent is not None:
             for at, container in ran:
                 before = max(service.sent, sightings.not_running_at.get(container, 0.0))
-                times.keep_running(at - service.sent, before - service.sent, waited)
+                times.add_start_time(at - service.sent, before - service.sent, waited)
                 times.gaps.append(max(0.0, at - before))
             for _one in range(missing):
-                times.keep(times.scheduling, waited, waited)
+                times.add_duration(times.scheduling, waited, waited)
                 times.unscheduled_for = min(waited, times.unscheduled_for or waited)
             for _one in range(service.replicas - len(ran)):
-                times.keep_running(waited, waited, waited)
+                times.add_start_time(waited, waited, waited)
                 times.not_running_for = min(waited, times.not_running_for or waited)
     return times
+
+
+# Deprecated aliases
+LOOK_SHARE = POLL_INTERVAL_FACTOR
+DECODE = DECODE_SECONDS
+HOPELESS = NO_WORKER_TIMEOUT
+CLOCKS = MAX_CLOCK_SKEW

@@ -16,15 +16,15 @@ if t.TYPE_CHECKING:
 
 # Give up if no container is placed for this many seconds: three times the critical limit for scheduling latency.
 STANDSTILL = 90.0
-STALL = 20.0  # seconds without container progress before Warren is profiled
-LATE = 60.0  # profile Warren if the container start rate, averaged over this many seconds, is too low
-HOPELESS = 120.0  # give up if the container start rate, averaged over this many seconds, is too low
+STALL_SECONDS = 20.0  # seconds without container progress before Warren is profiled
+PROFILE_WINDOW = 60.0  # profile Warren if the container start rate, averaged over this many seconds, is too low
+GIVE_UP_WINDOW = 120.0  # give up if the container start rate, averaged over this many seconds, is too low
 MARGIN = 1.5  # progress is too slow if the estimated time to finish exceeds the time left by this factor
 CAPTURE_INTERVAL = 45.0  # seconds between requests for profiles
 MOST_CAPTURES = 3
 
 
-class Pace:
+class ProgressMonitor:
     """Tracks progress towards ``expected`` running containers, and requests profiles of Warren if it is too slow."""
 
     def __init__(self, expected: int, reporter: Reporter) -> None:
@@ -52,13 +52,13 @@ class Pace:
         if now - self._busy_at >= STANDSTILL:
             return f"the scheduler has placed no container for {now - self._busy_at:.0f} s"
         left = self._reporter.time_left()
-        needed = self._time_needed(STALL) if now - self._pulling_at >= STALL else 0.0
-        if left > STALL and min(needed, self._time_needed(HOPELESS)) > MARGIN * left:
+        needed = self._time_needed(STALL_SECONDS) if now - self._pulling_at >= STALL_SECONDS else 0.0
+        if left > STALL_SECONDS and min(needed, self._time_needed(GIVE_UP_WINDOW)) > MARGIN * left:
             return (
-                f"{running} of {self._expected} containers run, and at the pace of the last {HOPELESS:.0f} s the "
+                f"{running} of {self._expected} containers run, and at the pace of the last {GIVE_UP_WINDOW:.0f} s the "
                 f"rest would not run within the {left:.0f} s that remain of warren_load_await_deadline"
             )
-        late = needed == math.inf or min(needed, self._time_needed(LATE)) > MARGIN * left
+        late = needed == math.inf or min(needed, self._time_needed(PROFILE_WINDOW)) > MARGIN * left
         burst_limit = self._reporter.limits.get("schedule-p95", math.inf)
         if late or (placed < 0.95 * self._expected and now - self._began >= burst_limit):
             self._request_capture(now)

@@ -25,11 +25,11 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord, NodeRecord
 
-ROW = 5.0  # default number of seconds covered by each row of the container timeline
+ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
 QUIET = 10.0  # report a node's heartbeat as late after this many seconds
 RECENT = 5.0  # the scheduler is considered busy for this many seconds after it last created a container record
-MOST_TICKS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
-MOST_NODES = 3  # maximum number of nodes that are reported individually
+MAX_ROWS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
+MAX_NODES = 3  # maximum number of nodes that are reported individually
 PAUSE = 1.0  # a gap of more than this many seconds starts a new scheduler tick; gaps within a tick are milliseconds
 
 Row = dict[str, float]
@@ -62,9 +62,9 @@ class SchedulerTicks(t.TypedDict):
 def tick_length(seconds: float) -> float:
     """Return how many seconds each row covers in a timeline that spans ``seconds``.
 
-    The result is the smallest multiple of ROW that keeps the timeline within MOST_TICKS rows.
+    The result is the smallest multiple of ROW that keeps the timeline within MAX_ROWS rows.
     """
-    return ROW * max(1, math.ceil(seconds / ROW / MOST_TICKS))
+    return ROW_SECONDS * max(1, math.ceil(seconds / ROW_SECONDS / MAX_ROWS))
 
 
 def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], running: Sequence[float]) -> list[Row]:
@@ -97,7 +97,7 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
     first seen running. The scheduler visits services in id order, so a new tick starts when that order restarts, or
     after a pause.
 
-    Only the first MOST_TICKS ticks get a row. In a row, ``t`` is the tick's start in seconds since the first create,
+    Only the first MAX_ROWS ticks get a row. In a row, ``t`` is the tick's start in seconds since the first create,
     ``nodes`` has the number of containers placed on each node, and ``running`` is the number running when the tick
     ended.
     """
@@ -116,7 +116,7 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
             "nodes": dict(sorted(Counter(node for _at, _service, node in group).items())),
             "running": sum(moment <= group[-1][0] for moment in running),
         }
-        for group in groups[:MOST_TICKS]
+        for group in groups[:MAX_ROWS]
     ]
     waits = [one[0] - group[0][0] for group in groups for one in group]
     return {
@@ -127,7 +127,7 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
     }
 
 
-def by_ticks(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
+def add_tick_intervals(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
     """Add confidence intervals to the scheduling latencies in ``spread``, based on the scheduler's period.
 
     ``spread`` is changed in place and returned. ``count`` is the number of scheduler passes, and is used as the
@@ -147,7 +147,7 @@ def by_ticks(spread: dict[str, Number], count: int, period: float | None = None)
     return spread
 
 
-def by_looks(spread: dict[str, Number], between: float | None) -> dict[str, Number]:
+def adjust_for_polling(spread: dict[str, Number], between: float | None) -> dict[str, Number]:
     """Adjust measured times for the error caused by polling, and return them.
 
     An event may have happened a whole poll interval (``between`` seconds) before it was seen, so each lower bound is
@@ -167,7 +167,7 @@ def by_looks(spread: dict[str, Number], between: float | None) -> dict[str, Numb
     return spread
 
 
-def missing(
+def explain_missing(
     records: Iterable[ContainerRecord],
     nodes: Sequence[NodeRecord] | None,
     *,
@@ -196,15 +196,15 @@ def missing(
         found.append(f"{many(unassigned, 'container')} with a record but no node: the scheduler did not assign them.")
     waiting = Counter(one.node_id for one in wanted if one.node_id and one.actual_state != "failed")
     by_id = {node.id: node for node in nodes or ()}
-    for name, count in waiting.most_common(MOST_NODES):
+    for name, count in waiting.most_common(MAX_NODES):
         trouble = _describe_node(by_id.get(name), nodes is not None, now)
         found.append(f"{many(count, 'container')} on {name} not running yet{trouble}.")
-    if len(waiting) > MOST_NODES:
-        others = sum(count for _name, count in waiting.most_common()[MOST_NODES:])
-        found.append(f"{many(others, 'container')} on {len(waiting) - MOST_NODES} other nodes not running yet.")
+    if len(waiting) > MAX_NODES:
+        others = sum(count for _name, count in waiting.most_common()[MAX_NODES:])
+        found.append(f"{many(others, 'container')} on {len(waiting) - MAX_NODES} other nodes not running yet.")
     found += [
         _describe_down_node(node, now) for node in nodes or () if node.id not in waiting and node.status == "down"
-    ][:MOST_NODES]
+    ][:MAX_NODES]
     if nodes and not ready:
         found.append(
             f"None of {many(len(nodes), 'node')} is ready: a worker always reports to the same manager, and only the "
@@ -255,3 +255,12 @@ def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
             "worker, and the usual cause is an image that cannot be pulled (is warren_load_image fully qualified?)."
         )
     return found
+
+
+# Deprecated aliases
+ROW = ROW_SECONDS
+MOST_TICKS = MAX_ROWS
+MOST_NODES = MAX_NODES
+by_ticks = add_tick_intervals
+by_looks = adjust_for_polling
+missing = explain_missing

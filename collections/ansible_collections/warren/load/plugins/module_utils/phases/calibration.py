@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import null_ser
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
-from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
+from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.node.standalone import source
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 
@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 # The minimum and maximum calibration rate, in calls/s. Below the minimum, 2 s of calls are too few for a p99.
 # A rate above the maximum adds no information.
 RATES = (200.0, 2000.0)
-MOST_BYTES = 100_000  # maximum size of a null server reply
+MAX_REPLY_BYTES = 100_000  # maximum size of a null server reply
 DRAIN = 0.5  # seconds to wait for the last replies
 
 
@@ -43,7 +43,7 @@ async def calibrate(
     """
     if not seconds:
         return None
-    rate, size = min(max(rate, RATES[0]), RATES[1]), min(reply_bytes, MOST_BYTES)
+    rate, size = min(max(rate, RATES[0]), RATES[1]), min(reply_bytes, MAX_REPLY_BYTES)
     calls = max(1, round(rate * seconds))
     offsets = schedule("poisson" if arrivals in RISING else arrivals, rate, calls, 0)
     program = source(null_server).decode()
@@ -52,7 +52,7 @@ async def calibrate(
             async with LeanClient(address, PLAINTEXT, Dialect.CONTAINERS) as client:
                 call = client.raw("ListServices", DRAIN)
                 await call(b"")
-                with collected(), Audit() as audit:
+                with frozen_gc(), Audit() as audit:
                     recording = await open_loop(lambda _index: call(b""), offsets, drain=DRAIN, ended=reporter.stopped)
     except (OSError, WarrenError) as error:
         reporter.problems.append(f"The generator's host could not be calibrated: {error}")
@@ -66,3 +66,7 @@ async def calibrate(
         "stalled": number(100 * audit.stalls.total / recording.duration, "%"),
         "stall_max": number(1e3 * audit.stall_max, "ms"),
     }
+
+
+# Deprecated aliases
+MOST_BYTES = MAX_REPLY_BYTES

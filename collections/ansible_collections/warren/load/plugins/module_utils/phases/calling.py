@@ -24,10 +24,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.api.timers import periods
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, lasting, parts
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, parts, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.stats import stalls as server_stalls
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies, number, summary
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary, number, summary
 
 from .methods import DEFAULT, WRITES, Mix, interleaved, joined, parse_mix, requests
 from .observing import check_positive, check_run_id, most_frequent
@@ -44,9 +44,9 @@ if t.TYPE_CHECKING:
 
 LEADER_PATIENCE = 15.0  # seconds to wait for a leader to be found
 # The generator counts as behind schedule if sending takes 5 % longer than planned plus this many seconds.
-LATE = 1.0
+LATE_SLACK_SECONDS = 1.0
 # Give up once this fraction of the planned calls has failed or gone unanswered, because p95 and p99 can no longer pass.
-HOPELESS = 0.2
+GIVE_UP_FRACTION = 0.2
 # A measurement is long enough at this fraction of the required duration, which allows for rounding of call rates.
 TOLERANCE = 0.98
 COLUMNS = (*engine.COLUMNS, "method")
@@ -241,7 +241,9 @@ class Calls:
             if seconds is None:
                 times = totals(method_calls, counts[name], timeout=options.timeout, planned=False)
             else:
-                times = of_plan(method_calls, counts[name], _covered_seconds(recording, seconds), options, stalls)
+                times = summarize_open_loop(
+                    method_calls, counts[name], _covered_seconds(recording, seconds), options, stalls
+                )
             row = {"method": name, "write": name in WRITES} | {key: times[key] for key in _BREAKDOWN_KEYS}
             found.append(row | ({"slow_spans": slow_spans(method_calls)} if len(self.mix) > 1 else {}))
         return found
@@ -254,7 +256,7 @@ class Calls:
         ``rate`` is the peak rate. The list is empty if the rate is constant.
         """
         found = []
-        spans = parts(options.arrivals, rate, lasting(options.arrivals, rate, len(offsets)))
+        spans = parts(options.arrivals, rate, schedule_duration(options.arrivals, rate, len(offsets)))
         for name, span in itertools.product(self.mix, spans):
             due = range(bisect.bisect_left(offsets, span.begin), bisect.bisect_left(offsets, span.end))
             wanted = {index for index in due if self.plan[index] == name}
@@ -278,10 +280,10 @@ def tally(method: str, recording: Recording, *, judged: bool) -> None:
 
     Pass ``judged=True`` if an objective already checks these calls for errors.
     """
-    call_times.current().add_many(method, recording.answered().service_time(), recording.failures(), judged=judged)
+    call_times.current().add_many(method, recording.answered().service_time(), recording.call_errors(), judged=judged)
 
 
-def of_plan(
+def summarize_open_loop(
     recording: Recording, calls: int, seconds: float, options: CallOptions, paused: Stalls | None = None
 ) -> dict[str, t.Any]:
     """Summarize open-loop calls that were scheduled over ``seconds``, including any periodic server stalls.
@@ -383,10 +385,10 @@ def totals(
     periodic server stall delayed. Pass ``planned=False`` for a closed loop. Only service time is then reported, because
     a stalled server also delays the sending of requests.
 
-    Latencies cover every answered call, even if the reply was wrong; see latencies(). In the result, ``server_time`` is
+    Latencies cover every answered call, even if the reply was wrong; see latency_summary(). In the result, ``server_time`` is
     a lower bound on the response time: it excludes the generator's delay, and counts unsent calls as taking no time.
     """
-    replied, errors = recording.answered(), Counter(recording.failures())
+    replied, errors = recording.answered(), Counter(recording.call_errors())
     answered = len(replied)
     withheld = max(0, calls - len(recording) - len(recording.unanswered))
     # If the generator gave up because the server failed too many calls, the unsent calls are blamed on the server.
@@ -407,16 +409,16 @@ def totals(
         "withheld": withheld,
         "rate_achieved": number(answered / sending if sending else None, "1/s", answered),
         "send_lag": summary(recording.send_lag() if planned else [], "ms"),
-        "service_time": latencies(replied.service_time(), missing),
-        "response_time": latencies(response_time, missing, regular),
-        "server_time": latencies(server_time, missing, regular),
+        "service_time": latency_summary(replied.service_time(), missing),
+        "response_time": latency_summary(response_time, missing, regular),
+        "server_time": latency_summary(server_time, missing, regular),
         "duration": recording.duration,
     }
 
 
-def hopeless(calls: int) -> Callable[[Recording], bool]:
+def give_up_predicate(calls: int) -> Callable[[Recording], bool]:
     """Return a predicate that is true once so many calls have failed or gone unanswered that the verdict is certain."""
-    return lambda recording: recording.unserved >= max(1.0, HOPELESS * calls)
+    return lambda recording: recording.unserved >= max(1.0, GIVE_UP_FRACTION * calls)
 
 
 def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
@@ -433,7 +435,7 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
     if withheld:
         return f"{withheld} of {len(offsets)} planned calls were not sent, for reasons unrelated to the server"
     planned = offsets[-1]
-    if recording.sending > 1.05 * planned + LATE:
+    if recording.sending > 1.05 * planned + LATE_SLACK_SECONDS:
         return f"{len(offsets)} calls planned for {planned:.1f} s were sent in {recording.sending:.1f} s"
     return ""
 
@@ -441,3 +443,10 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
 def mix_facts(calls: Calls) -> dict[str, t.Any]:
     """Return the called methods, their weights and the reply size, for the results."""
     return {"method": joined(calls.mix), "mix": calls.mix, "reply_bytes": calls.reply_bytes}
+
+
+# Deprecated aliases
+HOPELESS = GIVE_UP_FRACTION
+LATE = LATE_SLACK_SECONDS
+of_plan = summarize_open_loop
+hopeless = give_up_predicate

@@ -14,13 +14,13 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
     TARGETS,
     WARREN,
-    bracket,
-    concluded,
-    ranked,
+    add_conclusions,
+    bracketing_rows,
+    rank_failures,
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import Fleets
 from ansible_collections.warren.load.plugins.module_utils.capacity.load import Load, Shape
@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import
 from ansible_collections.warren.load.plugins.module_utils.units import clock, some
 
 from .expected_services import EXCUSED
-from .observing import Observer, foreign, ready_workers
+from .observing import Observer, foreign_service_names, ready_workers
 from .retries import Retries
 
 if t.TYPE_CHECKING:
@@ -41,7 +41,7 @@ if t.TYPE_CHECKING:
 __all__ = ["Options", "run"]
 
 Data = dict[str, t.Any]
-READINGS = 20  # number of times that memory and CPU use are sampled in each measurement window
+READINGS_PER_WINDOW = 20  # number of times that memory and CPU use are sampled in each measurement window
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
@@ -51,7 +51,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     """
     started, observer, retries = time.monotonic(), Observer(cluster), Retries(reporter)
     nodes = len(ready_workers(await retries(observer.nodes)))
-    others = [name for name in foreign(await retries(observer.services)) if not claiming_run(name)]
+    others = [name for name in foreign_service_names(await retries(observer.services)) if not run_id_of_claim(name)]
     if options.dimension == "nodes" and others:
         raise ValueError(
             f"dimension: Warren could move the containers of {some(others)} to the added hollow nodes, where they "
@@ -60,7 +60,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     stats_file = Path(options.hollow_workers).with_name("stats.json") if options.hollow_workers else None
     fleets = Fleets(stats_file, options.hollow_command, options.run_id, reporter.work_dir)
     load = Load(cluster, options, fleets, nodes)
-    trials = Trials(cluster, options, load, fleets, Vitals(options.processes, options.seconds / READINGS))
+    trials = Trials(cluster, options, load, fleets, Vitals(options.processes, options.seconds / READINGS_PER_WINDOW))
     search = _Search(options, load, trials, reporter)
     try:
         ended = await search.run()
@@ -75,7 +75,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     found = {name: getattr(options, name) for name in ("dimension", "budget", "predict", "seconds")}
     found |= {"max_size": search.most, "sizes": search.rows, "ended": ended, "memory_limit": trials.memory_limit}
     found |= {"capped_by": options.capped_by, "replies": trials.replies}
-    answer = concluded(found | {"duration": time.monotonic() - started})
+    answer = add_conclusions(found | {"duration": time.monotonic() - started})
     reporter.progress(1, 1, "", answer["summary"], now=True)
     return answer
 
@@ -88,36 +88,36 @@ class _Search:
         self._trials = trials
         self._reporter = reporter
         self._min_size = max(1, load.nodes) if options.dimension == "nodes" else 1
-        self.most = max(self._min_size, options.largest)
+        self.most = max(self._min_size, options.largest_size)
         self._deadline = time.monotonic() + options.budget
 
     async def run(self) -> str:
         """Test load sizes until the search is done. Return the reason if it ended early, else an empty string."""
         options = self._options
-        size: int | None = max(self._min_size, options.first)
+        size: int | None = max(self._min_size, options.first_size)
         spent = f"the time budget of {clock(options.budget)} ran out"
         while size is not None:
-            held, _failed = bracket(self.rows)
+            held, _failed = bracketing_rows(self.rows)
             if held and self.rows[-1]["failures"]:
                 if (row := await self._try_size(held["size"], recovery=True)) is None:
                     return self._reporter.stopped() or spent
                 if row["failures"]:
                     at = size_text(held["size"], options.dimension)
-                    return f"the cluster did not recover at {at}: {ranked(row)[0]['evidence']}"
+                    return f"the cluster did not recover at {at}: {rank_failures(row)[0]['evidence']}"
             if (row := await self._try_size(size, recovery=False)) is None:
                 return self._reporter.stopped() or spent
             if any(one["cause"] == "crash" for one in row["failures"]):
-                return ranked(row)[0]["evidence"]
-            held, failed = bracket(self.rows)
-            if not held and len(self.rows) > 1 and ranked(row)[0]["of"] != WARREN:
+                return rank_failures(row)[0]["evidence"]
+            held, failed = bracketing_rows(self.rows)
+            if not held and len(self.rows) > 1 and rank_failures(row)[0]["of"] != WARREN:
                 return "halving the load did not help"
             size = next_size(
                 held["size"] if held else 0,
                 failed["size"] if failed else None,
                 self._min_size,
                 self.most,
-                self._landmarks(),
-                near=self._trials.near,
+                self._objective_sizes(),
+                near_limit=self._trials.near,
             )
         return ""
 
@@ -140,12 +140,12 @@ class _Search:
         return row
 
     def _label(self, size: int, recovery: bool) -> str:
-        held, failed = bracket(self.rows)
+        held, failed = bracketing_rows(self.rows)
         known = [f"{word} {row['size']}" for word, row in (("holds", held), ("fails at", failed)) if row]
         text = f"{'back at ' if recovery else ''}{size_text(size, self._options.dimension)}"
         return f"{text} ({', '.join(known)}): " if known else f"{text}: "
 
-    def _landmarks(self) -> list[int]:
+    def _objective_sizes(self) -> list[int]:
         """Return the load sizes that appear as limits in the objectives, such as a required number of nodes."""
         options = self._options
         each = options.services if options.dimension == "replicas" else 1
@@ -153,6 +153,9 @@ class _Search:
             f"capacity.{name}" for name, (dimension, _setting) in TARGETS.items() if dimension == options.dimension
         ]
         limits = [
-            limit for row in options.rows() if row.path in paths for limit in row.limits_at(options.scale).values()
+            limit
+            for row in options.objective_rows()
+            if row.path in paths
+            for limit in row.limits_at(options.scale).values()
         ]
         return [math.ceil(limit / each) for limit in limits if not isinstance(limit, str)]

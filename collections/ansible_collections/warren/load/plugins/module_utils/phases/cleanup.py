@@ -16,9 +16,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
-    adding_run,
-    claiming_run,
     owning_run,
+    run_id_of_claim,
+    run_id_of_node,
 )
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import release, renewing
@@ -26,25 +26,25 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import added_nodes
-from .container_ids import of_run
+from .container_ids import service_histories
 from .final_checks import FinalChecks
 from .observing import check_positive, check_run_id, is_running
+from .purge import FAST_POLL_INTERVAL as HURRY
 from .purge import (
-    ASK_AGAIN,
     GONE,
-    HURRY,
-    LOOK_SHARE,
-    QUIET,
     REPORTED,
     STOPPING,
     WRITE_DEADLINE,
     Cleanup,
-    Known,
-    Owner,
     quiet,
     why_left,
 )
-from .record_watch import Changes, of_journal
+from .purge import POLL_INTERVAL_FACTOR as LOOK_SHARE
+from .purge import SETTLE_TIME as QUIET
+from .purge import SIGNAL_INTERVAL as ASK_AGAIN
+from .purge import CleanupOptions as Owner
+from .purge import ContainerRef as Known
+from .record_watch import Changes, container_times
 from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
@@ -107,7 +107,7 @@ class Options:
 
     def owns(self, name: str) -> bool:
         """Return whether the service or node with this name belongs to a run that is being cleaned up."""
-        run_id = owning_run(name) or claiming_run(name) or adding_run(name)
+        run_id = owning_run(name) or run_id_of_claim(name) or run_id_of_node(name)
         return run_id is not None and (self.all_runs or run_id == self.run_id or run_id in self.runs)
 
 
@@ -119,7 +119,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if counting:
         await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values())
     if options.tell_containers:
-        reporter.returned["containers"] = _containers(cleanup, reporter, checks.polled_at)
+        reporter.returned["containers"] = _container_history(cleanup, reporter, checks.polled_at)
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:
         reporter.end_early(
@@ -131,7 +131,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         text = "the services are kept, and the cluster is released for other runs"
         reporter.progress(0, 0, "records", text, now=True)
         return {"services_vanished": vanished, **(checks.measurements() if counting else {})}
-    found = _found(cleanup, options)
+    found = _initial_counts(cleanup, options)
     if cleanup.left and not options.check_mode:
         reporter.event("cleanup", services=found["services_found"], containers=found["containers_found"])
         measuring = cleanup.deletes.measuring() if counting else contextlib.nullcontext()
@@ -139,11 +139,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             await _remove(cleanup, options, reporter)
     if options.tell_containers:
         # Reread the journal to include containers that appeared during the cleanup, and the deletion times.
-        reporter.returned["containers"]["services"] = of_run(journal.read(reporter.journal.path))
+        reporter.returned["containers"]["services"] = service_histories(journal.read(reporter.journal.path))
     if not (options.check_mode or options.discard):
         await _release(cluster, cleanup, options, reporter)
     cleanup.progress(now=True)
-    left = _left(cleanup, options)
+    left = _final_counts(cleanup, options)
     reporter.event("cleaned", services_left=left["services_left"], containers_left=left["containers_left"])
     # Whether deleted services leave container records behind is unknown until Warren's reconciler has run.
     unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
@@ -169,7 +169,7 @@ async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) ->
     return cleanup
 
 
-def _containers(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> dict[str, object]:
+def _container_history(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> dict[str, object]:
     """Return the history of the run's containers, for the module's result.
 
     ``journaled_at`` is the Unix time of the last container poll, if that poll is already in the journal. If it is 0,
@@ -179,12 +179,12 @@ def _containers(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> di
     if not journaled_at:
         Changes(reporter).take(cleanup.containers_left.values(), now)
     damaged = Tally()
-    events = list(journal.read(reporter.journal.path, damaged.of(reporter.journal.path.name)))
+    events = list(journal.read(reporter.journal.path, damaged.callback_for(reporter.journal.path.name)))
     return {
         "time": now,
         "running": [one.id for one in cleanup.containers_left.values() if is_running(one)],
-        "services": of_run(events),
-        "records": of_journal(events),
+        "services": service_histories(events),
+        "records": container_times(events),
         "unreadable": damaged.rows(),
     }
 
@@ -231,7 +231,7 @@ async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporte
         )
 
 
-def _found(cleanup: Cleanup, options: Options) -> dict[str, int]:
+def _initial_counts(cleanup: Cleanup, options: Options) -> dict[str, int]:
     """Count the services and container records that exist at the start of the cleanup.
 
     When a single run is cleaned up, its probe services are not counted.
@@ -245,7 +245,7 @@ def _found(cleanup: Cleanup, options: Options) -> dict[str, int]:
     }
 
 
-def _left(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
+def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
     """Count the services and container records that were removed, and those that remain.
 
     If the cluster is about to be discarded, the remaining ones are counted as discarded rather than as leftovers. A

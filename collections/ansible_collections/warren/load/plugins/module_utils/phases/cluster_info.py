@@ -18,10 +18,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     WarrenError,
     is_transient,
 )
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import claiming_run, owning_run
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import claims_among, leaders_time
 
-from .observing import Observer, by_run, check_positive, foreign, nanoseconds, ready_workers
+from .observing import Observer, by_run, check_positive, foreign_service_names, nanoseconds, ready_workers
 from .record_watch import ENDED
 from .retries import Query, Retries
 
@@ -34,8 +34,8 @@ if t.TYPE_CHECKING:
     from .messages import ClusterInfo, ContainerRecord, NodeRecord
 
 PAUSE = 0.5  # seconds between polls while waiting
-MOST_ENDED = 50  # maximum number of ended containers to report
-ANSWER = 2.0  # timeout in seconds for asking a manager which node is the leader
+MAX_ENDED_CONTAINERS = 50  # maximum number of ended containers to report
+LEADER_QUERY_TIMEOUT = 2.0  # timeout in seconds for asking a manager which node is the leader
 
 
 class WaitFor(t.TypedDict, total=False):
@@ -62,7 +62,7 @@ class Options:
         check_positive(timeout=self.timeout)
 
 
-async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = False) -> ClusterView:
+async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: bool = False) -> ClusterView:
     """Return the cluster's state. At least one manager must answer. ``leader`` is None if there is no leader."""
     listed = set(cluster.managers)  # copied now, because finding the leader may add a manager
     leader: str | None = None
@@ -96,7 +96,7 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
     observer = Observer(cluster)
     everything, containers, nodes = await observer.services(), await observer.containers(), await observer.nodes()
     claims = claims_among(everything)
-    services = [service for service in everything if claiming_run(service.name) is None]
+    services = [service for service in everything if run_id_of_claim(service.name) is None]
     connection = cluster.resolved.get(leader or "") or next(iter(cluster.resolved.values()))
     service_ids = {service.id for service in services}
     found: ClusterView = {
@@ -112,7 +112,7 @@ async def look(cluster: Cluster, leader_timeout: float, tell_containers: bool = 
         "node_list": _node_rows(nodes, containers),
         "orphans": sum(one.service_id not in service_ids for one in containers),
         "services": len(services),
-        "services_foreign": foreign(services),
+        "services_foreign": foreign_service_names(services),
         "leftovers": by_run(services, containers),
         "claims": [dataclasses.asdict(claim) for claim in claims],
         "time": leaders_time(nodes),
@@ -141,7 +141,7 @@ def _ended_containers(containers: list[ContainerRecord], services: set[str]) -> 
     now = time.time()
     ended = [one for one in containers if one.actual_state in ENDED and one.service_id in services]
     ages = {one.id: round(now - nanoseconds(one.created_at) / 1e9, 1) for one in ended}
-    return dict(sorted(ages.items(), key=lambda each: each[1])[:MOST_ENDED])
+    return dict(sorted(ages.items(), key=lambda each: each[1])[:MAX_ENDED_CONTAINERS])
 
 
 def _node_rows(nodes: list[NodeRecord], containers: list[ContainerRecord]) -> list[NodeRow]:
@@ -179,7 +179,7 @@ async def _manager_view(cluster: Cluster, name: str) -> ClusterInfo | None:
     if name not in cluster.clients:
         return None
     try:
-        return await cluster.clients[name].call("GetClusterInfo", timeout=ANSWER)
+        return await cluster.clients[name].call("GetClusterInfo", timeout=LEADER_QUERY_TIMEOUT)
     except WarrenError:
         return None
 
@@ -197,7 +197,7 @@ def _unmet_condition(found: ClusterView, wait_for: WaitFor) -> str | None:
 
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> ClusterView:
-    """Return the result of look(), once it meets ``wait_for`` if given. Raise WarrenError or ValueError on timeout."""
+    """Return the result of read_state(), once it meets ``wait_for`` if given. Raise WarrenError or ValueError on timeout."""
     query = Query(options.timeout)
     retries = Retries(query, patient=options.wait_for is not None)
     while True:
@@ -214,10 +214,16 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
 async def _wait_until_ready(cluster: Cluster, options: Options, query: Query) -> ClusterView:
     """Poll until the cluster meets ``wait_for``, and return its state. Raise ValueError on timeout."""
     while True:
-        found = await look(cluster, min(ANSWER, options.timeout), options.tell_containers)
+        found = await read_state(cluster, min(LEADER_QUERY_TIMEOUT, options.timeout), options.tell_containers)
         lacking = _unmet_condition(found, options.wait_for) if options.wait_for is not None else None
         if lacking is None:
             return {**found, "retries": dict(query.retries)}
         if query.stopped():
             raise ValueError(f"the cluster is not ready after {options.timeout:g} s: {lacking}")
         await query.pause(PAUSE)
+
+
+# Deprecated aliases
+MOST_ENDED = MAX_ENDED_CONTAINERS
+ANSWER = LEADER_QUERY_TIMEOUT
+look = read_state

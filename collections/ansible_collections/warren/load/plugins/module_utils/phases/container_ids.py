@@ -27,7 +27,7 @@ CLEANUP = "cleanup"
 
 
 class ServiceRow(t.TypedDict, total=False):
-    """The history of one service and its containers, according to the journal. of_run() describes the fields."""
+    """The history of one service and its containers, according to the journal. service_histories() describes the fields."""
 
     id: str
     sent: float | None
@@ -40,7 +40,7 @@ class ServiceRow(t.TypedDict, total=False):
     retired: list[str]
 
 
-class Roll:
+class ContainerRecorder:
     """Records each of the run's container ids in a journal, the first time that a poll returns the container.
 
     ``into`` is the journal to write to. The default is the phase's own journal.
@@ -49,7 +49,7 @@ class Roll:
     def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
         self._journal = into or reporter.journal
-        self._known = {each for row in of_run(journal.read(self._journal.path)) for each in row["ids"]}
+        self._known = {each for row in service_histories(journal.read(self._journal.path)) for each in row["ids"]}
 
     def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
         """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
@@ -63,7 +63,7 @@ class Roll:
             self._journal.write(self._phase, {"event": EVENT, "of": new, "at": when})
 
 
-def of_run(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
+def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
     """Build the history of each service that had containers from a run's journal events.
 
     Each row has the service's ``id``, its ``replicas`` and its container ``ids``. ``sent`` is when the create request
@@ -107,11 +107,11 @@ def of_run(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
     return [{**row, "ids": list(dict.fromkeys(row["ids"]))} for row in rows.values() if row["ids"]]
 
 
-def of_runs(runs_dir: str) -> dict[str, list[str]]:
+def ids_by_run(runs_dir: str) -> dict[str, list[str]]:
     """Return the container ids of every run that has a journal under ``runs_dir``, by run id."""
     names = sorted(filter(is_run_id, os.listdir(runs_dir))) if os.path.isdir(runs_dir) else []
     names.append(CLEANUP)
-    found = {name: of_run(journal.read(os.path.join(runs_dir, name, "journal.jsonl"))) for name in names}
+    found = {name: service_histories(journal.read(os.path.join(runs_dir, name, "journal.jsonl"))) for name in names}
     return {name: [each for row in rows for each in row["ids"]] for name, rows in found.items() if rows}
 
 
@@ -119,3 +119,9 @@ def _row(rows: dict[str, ServiceRow], service_id: str) -> ServiceRow:
     return rows.setdefault(
         service_id, {"id": service_id, "sent": None, "replicas": None, "deleted": None, "ids": [], "running": []}
     )
+
+
+# Deprecated aliases
+Roll = ContainerRecorder
+of_run = service_histories
+of_runs = ids_by_run

@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
 Bounded = dict[str, t.Any]  # a measured value with lower and upper bounds, but no sample count
 # Assume that one replica replaced another without an outage if the two polls are at most this many seconds apart.
 # Workers report a container's start up to 5 s late, so a very short outage cannot be measured anyway.
-HANDOVER = 1.0
+MAX_HANDOVER_SECONDS = 1.0
 
 
 @dataclasses.dataclass
@@ -60,13 +60,13 @@ class Target:
     def update(self, records: Sequence[ContainerRecord], since: float, now: float) -> None:
         """Update the state from the poll at ``now``. ``since`` is the time of the previous poll."""
         available = frozenset(one.id for one in records if is_running(one))
-        ready = self.available | self.starting if now - since <= HANDOVER else self.available
+        ready = self.available | self.starting if now - since <= MAX_HANDOVER_SECONDS else self.available
         throughout = min(len(available & ready), len(self.available))
         self.fewest, self.fewest_bound = min(self.fewest, len(available)), min(self.fewest_bound, throughout)
         self.downtime += 0.0 if available or self.available else now - since
         self.downtime_bound += 0.0 if throughout else now - since
         self.available = available
-        self._retire(records)
+        self._classify_stopped(records)
         wanted = [one for one in records if one.desired_state == "running" and one.actual_state not in ENDED]
         self.starting = frozenset(one.id for one in wanted) - available
         self.updated = sum(is_running(one) and self._is_current(one) for one in wanted)
@@ -81,7 +81,7 @@ class Target:
     def _is_current(self, record: ContainerRecord) -> bool:
         return not self.image or (record.image == self.image and record.id not in self.original)
 
-    def _retire(self, records: Sequence[ContainerRecord]) -> None:
+    def _classify_stopped(self, records: Sequence[ContainerRecord]) -> None:
         """Record which containers Warren stopped as part of the rollout (``retired``), and which crashed (``died``)."""
         for one in records:
             crashed = one.actual_state == "failed" or (one.actual_state in ENDED and one.desired_state == "running")
@@ -106,9 +106,9 @@ def time_to_converge(targets: Sequence[Target], waited: float) -> Bounded:
     """Return the seconds until the last service converged. If any never did, return ``waited`` as a lower bound."""
     times = [one.converged for one in targets if one.converged]
     if len(times) < len(targets):
-        return {**_bounded(waited, "s", waited, None), "at_least": True}
+        return {**_bounded_measurement(waited, "s", waited, None), "at_least": True}
     earliest, latest = max(times)
-    return _bounded(latest, "s", earliest, latest)
+    return _bounded_measurement(latest, "s", earliest, latest)
 
 
 def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
@@ -118,10 +118,12 @@ def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
     missing_bound = max(min(one.before, one.replicas) - one.fewest_bound for one in targets)
     down, downtime = sum(not one.fewest for one in targets), max(one.downtime for one in targets)
     found = {
-        "fewest_available": _bounded(fewest, "containers", min(one.fewest_bound for one in targets), fewest),
-        "most_unavailable": _bounded(max(0, missing), "containers", max(0, missing), max(0, missing_bound)),
-        "services_down": _bounded(down, "services", down, sum(not one.fewest_bound for one in targets)),
-        "downtime": _bounded(downtime, "s", downtime, max(one.downtime_bound for one in targets)),
+        "fewest_available": _bounded_measurement(
+            fewest, "containers", min(one.fewest_bound for one in targets), fewest
+        ),
+        "most_unavailable": _bounded_measurement(max(0, missing), "containers", max(0, missing), max(0, missing_bound)),
+        "services_down": _bounded_measurement(down, "services", down, sum(not one.fewest_bound for one in targets)),
+        "downtime": _bounded_measurement(downtime, "s", downtime, max(one.downtime_bound for one in targets)),
     }
     if unfinished := sum(one.converged is None for one in targets):
         partial = {"complete": False, "coverage": f"{unfinished} of {len(targets)} services did not finish"}
@@ -129,6 +131,6 @@ def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
     return found
 
 
-def _bounded(value: float, unit: str, low: float, high: float | None) -> Bounded:
+def _bounded_measurement(value: float, unit: str, low: float, high: float | None) -> Bounded:
     """Return a measurement with guaranteed bounds. They are not a confidence interval, so it has no sample count."""
     return {**number(value, unit, low=low, high=high), "n": None}

@@ -155,7 +155,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 drain=DRAIN,
                 ended=reporter.stopped,
                 progress=progress,
-                keep=figures.watching(),
+                keep=figures.update_callback(),
             )
         return await open_loop(
             create,
@@ -166,12 +166,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             drain=DRAIN,
             ended=reporter.stopped,
             progress=progress,
-            keep=figures.watching(),
+            keep=figures.update_callback(),
         )
 
     reads, poller = TimedReads(cluster, reporter, adding=options.services), Poller(cluster, options.run_id, reporter)
-    turns = Turns.of(reporter) if options.rate else None
-    slots = await turns.take(reporter, options.rate, options.services) if turns else None
+    turns = Turns.load_for_run(reporter) if options.rate else None
+    slots = await turns.wait_for_slots(reporter, options.rate, options.services) if turns else None
     async with reads, poller:
         with reporter.table(COLUMNS) as table, Audit() as audit:
             await reporter.pause(slots.start - time.monotonic() if slots else 0.0)
@@ -180,7 +180,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 recording = await create_all()
         numbers = [options.first + index for index in acknowledged]
         replicas = {service_name(options.run_id, number): work.of(number).replicas for number in numbers}
-        await poller.linger(replicas, options.linger)
+        await poller.poll_until_running(replicas, options.linger)
     reporter.progress(len(rows), options.services, "services", counted + figures.percentiles(fresh=True), now=True)
     if recording.unsent or len(rows) < options.services:
         reporter.end_early()

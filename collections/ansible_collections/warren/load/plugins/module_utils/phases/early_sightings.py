@@ -15,7 +15,7 @@ import time
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
@@ -30,20 +30,22 @@ if t.TYPE_CHECKING:
 
 EVENT = "polled"
 INTERVAL = 1.0  # minimum seconds between polls
-SHARE = 20  # the poll interval is at least this many times the manager's estimated time to serve a poll
+POLL_INTERVAL_FACTOR = 20  # the poll interval is at least this many times the manager's estimated time to serve a poll
 RECORD_COST = 50e-6  # estimated seconds that the manager spends on each record in a list reply
 # Polling after the last create stops this many seconds before the phase's deadline.
 DEADLINE_MARGIN = 2.0
-SLICE = 200  # number of records to process before yielding to the event loop, so that timed calls are not delayed
+RECORDS_PER_BATCH = (
+    200  # number of records to process before yielding to the event loop, so that timed calls are not delayed
+)
 
 
-def poll_interval(took: float, records: int) -> float:
+def poll_interval(last_duration: float, records: int) -> float:
     """Return the poll interval in seconds, scaled to the last poll's duration and number of records."""
-    return max(INTERVAL, SHARE * min(took, RECORD_COST * records))
+    return max(INTERVAL, POLL_INTERVAL_FACTOR * min(last_duration, RECORD_COST * records))
 
 
 @dataclasses.dataclass
-class Seen:
+class PollResults:
     """Poll results, as Unix times that bracket the start of each container.
 
     A container started between ``not_running_at`` and ``running_at``. ``polled_at`` is the time of the last poll.
@@ -54,9 +56,9 @@ class Seen:
     polled_at: float | None = None
 
 
-def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]) -> Seen:
+def from_journal(events: Iterable[dict[str, t.Any]], owns: Callable[[str], bool]) -> PollResults:
     """Rebuild the poll results from journal events, for the services whose name ``owns`` accepts."""
-    seen = Seen()
+    seen = PollResults()
     for event in (one for one in events if one.get("event") == EVENT):
         for container in (one for name, ids in event["running"].items() if owns(name) for one in ids):
             seen.running_at[container] = event["at"]
@@ -94,7 +96,7 @@ class Poller:
         """The number of polls that were answered."""
         return self._observer.looks
 
-    async def linger(self, replicas: Mapping[str, int], seconds: float) -> None:
+    async def poll_until_running(self, replicas: Mapping[str, int], seconds: float) -> None:
         """Keep polling until all containers are running, for at most ``seconds``.
 
         Return immediately if no container is running yet. ``replicas`` maps each service name to its replica count.
@@ -121,10 +123,10 @@ class Poller:
     async def _poll(self) -> int:
         reply = await self._observer.reply("ListContainers")
         at = time.time()
-        records = decoded("ListContainers", reply).containers
+        records = decode_reply("ListContainers", reply).containers
         running: dict[str, list[str]] = {}
-        for start in range(0, len(records), SLICE):
-            for one in records[start : start + SLICE]:
+        for start in range(0, len(records), RECORDS_PER_BATCH):
+            for one in records[start : start + RECORDS_PER_BATCH]:
                 if one.id not in self._known and is_running(one) and run_id_of(one.service_name) == self._run_id:
                     self._known.add(one.id)
                     running.setdefault(one.service_name, []).append(one.id)

@@ -20,8 +20,8 @@ from .workload import Kind, Workload, workload
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
-OWN_TASKS = "tasks"  # the phase name that the journal records for a step that runs the user's own Ansible tasks
-UPDATING_PHASES = ("scale", "rolling_update", OWN_TASKS)
+USER_TASKS_PHASE = "tasks"  # the phase name that the journal records for a step that runs the user's own Ansible tasks
+UPDATING_PHASES = ("scale", "rolling_update", USER_TASKS_PHASE)
 FAULT_PHASES = ("fault_target", "recovery")
 # The journal events for acknowledged creates and deletes that had no effect. Each lists the services by id.
 LOST, UNDELETED = "lost", "undeleted"
@@ -49,7 +49,7 @@ class Service:
     deleted: float = math.inf
 
 
-class Expected:
+class ExpectedServices:
     """The services that should exist according to the journal, keyed by id in ``services``.
 
     ``updates_began`` is when the run began to update services; later replies may show different field values.

@@ -14,7 +14,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 from . import cluster_info
@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 ROLES = ("leader", "follower", "worker")
 LEADER_PATIENCE = 10.0  # seconds to wait for a leader to be found
 LOAD_PATIENCE = 120.0  # seconds to wait for the first create to be sent
-LOOK = 0.1  # seconds between polls of the journal
+JOURNAL_POLL_INTERVAL = 0.1  # seconds between polls of the journal
 WORKERS_LEFT = 1
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
@@ -110,7 +110,7 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
         )
     targets = [leader] if options.role == "leader" else followers[: options.count]
     refusals, notes = [], []
-    fatal, silent = options.kind in FATAL, options.kind in SILENCING
+    fatal, silent = options.kind in FATAL, options.kind in UNRESPONSIVE_KINDS
     if alone and silent:
         # Warren v1.1 and later support only one manager.
         of = " with a Warren older than v1.1" if found["dialect"] == Dialect.CONTAINERS.value else ""
@@ -166,7 +166,7 @@ def _choose_workers(found: ClusterView, options: Options) -> Choice:
     if not held[targets[0]] and not options.hit:
         raise ValueError("no worker holds a container, so there is nothing to replace: put load on the cluster first")
     left = len(held) - len(targets)
-    if options.kind in SILENCING and left < WORKERS_LEFT:
+    if options.kind in UNRESPONSIVE_KINDS and left < WORKERS_LEFT:
         refusals.append(
             f"Not enough workers are left: fault `{options.kind}` hits {all_of(targets)}, which leaves {left} of "
             f"{len(held)}, so the containers cannot be rescheduled; start more workers (-e workers=N), or {ANYWAY}."
@@ -183,7 +183,7 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     if options.beside:
         await _wait_until_due(Path(options.beside), options.after)
     async with await open_cluster() as cluster:
-        found = await cluster_info.look(cluster, LEADER_PATIENCE)
+        found = await cluster_info.read_state(cluster, LEADER_PATIENCE)
     choice = choose(found, options)
     if choice.refusals:
         raise ValueError(choice.refusals[0].rstrip("."))
@@ -209,10 +209,10 @@ async def _wait_until_due(folder: Path, after: float) -> None:
             raise ValueError(
                 f"no service was created within {LOAD_PATIENCE:.0f} s, so the fault cannot be injected under load"
             )
-        await asyncio.sleep(LOOK)
+        await asyncio.sleep(JOURNAL_POLL_INTERVAL)
     while time.time() < begun + after:
         _check_load_running(folder)
-        await asyncio.sleep(LOOK)
+        await asyncio.sleep(JOURNAL_POLL_INTERVAL)
 
 
 def _check_load_running(folder: Path) -> None:
@@ -233,3 +233,7 @@ def _followers_text(count: int) -> str:
 
 def _workers_text(count: int) -> str:
     return "a worker" if count == 1 else f"{count} workers"
+
+
+# Deprecated aliases
+LOOK = JOURNAL_POLL_INTERVAL

@@ -55,8 +55,8 @@ class FinalChecks:
         listed, unedited = {one.id for one in services}, {one.id: one for one in services if not _is_edited(one)}
         if edited := listed - unedited.keys():
             self._reporter.event(invariants.EDITED, ids=sorted(edited))
-        _compare(records, unedited)
-        await lost_writes.find(self._cluster, self._reporter, listed, self.polled_at)
+        _check_container_specs(records, unedited)
+        await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, self.polled_at)
         try:
             _name, leader = await self._cluster.leader(max(1.0, min(ELECTION, self._reporter.time_left() / 2)))
         except WarrenError as error:
@@ -67,7 +67,7 @@ class FinalChecks:
 
     def measurements(self) -> dict[str, object]:
         path, damaged = self._reporter.journal.path, Tally()
-        found = invariants.check(journal.read(path, damaged.of(path.name)), self._wanted, self.polled_at)
+        found = invariants.check(journal.read(path, damaged.callback_for(path.name)), self._wanted, self.polled_at)
         return {"invariants": {**found, "unreadable": damaged.rows()}, "replies": self._replies}
 
 
@@ -77,7 +77,7 @@ def _is_edited(service: ServiceRecord) -> bool:
     return bool(updated) and abs(updated - nanoseconds(service.created_at)) > EDITED_AFTER
 
 
-def _compare(containers: Iterable[ContainerRecord], services: Mapping[str, ServiceRecord]) -> None:
+def _check_container_specs(containers: Iterable[ContainerRecord], services: Mapping[str, ServiceRecord]) -> None:
     """Record a wrong reply if an active container's image or environment differs from that of its service."""
     for one in containers:
         service = services.get(one.service_id)

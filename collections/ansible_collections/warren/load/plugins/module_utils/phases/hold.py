@@ -35,8 +35,10 @@ if t.TYPE_CHECKING:
 
 LOOK_SHARE = 50  # polling uses at most 1/50 of the time
 ROWS = 120
-KEPT = 20_000  # number of recent samples kept for percentiles
-YOUNG = 60.0  # grace period in seconds for replacing a deleted service, and for a new service's containers to start
+MAX_SAMPLES = 20_000  # number of recent samples kept for percentiles
+GRACE_PERIOD = (
+    60.0  # grace period in seconds for replacing a deleted service, and for a new service's containers to start
+)
 PURGE_GRACE = 120.0  # extra grace period in seconds for a service whose replacement waits for a purge
 WRITE_DEADLINE = 10.0
 CREATE_DEADLINE = 30.0
@@ -125,8 +127,8 @@ class _Hold:
         self.rows: list[dict[str, t.Any]] = []
         self.cycles = self.late = self.slow = 0
         self.deleted = self.created = self.failed = self.left = self.purged = 0
-        self.to_running: collections.deque[float] = collections.deque(maxlen=KEPT)
-        self.create_time: collections.deque[float] = collections.deque(maxlen=KEPT)
+        self.to_running: collections.deque[float] = collections.deque(maxlen=MAX_SAMPLES)
+        self.create_time: collections.deque[float] = collections.deque(maxlen=MAX_SAMPLES)
 
     @property
     def elapsed(self) -> float:
@@ -187,12 +189,12 @@ class _Hold:
             if name not in self.live:
                 continue
             left = self.leaving.get(name)
-            if left is not None and now - left < YOUNG:
+            if left is not None and now - left < GRACE_PERIOD:
                 continue
             fully_running = name in listed and running[name] >= replicas
             since = self.young.get(name)
             if since is not None:
-                if not fully_running and now - since < YOUNG:
+                if not fully_running and now - since < GRACE_PERIOD:
                     continue
                 self.slow += not fully_running
                 if fully_running:
@@ -206,10 +208,10 @@ class _Hold:
         self.records_last = len(ours)
         self.records_most = max(self.records_most, len(ours))
         kept = listed & live.keys()  # exclude deleted services, whose containers may still be running
-        self._row(len(kept), sum(running[name] for name in kept), len(ours))
+        self._update_timeline(len(kept), sum(running[name] for name in kept), len(ours))
         self.say(f"{sum(running[name] for name in kept)} of {sum(live.values())} containers running")
 
-    def _row(self, services: int, running: int, records: int) -> None:
+    def _update_timeline(self, services: int, running: int, records: int) -> None:
         """Merge a poll into the timeline row of the current time slice.
 
         A row keeps the worst values of its polls: the fewest services, the fewest running containers and the most
@@ -264,7 +266,7 @@ class _Hold:
         """
         if not (self._options.hollow_workers and self._options.purge and self.young):
             return False
-        return time.monotonic() - min(self.young.values()) + self.purge_time > YOUNG / 2
+        return time.monotonic() - min(self.young.values()) + self.purge_time > GRACE_PERIOD / 2
 
     async def _cycle(self) -> None:
         await self._create_replacements()
@@ -402,3 +404,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "churn": hold.churned(),
         "ticks": hold.rows,
     }
+
+
+# Deprecated aliases
+YOUNG = GRACE_PERIOD
+KEPT = MAX_SAMPLES

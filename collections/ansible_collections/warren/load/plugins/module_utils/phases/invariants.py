@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .container_ids import EVENT as CAME
 from .container_ids import RECORDS
-from .expected_services import EXCUSED, LOST, OWN_TASKS, UNDELETED
+from .expected_services import EXCUSED, LOST, UNDELETED, USER_TASKS_PHASE
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -78,7 +78,7 @@ class _History:
 
     def _apply(self, event: Mapping[str, t.Any]) -> None:
         kind, when = event["event"], float(event["t"])
-        if event.get("phase") == OWN_TASKS:
+        if event.get("phase") == USER_TASKS_PHASE:
             self._own_tasks_began = min(self._own_tasks_began, when)
         elif kind == "create":
             self._replicas[event["service"]] = int(event["replicas"])
@@ -129,7 +129,7 @@ class _History:
         elif kind == "retired":
             self._retired.update(container for ids in event["of"].values() for container in ids)
 
-    def ended(self, service_id: str) -> int:
+    def count_unexpected_ends(self, service_id: str) -> int:
         """Return the number of this service's containers that ended unexpectedly."""
         times = self.services[service_id].ended
         return sum(not self.is_excused(service_id, times[one], stop=True) for one in times.keys() - self._retired)
@@ -147,7 +147,7 @@ class _History:
             return True
         return at >= service.deleted or any(since <= at <= until for since, until in periods)
 
-    def drops(self, service_id: str) -> list[tuple[float, int]]:
+    def downtime_changes(self, service_id: str) -> list[tuple[float, int]]:
         """Return a (time, increment) pair for each change in the number of replicas that are unexpectedly down."""
         service = self.services[service_id]
         found, expected, missing = [], 0, 0
@@ -176,9 +176,9 @@ def check(events: Iterable[Mapping[str, t.Any]], wanted: Mapping[str, int], at: 
         came = sum(not history.is_excused(service_id, when) for when in service.came.values())
         replicas = service.replicas if service.scaled_to is None else service.scaled_to
         surplus = 0 if history.is_excused(service_id, at) else wanted.get(service_id, 0) - replicas
-        own = history.drops(service_id)
+        own = history.downtime_changes(service_id)
         drops += own
-        ended = max(history.ended(service_id), sum(change for _at, change in own if change > 0))
+        ended = max(history.count_unexpected_ends(service_id), sum(change for _at, change in own if change > 0))
         extra = max(0, came - service.replicas, surplus)
         totals.update(changed=max(ended, extra), ended=ended, extra=extra)
         if ended or extra:

@@ -13,13 +13,13 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.engine import turn_costs
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, schedule
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Share, closed_loop, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
-from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
+from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
-from ansible_collections.warren.load.plugins.module_utils.engine.turns import ARRIVALS, Slots, Turns
+from ansible_collections.warren.load.plugins.module_utils.engine.turns import SCHEDULE_NAME, Slots, Turns
 
 from .calibration import calibrate
 from .calling import (
@@ -30,15 +30,15 @@ from .calling import (
     describe,
     encoded_requests,
     find_manager,
-    hopeless,
+    give_up_predicate,
     mix_facts,
-    of_plan,
     shortfall,
+    summarize_open_loop,
     totals,
 )
 from .methods import parse_mix
 from .observing import check_positive
-from .probe_results import with_ticks
+from .probe_results import add_scheduler_ticks
 from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
@@ -95,10 +95,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     planned = not options.concurrency
     rate = options.rate if planned else 0.0
     offsets = schedule(options.arrivals, rate, options.calls, options.drawn_from) if planned else []
-    seconds = lasting(options.arrivals, rate, options.calls) if planned else None
+    seconds = schedule_duration(options.arrivals, rate, options.calls) if planned else None
     probes = ProbeServices(cluster, options, reporter)
     sender = Sender(options.generators, 0, options, reporter)
-    turns = _TurnTaking(Turns.of(reporter), sender, reporter)
+    turns = _TurnTaking(Turns.load_for_run(reporter), sender, reporter)
     with reporter.table(COLUMNS) as table:
         keep = calls_into(table, calls.plan.__getitem__)
         async with calls.through(client, options.timeout, retries) as call:
@@ -110,7 +110,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 await sender.warm_up(warm_up, manager, rate, options.calls)
             else:
                 await warm_up.closed(options.concurrency)
-            with collected():
+            with frozen_gc():
                 async with turns.during(offsets, rate) as offsets:
                     await sender.until_start()
                     with Audit() as audit:
@@ -153,7 +153,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         **(
             totals(recording, options.calls, timeout=options.timeout, planned=False)
             if seconds is None
-            else of_plan(recording, options.calls, seconds, options, audit.stalls)
+            else summarize_open_loop(recording, options.calls, seconds, options, audit.stalls)
         ),
         "rate_planned": rate if planned else None,
         "arrivals": options.arrivals if planned else None,
@@ -172,7 +172,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     }
     if planned:
         await profile_if_slow(client, calls, recording, rate, probes, probed, options, reporter)
-    return with_ticks(found)
+    return add_scheduler_ticks(found)
 
 
 class _TurnTaking:
@@ -189,7 +189,7 @@ class _TurnTaking:
         if self._turns is None:
             yield offsets
             return
-        self._slots = await self._turns.take(self._reporter, rate, len(offsets))
+        self._slots = await self._turns.wait_for_slots(self._reporter, rate, len(offsets))
         self._sender.share = Share(start=self._slots.start)
         async with turn_costs.cpu_readings(self._slots, self._turns.pid_file) as self._readings:
             yield self._slots.own
@@ -197,8 +197,11 @@ class _TurnTaking:
     def measurements(self, recording: Recording) -> dict[str, object]:
         if self._turns is None:
             return {}
-        found = {"overlap": turn_costs.overlap(self._slots, recording), **turn_costs.costs(self._readings, recording)}
-        return {"arrivals": ARRIVALS, "turns": {"round": self._turns.round, **found}}
+        found = {
+            "overlap": turn_costs.overlap_percent(self._slots, recording),
+            **turn_costs.cpu_costs(self._readings, recording),
+        }
+        return {"arrivals": SCHEDULE_NAME, "turns": {"round": self._turns.round, **found}}
 
 
 async def _send(
@@ -210,11 +213,11 @@ async def _send(
     sender: Sender,
 ) -> Recording:
     figures = LiveFigures()
-    count = len(sender.own(offsets)) if sender.shared else options.calls
-    keep = figures.watching(keep)
+    count = len(sender.own_offsets(offsets)) if sender.shared else options.calls
+    keep = figures.update_callback(keep)
 
     def progress(done: int) -> None:
-        reporter.progress(done, count, "calls", f"{done} of {count} calls{figures.text()}", now=done == count)
+        reporter.progress(done, count, "calls", f"{done} of {count} calls{figures.progress_text()}", now=done == count)
 
     if options.concurrency:
         return await closed_loop(
@@ -234,7 +237,7 @@ async def _send(
         outstanding=options.outstanding,
         drain=options.timeout,
         ended=reporter.stopped,
-        hopeless=hopeless(count) if options.give_up else None,
+        hopeless=give_up_predicate(count) if options.give_up else None,
         progress=progress,
         keep=keep,
         describe=describe,

@@ -23,8 +23,8 @@ if t.TYPE_CHECKING:
 # Seconds to wait for Warren to act on the first purged record; a real worker may keep resetting the record's state.
 CANARY_TIMEOUT = 60.0
 # If a record disappears within this many seconds of its service's deletion, assume that Warren removed it.
-SOON = 10.0
-LONG_AGO = 45.0  # if Warren removes a deleted service's records at all, it does so within this many seconds
+PROMPT_REMOVAL_TIME = 10.0
+MAX_REMOVAL_TIME = 45.0  # if Warren removes a deleted service's records at all, it does so within this many seconds
 
 
 class Leftovers:
@@ -51,7 +51,7 @@ class Leftovers:
         self._stopped: set[str] = set()  # records that Warren stopped by itself
         self._vanished: set[str] = set()  # records that disappeared without being purged
 
-    def deleting(self) -> None:
+    def record_delete(self) -> None:
         """Record the time of a delete. Call this just before deleting services."""
         if self._deleted_at is None and self._leaves_records():
             self.waiting = False
@@ -62,7 +62,7 @@ class Leftovers:
 
         This is true if each of those services still has a record whose desired state is "running".
         """
-        old = {one for one, at in self._deleted_earlier.items() if time.time() - at >= LONG_AGO}
+        old = {one for one, at in self._deleted_earlier.items() if time.time() - at >= MAX_REMOVAL_TIME}
         return bool(old) and old <= {one.service_id for one in self._present.values() if _should_run(one)}
 
     def _since_delete(self) -> float:
@@ -84,7 +84,7 @@ class Leftovers:
             stopped = before and not _should_run(one) and one.actual_state != "failed"
             if stopped and one.id not in self._reported:
                 self._stopped.add(one.id)
-        soon = self._since_delete() < SOON
+        soon = self._since_delete() < PROMPT_REMOVAL_TIME
         for gone in self._present.keys() - records.keys():
             if gone not in self._reported or (soon and self._seen[gone]):
                 self._vanished.add(gone)

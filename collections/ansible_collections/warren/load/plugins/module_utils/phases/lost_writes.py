@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import NotF
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
-from .expected_services import LOST, UNDELETED, Expected
+from .expected_services import LOST, UNDELETED, ExpectedServices
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
@@ -29,26 +29,28 @@ LEADER_TIMEOUT = 1.0
 TIMEOUT = 5.0  # seconds for each GetService
 
 
-def journaled(events: Iterable[Mapping[str, t.Any]]) -> dict[str, str]:
+def lost_creates(events: Iterable[Mapping[str, t.Any]]) -> dict[str, str]:
     """Return ``{service id: name}`` for the lost creates in the journal: those acknowledged but never stored."""
     return {key: name for event in events if event.get("event") == LOST for key, name in event["services"].items()}
 
 
-async def look(cluster: Cluster, reporter: Reporter) -> None:
+async def check_leader(cluster: Cluster, reporter: Reporter) -> None:
     """Fetch the leader's service list, and record any lost writes in the journal. Do nothing if the call fails."""
     asked = time.time()
     with contextlib.suppress(WarrenError):
         _name, leader = await cluster.leader(LEADER_TIMEOUT)
-        await find(cluster, reporter, {one.id for one in (await leader.call("ListServices")).services}, asked)
+        await record_lost_writes(
+            cluster, reporter, {one.id for one in (await leader.call("ListServices")).services}, asked
+        )
 
 
-async def find(cluster: Cluster, reporter: Reporter, listed: Collection[str], listed_at: float) -> None:
+async def record_lost_writes(cluster: Cluster, reporter: Reporter, listed: Collection[str], listed_at: float) -> None:
     """Find acknowledged creates and deletes that had no effect, and record them in the journal.
 
     ``listed`` holds the service ids from a list requested at Unix time ``listed_at``. Writes that had not completed
     by then are ignored.
     """
-    services = Expected(journal.read(reporter.journal.path)).services.values()
+    services = ExpectedServices(journal.read(reporter.journal.path)).services.values()
     absent = [one for one in services if one.id not in listed and one.acknowledged < listed_at]
     suspects = {
         LOST: [one for one in absent if one.delete_sent == math.inf],
@@ -66,7 +68,7 @@ async def find(cluster: Cluster, reporter: Reporter, listed: Collection[str], li
         reporter.retries[str(error)] += 1
     if confirmed[LOST]:
         # Reread the journal, because a concurrent step may have deleted a missing service in the meantime.
-        now = Expected(journal.read(reporter.journal.path)).services
+        now = ExpectedServices(journal.read(reporter.journal.path)).services
         confirmed[LOST] = {
             one: name for one, name in confirmed[LOST].items() if one in now and now[one].delete_sent > time.time()
         }

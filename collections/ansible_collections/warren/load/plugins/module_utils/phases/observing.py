@@ -10,7 +10,7 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
-from ansible_collections.warren.load.plugins.module_utils.api.client import decoded, whole
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply, require_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     NoLeader,
     Unreachable,
@@ -36,7 +36,7 @@ except ImportError:
 
 LEADER_PATIENCE = 1.0  # seconds to search for the leader before reading from another manager
 ELECTION = 10.0  # seconds to allow for a leader election
-LEAST = 1.0  # minimum read timeout in seconds; lets cleanup count what remains even after the deadline
+MIN_READ_TIMEOUT = 1.0  # minimum read timeout in seconds; lets cleanup count what remains even after the deadline
 SCHEDULABLE_ROLES = ("worker", "hybrid")
 
 
@@ -116,7 +116,7 @@ class Observer:
 
     async def _list(self, method: str, field: str) -> list[t.Any]:
         async def fetch() -> list[t.Any]:
-            return list(getattr(decoded(method, await self._fetch(method)), field))
+            return list(getattr(decode_reply(method, await self._fetch(method)), field))
 
         items = await self._lists[field].read(fetch)
         # Missing items count as a wrong reply only if all replies came from one manager, since a follower may lag.
@@ -145,7 +145,7 @@ class Observer:
             started = time.monotonic()
             try:
                 call = self._cluster.clients[name].raw(method)
-                reply = whole(method, await call(b"", timeout=self._clamp_timeout(self._timeout)))
+                reply = require_reply(method, await call(b"", timeout=self._clamp_timeout(self._timeout)))
             except (grpc.RpcError, WarrenError) as error:
                 self._preferred_manager = None
                 last = error if isinstance(error, WarrenError) else from_rpc(error, method)
@@ -172,7 +172,7 @@ class Observer:
         return sorted(self._cluster.clients, key=lambda name: name != self._preferred_manager)
 
     def _clamp_timeout(self, seconds: float) -> float:
-        return max(LEAST, min(seconds, self._time_left()))
+        return max(MIN_READ_TIMEOUT, min(seconds, self._time_left()))
 
 
 def _lacks_a_container(*replies: bytes) -> bool:
@@ -181,7 +181,7 @@ def _lacks_a_container(*replies: bytes) -> bool:
     Only containers with desired state "running" in both other replies count. Other records can legitimately
     disappear and reappear, because a heartbeat can restore one that the reconciler has just deleted.
     """
-    before, between, after = (decoded("ListContainers", reply).containers for reply in replies)
+    before, between, after = (decode_reply("ListContainers", reply).containers for reply in replies)
     first, last = ({one.id for one in records if one.desired_state == "running"} for records in (before, after))
     return bool((first & last) - {one.id for one in between})
 
@@ -203,6 +203,11 @@ def by_run(services: list[ServiceRecord], containers: list[ContainerRecord]) -> 
     return runs
 
 
-def foreign(services: list[ServiceRecord]) -> list[str]:
+def foreign_service_names(services: list[ServiceRecord]) -> list[str]:
     """Return the names of the services that do not belong to any load test run."""
     return sorted(service.name for service in services if owning_run(service.name) is None)
+
+
+# Deprecated aliases
+LEAST = MIN_READ_TIMEOUT
+foreign = foreign_service_names

@@ -10,13 +10,13 @@ import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, UnlistedLeader, Unreachable
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import implemented, unsupported
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import is_implemented, unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.ownership.claim import Claim
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import Claimant
 
-from .cluster_info import look
+from .cluster_info import read_state
 from .observing import check_positive, check_run_id
-from .preflight_checks import Wanted, findings, leaderless, memory_needed, nobody, refusals
+from .preflight_checks import Wanted, findings, memory_needed, no_leader_message, refusals, unreachable_message
 from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
@@ -62,14 +62,14 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
     retries = Retries(query, patient=False)
     try:
         async with await retries(open_cluster) as cluster:
-            found = await retries(lambda: look(cluster, options.leader_timeout))
+            found = await retries(lambda: read_state(cluster, options.leader_timeout))
             fit = await _check_and_claim(cluster, found, options, retries)
             return {**fit, "retries": dict(query.retries)}
     except Unreachable as error:
         if error.method:
             raise
         # Use the inventory's hosts to explain the failure only if the managers were taken from the inventory.
-        raise ValueError(nobody(error.details, options.hosts if options.listed else [])) from error
+        raise ValueError(unreachable_message(error.details, options.hosts if options.listed else [])) from error
 
 
 async def _check_and_claim(
@@ -79,13 +79,13 @@ async def _check_and_claim(
     if found["unlisted_leader"]:
         raise UnlistedLeader(found["unlisted_leader"])
     if found["leader"] is None:
-        raise NoLeader(leaderless(found, options.leader_timeout))
+        raise NoLeader(no_leader_message(found, options.leader_timeout))
     claimant = options.claimant()
     if claimant:
         claimant.check((Claim(**claim) for claim in found["claims"]), found["time"])
     for method in options.methods:
-        if not await implemented(cluster, method):
-            raise ValueError(unsupported(method))
+        if not await is_implemented(cluster, method):
+            raise ValueError(unsupported_message(method))
     if reasons := refusals(found, options):
         raise ValueError("\n".join(reasons))
     if claimant and not options.check_mode:

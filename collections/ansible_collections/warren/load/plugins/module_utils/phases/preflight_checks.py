@@ -4,7 +4,7 @@
 
 """Check a cluster and its hosts before a load test. The functions do no I/O, and return sentences for the user.
 
-The cluster is described by the result of cluster_info.look(). Each host is described by the result of module
+The cluster is described by the result of cluster_info.read_state(). Each host is described by the result of module
 host_info: ``{"host": {...}, "processes": [...], "absent": {...}, "unavailable": [...]}``, or
 ``{"name", "unreachable": true, "msg"}``.
 """
@@ -15,7 +15,7 @@ import dataclasses
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
+from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.units import clock, many, some
 
@@ -26,9 +26,9 @@ if t.TYPE_CHECKING:
 
     from .cluster_view import ClusterView, ManagerRow
 
-NAMED = 5  # maximum number of items to name in one message
+MAX_NAMES_LISTED = 5  # maximum number of items to name in one message
 TARGET = 256  # a manager's memory target in Warren's load testing guide, in MB
-CLOCKS = 1.0  # a clock offset above this many seconds is reported
+MAX_CLOCK_OFFSET = 1.0  # a clock offset above this many seconds is reported
 DISK = 100  # MB for a manager's Raft log and snapshots, at any load
 DISK_EACH = 0.01  # extra disk space in MB per container, because every heartbeat rewrites its record
 LOG = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
@@ -79,9 +79,9 @@ def refusals(found: ClusterView, wanted: Wanted) -> list[str]:
     """Return every reason why the load test must not start, each with its remedy."""
     return [
         *_workers(found, wanted),
-        *_members(found, wanted),
+        *_membership_errors(found, wanted),
         *_services(found, wanted),
-        *_hosts(found, wanted),
+        *_host_resource_errors(found, wanted),
         *_memory(found, wanted),
     ]
 
@@ -93,7 +93,7 @@ def findings(found: ClusterView, wanted: Wanted, run_id: str | None = None) -> l
         *_managers_seen(found, wanted),
         *_workers_beside(found, wanted),
         *_hosts_seen(wanted),
-        *_clocks(wanted),
+        *_clock_warnings(wanted),
     ]
 
 
@@ -112,7 +112,7 @@ def memory_needed(found: ClusterView, wanted: Wanted) -> MemoryNeed:
     return {}
 
 
-def nobody(details: str, hosts: list[HostReport]) -> str:
+def unreachable_message(details: str, hosts: list[HostReport]) -> str:
     """Return an error message that explains why no manager can be reached and how to fix it."""
     said = f"no manager can be reached: {details}"
     away = [host["name"] for host in hosts if host.get("unreachable")]
@@ -130,7 +130,7 @@ def nobody(details: str, hosts: list[HostReport]) -> str:
     return f"{said}; start the cluster, or correct warren_load_endpoint or the managers' addresses in the inventory"
 
 
-def leaderless(found: ClusterView, waited: float) -> str:
+def no_leader_message(found: ClusterView, waited: float) -> str:
     """Return the error detail for a cluster without a leader: how long we waited, and which managers answered."""
     answer = [manager["name"] for manager in found["managers"] if manager["reachable"]]
     return (
@@ -153,7 +153,7 @@ def _workers(found: ClusterView, wanted: Wanted) -> Iterator[str]:
         states = ", ".join(f"{count} {status}" for status, count in sorted(found["nodes"].items()))
         yield f"No worker is ready (nodes now: {states}), so containers would never run: {remedy}."
     else:
-        named = _missing(ready, wanted)
+        named = _missing_workers_suffix(ready, wanted)
         yield (
             f"Only {len(ready)} of the {wanted.workers} requested workers are ready{named}: start the others, take "
             "them out of the inventory's group workers, lower warren_load_workers, or raise "
@@ -161,7 +161,7 @@ def _workers(found: ClusterView, wanted: Wanted) -> Iterator[str]:
         )
 
 
-def _missing(ready: list[str], wanted: Wanted) -> str:
+def _missing_workers_suffix(ready: list[str], wanted: Wanted) -> str:
     """Return a message suffix that names the missing workers.
 
     Return "" if none is missing, or if all are, which suggests that the cluster's node names differ from the
@@ -173,7 +173,7 @@ def _missing(ready: list[str], wanted: Wanted) -> str:
     return f" ({some(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
 
 
-def _members(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _membership_errors(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     """Yield an error message for each manager in the inventory that is not a member of the cluster."""
     if not wanted.listed:
         return
@@ -181,7 +181,7 @@ def _members(found: ClusterView, wanted: Wanted) -> Iterator[str]:
         theirs = manager["voters"] or {}
         # Compare addresses too: by default, the first manager of every cluster is called manager-1.
         if manager["reachable"] and not theirs.items() & found["voter_addresses"].items():
-            others = ", ".join(f"{name} at {address}" for name, address in list(theirs.items())[:NAMED])
+            others = ", ".join(f"{name} at {address}" for name, address in list(theirs.items())[:MAX_NAMES_LISTED])
             cluster = f"belongs to another cluster (with {others})" if theirs else "has joined no cluster"
             yield (
                 f"Manager {manager['name']} ({manager['api_address']}) {cluster}: take it out of the inventory's "
@@ -210,11 +210,11 @@ def _services(found: ClusterView, wanted: Wanted) -> Iterator[str]:
             "test would disturb: set warren_load_allow_foreign to run anyway."
         )
     real = [name for name in found["workers_ready"] if not _is_hollow(name, wanted)]
-    if real and wanted.image and (wrong := unfit(wanted.image)):
+    if real and wanted.image and (wrong := image_name_error(wanted.image)):
         yield wrong
 
 
-def _hosts(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _host_resource_errors(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     """Yield an error message for each host whose free disk space or open-file limit is too low for the run."""
     # Each real worker needs its own connection. Hollow workers in one process share one, as do concurrent calls.
     connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
@@ -260,11 +260,11 @@ def _memory(found: ClusterView, wanted: Wanted) -> Iterator[str]:
             f"{there['name']} has {there['available']} MB of memory left, and {wanted.containers} containers of "
             f"{wanted.container_memory:g} MB each need {there['needed']} MB. Warren v1.6.0 would place all of them on "
             "that worker. Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
-            f"the memory that one container of this image needs, including its shim.{_if_spread(found, wanted)}"
+            f"the memory that one container of this image needs, including its shim.{_even_spread_hint(found, wanted)}"
         )
 
 
-def _if_spread(found: ClusterView, wanted: Wanted) -> str:
+def _even_spread_hint(found: ClusterView, wanted: Wanted) -> str:
     """Return a hint that the containers would fit in memory if spread evenly over the workers, or "" if not."""
     ready = set(found["workers_ready"])
     each = math.ceil(wanted.containers / len(ready))
@@ -323,7 +323,7 @@ def _workers_beside(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     ready = len(found["workers_ready"])
     if ready < wanted.workers:
         yield (
-            f"{ready} of the {wanted.workers} requested workers are ready{_missing(found['workers_ready'], wanted)}. "
+            f"{ready} of the {wanted.workers} requested workers are ready{_missing_workers_suffix(found['workers_ready'], wanted)}. "
             "The run continues without the others, as warren_load_missing_workers allows."
         )
     if wanted.listed and wanted.worker_names and ready > wanted.workers:
@@ -356,13 +356,13 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
         yield f"The managers run {len(programs)} different programs ({told})."
 
 
-def _clocks(wanted: Wanted) -> Iterator[str]:
+def _clock_warnings(wanted: Wanted) -> Iterator[str]:
     """Yield a warning for each host whose clock offset from the load generator is too large, allowing for error."""
     hosts = [answer["host"] for answer in wanted.hosts if "host" in answer and "clock_offset" in answer["host"]]
     base = next((host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0})
     for host in hosts:
         ahead, behind = host["clock_offset"]["low"] - base["high"], base["low"] - host["clock_offset"]["high"]
-        if max(ahead, behind) > CLOCKS:
+        if max(ahead, behind) > MAX_CLOCK_OFFSET:
             yield (
                 f"The clock of {host['name']} is at least {max(ahead, behind):.1f} s "
                 f"{'ahead of' if ahead > behind else 'behind'} the generator's, which shifts Warren's timestamps and, "
@@ -381,3 +381,10 @@ def _is_hollow(name: str, wanted: Wanted) -> bool:
 
 def _line(text: str | None) -> str:
     return " ".join(str(text or "no reason was given").split()).removeprefix("Task failed: ")[:200].rstrip(".")
+
+
+# Deprecated aliases
+nobody = unreachable_message
+leaderless = no_leader_message
+CLOCKS = MAX_CLOCK_OFFSET
+NAMED = MAX_NAMES_LISTED

@@ -19,7 +19,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
-from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     DeadlineExceeded,
     Unreachable,
@@ -29,9 +29,14 @@ from ansible_collections.warren.load.plugins.module_utils.api.lean_client import
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures
-from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
+from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into, lines
-from ansible_collections.warren.load.plugins.module_utils.stats.outages import blindness, outages, resolution, terms
+from ansible_collections.warren.load.plugins.module_utils.stats.outages import (
+    outages,
+    resolution,
+    terms,
+    timing_uncertainty,
+)
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
@@ -48,11 +53,11 @@ if t.TYPE_CHECKING:
 
 WRITE, READ, VIEW = "DeleteSecret", "ListNodes", "GetClusterInfo"
 STREAMS = (WRITE, READ, VIEW)
-COARSEST = 10.0  # minimum polls per second, for a resolution of 100 ms or better
+MIN_POLL_RATE = 10.0  # minimum polls per second, for a resolution of 100 ms or better
 ATTEMPT_EVERY = 0.1  # seconds between connection attempts
-ATTEMPT_LIFE = 1.0  # timeout of a connection attempt, in seconds
+CONNECT_TIMEOUT = 1.0  # timeout of a connection attempt, in seconds
 END = "probe-end"  # creating a file with this name in work_dir ends the phase
-MOST = 100  # maximum length of each list in the results: outages, leader terms and reported leader changes
+MAX_RESULT_ROWS = 100  # maximum length of each list in the results: outages, leader terms and reported leader changes
 COLUMNS = (*engine.COLUMNS, "manager", "method")
 
 
@@ -74,10 +79,10 @@ class Options:
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
         check_positive(seconds=self.seconds, timeout=self.timeout, least_outage=self.least_outage)
-        if self.rate < COARSEST:
+        if self.rate < MIN_POLL_RATE:
             raise ValueError(
                 f"rate: {self.rate:g} polls a second cannot detect outages shorter than "
-                f"{1000 / max(self.rate, 0.001):.0f} ms; use at least {COARSEST:g} (warren_load_probe_rate)"
+                f"{1000 / max(self.rate, 0.001):.0f} ms; use at least {MIN_POLL_RATE:g} (warren_load_probe_rate)"
             )
         if self.least_outage < 2 / self.rate:
             raise ValueError(
@@ -86,7 +91,7 @@ class Options:
             )
 
 
-class Line:
+class ManagerConnection:
     """A connection to one manager that reconnects in the background. While it is down, calls fail immediately."""
 
     def __init__(self, manager: Manager, resolved: Resolved, dialect: Dialect, timeout: float) -> None:
@@ -98,10 +103,10 @@ class Line:
         self._last_error = f"no connection to {manager.api_address} yet"
         self._opening: asyncio.Task[None] | None = None
 
-    async def __aenter__(self) -> Line:
+    async def __aenter__(self) -> ManagerConnection:
         self._opening = asyncio.create_task(self._open())
         with contextlib.suppress(TimeoutError):  # a manager that is already down is still polled
-            async with asyncio_compat.timeout(ATTEMPT_LIFE):
+            async with asyncio_compat.timeout(CONNECT_TIMEOUT):
                 await asyncio.shield(self._opening)
         return self
 
@@ -145,7 +150,7 @@ class Line:
     async def _attempt(self) -> None:
         client = LeanClient(*self._target)
         try:
-            async with asyncio_compat.timeout(ATTEMPT_LIFE):
+            async with asyncio_compat.timeout(CONNECT_TIMEOUT):
                 await client.open()
         except (WarrenError, OSError) as error:
             self._last_error = str(getattr(error, "details", "")) or self._last_error
@@ -167,7 +172,7 @@ class Views:
 
     def see(self, moment: float, manager: str, reply: bytes) -> None:
         """Record the leader named in a manager's GetClusterInfo reply, if it has changed."""
-        info = decoded(VIEW, reply)
+        info = decode_reply(VIEW, reply)
         leader = self._by_raft_address.get(info.leader_addr) or info.leader_id or info.leader_addr
         if self._last.get(manager) != leader:
             self._last[manager] = leader
@@ -189,7 +194,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     async with contextlib.AsyncExitStack() as stack:
         connections = {}
         for manager in managers:
-            line = Line(manager, cluster.resolved[manager.name], cluster.dialect, options.timeout)
+            line = ManagerConnection(manager, cluster.resolved[manager.name], cluster.dialect, options.timeout)
             connections[manager.name] = await stack.enter_async_context(line)
         ways = [(connections[name], method, encoded[method][0]) for name, method in streams]
 
@@ -210,7 +215,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         # Stagger the streams evenly, so that no two polls are sent at the same time.
         offsets = [index / (options.rate * width) for index in range(rounds * width)]
         table = stack.enter_context(reporter.table(COLUMNS))
-        with collected(), Audit() as audit:
+        with frozen_gc(), Audit() as audit:
             start, began = clock() + engine.LEAD, time.time() + engine.LEAD
             recording = await engine.open_loop(
                 call,
@@ -219,7 +224,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 drain=options.timeout,
                 ended=lambda: reporter.stopped() or (reporter.work_dir / END).exists(),
                 progress=progress,
-                keep=figures.watching(calls_into(table, lambda index: cells[index % width])),
+                keep=figures.update_callback(calls_into(table, lambda index: cells[index % width])),
                 describe=describe,
             )
     if reporter.stopped():
@@ -260,7 +265,7 @@ def _measurements(
         make the cluster appear to have recovered.
         """
         known = [
-            (one, max(blindness(sent, one, until) for sent in streams_sent))
+            (one, max(timing_uncertainty(sent, one, until) for sent in streams_sent))
             for one in outages(answers, 0.0, until, options.least_outage)
         ]
         found = [
@@ -279,7 +284,7 @@ def _measurements(
                     "seconds": round(one.seconds(until), 3),
                     "within": round(within, 3),
                 }
-                for one, within in found[:MOST]
+                for one, within in found[:MAX_RESULT_ROWS]
             ],
             "outage_count": len(found),
             "longest_outage": number(
@@ -326,11 +331,11 @@ def _measurements(
         "managers": rows,
         "terms": [
             {"leader": term.who, "start": _round_time(began + term.start), "end": _round_time(began + term.end)}
-            for term in terms(acknowledged)[:MOST]
+            for term in terms(acknowledged)[:MAX_RESULT_ROWS]
         ],
         "views": [
             {"time": _round_time(began + moment), "manager": manager, "leader": leader}
-            for moment, manager, leader in views.changes[:MOST]
+            for moment, manager, leader in views.changes[:MAX_RESULT_ROWS]
         ],
     }
 
@@ -341,3 +346,10 @@ def _success_times(part: Recording) -> list[float]:
 
 def _round_time(unix: float) -> float:
     return round(unix, 4)
+
+
+# Deprecated aliases
+COARSEST = MIN_POLL_RATE
+MOST = MAX_RESULT_ROWS
+ATTEMPT_LIFE = CONNECT_TIMEOUT
+Line = ManagerConnection

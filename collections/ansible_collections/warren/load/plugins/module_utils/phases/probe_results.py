@@ -29,9 +29,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
 SPACING = 3.0  # default seconds between probe services, before scaling by Warren's clock speed
-MOST = 40  # default maximum number of probe services per measurement window
-ENOUGH = 20  # minimum number of probe services that is likely to sample the longest scheduling delay
-EXTRA = 2  # maximum number of extra probe services created to sample the longest scheduling delay
+DEFAULT_MAX_PROBES = 40  # default maximum number of probe services per measurement window
+SUFFICIENT_PROBES = 20  # minimum number of probe services that is likely to sample the longest scheduling delay
+MAX_EXTRA_PROBES = 2  # maximum number of extra probe services created to sample the longest scheduling delay
 CLOCK_SLACK = 5.0  # tolerance in seconds when a wait timed by the leader is compared with this host's timing
 
 
@@ -54,14 +54,14 @@ class Probe:
     polled: float | None = None  # the start time of the last successful poll
 
     @property
-    def waited(self) -> float:
+    def minimum_wait(self) -> float:
         """A lower bound on how long the service waited for its container to be scheduled, in seconds."""
         return 0.0 if self.polled is None else max(0.0, self.polled - self.done)
 
 
 def default_count(seconds: float, clock_factor: float = 1.0) -> int:
     """Return the default number of probe services for a window of ``seconds``."""
-    return max(1, min(MOST, round(seconds * clock_factor / SPACING)))
+    return max(1, min(DEFAULT_MAX_PROBES, round(seconds * clock_factor / SPACING)))
 
 
 def probing_time(seconds: float, clock_factor: float = 1.0) -> float:
@@ -82,8 +82,8 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
     for one in created:
         if one.placed is None:
             if one.polled is not None:
-                waits.append(one.waited)
-                unplaced.append(one.waited)
+                waits.append(one.minimum_wait)
+                unplaced.append(one.minimum_wait)
         elif one.created and 0 <= one.placed - one.created <= (one.polled or math.inf) - one.sent + CLOCK_SLACK:
             waits.append(one.placed - one.created)
             placements.append((one.placed, waits[-1]))
@@ -106,14 +106,14 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
         "errors": most_frequent(Counter(one.error for one in probes if not one.id)),
         "unplaced": len(unplaced),
         "create_time": summary([1e3 * (one.done - one.sent) for one in created], "ms"),
-        "create_rate": _rate(probes, [one.done - one.sent for one in probes]),
-        "server_create_rate": _rate(probes, [max(1e-6, one.done - one.sent - one.stalled) for one in probes]),
+        "create_rate": _create_rate(probes, [one.done - one.sent for one in probes]),
+        "server_create_rate": _create_rate(probes, [max(1e-6, one.done - one.sent - one.stalled) for one in probes]),
         "scheduling_latency": latency,
         "scheduler_period": timer_period([at for at, _wait in placements], [wait for _at, wait in placements]),
     }
 
 
-def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
+def add_scheduler_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
     """Add the number of scheduler ticks to the description of the measurement window.
 
     ``calls`` holds the latency measurements, and is modified in place and returned. It is unchanged if the
@@ -129,7 +129,7 @@ def with_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
     return calls
 
 
-def _rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:
+def _create_rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:
     """Return the creates per second that the probes would have reached if sent back to back.
 
     A slow create counts once for each time slot that it occupied, so that slow periods are not underrepresented.

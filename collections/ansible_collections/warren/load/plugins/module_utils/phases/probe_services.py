@@ -19,16 +19,16 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, Unreachable, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, probing_run
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import probe_name, run_id_of_probe
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import stalled_midway
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
-from .container_ids import Roll
+from .container_ids import ContainerRecorder
 from .observing import nanoseconds
-from .probe_results import ENOUGH, Probe, measurements, probe_times, probing_time
+from .probe_results import SUFFICIENT_PROBES, Probe, measurements, probe_times, probing_time
 from .workload import Kind
 
 if t.TYPE_CHECKING:
@@ -40,17 +40,17 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord
 
-MOST = 1000  # maximum value of the ``probes`` option
+MAX_PROBES = 1000  # maximum value of the ``probes`` option
 CREATE_TIMEOUT = 30.0  # seconds, including retries after a change of leader
 PLACEMENT_TIMEOUT = 35.0  # seconds to wait for a probe to be scheduled; exceeds the critical latency limit
 POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, before scaling by Warren's clock speed
 # Seconds between polls once the timed calls are over.
 # The final poll interval does not affect the results, because placement times come from the leader's timestamps.
 FINAL_POLL_INTERVAL = 0.2
-POLL_PAUSE = 20  # pause between polls for this many times the last poll's duration, to keep the polling load low
+POLL_PAUSE_FACTOR = 20  # pause between polls for this many times the last poll's duration, to keep the polling load low
 LONGEST_POLL_PAUSE = 5.0  # upper limit on the pause after a slow poll, in seconds
-MOST_POLLED_SINGLY = 10  # if more probes are pending after the timed calls, poll them all with one list call
-MOST_REPEATED = 40  # maximum number of unmeasured probe services to create each time Warren is profiled
+MAX_SINGLE_POLLS = 10  # if more probes are pending after the timed calls, poll them all with one list call
+MAX_PROFILING_PROBES = 40  # maximum number of unmeasured probe services to create each time Warren is profiled
 # While Warren is profiled, keep this many probe services waiting for placement, so that the scheduler has work.
 # A larger backlog of probe services would delay the scenario's next step.
 BACKLOG = 2
@@ -58,8 +58,8 @@ BACKLOG = 2
 
 def check_probes(count: int, image: str) -> None:
     """Raise ValueError if a module's ``probes`` or ``probe_image`` option is invalid."""
-    if not 0 <= count <= MOST:
-        raise ValueError(f"probes: {count} is not between 0 and {MOST}")
+    if not 0 <= count <= MAX_PROBES:
+        raise ValueError(f"probes: {count} is not between 0 and {MAX_PROBES}")
     if count and not image:
         raise ValueError("probe_image: give the image of the probe services, or set probes to 0")
 
@@ -104,9 +104,9 @@ class ProbeServices:
         self._closing = asyncio.Event()
         self._tasks: list[asyncio.Task[None]] = []
         if self._count:  # read the journal now, so that it is not read while calls are timed
-            self._roll = Roll(reporter)
+            self._roll = ContainerRecorder(reporter)
             self._earlier_probes = sum(
-                event.get("event") == "probe" and probing_run(str(event.get("service"))) == self._run_id
+                event.get("event") == "probe" and run_id_of_probe(str(event.get("service"))) == self._run_id
                 for event in journal.read(reporter.journal.path)
             )
 
@@ -136,7 +136,7 @@ class ProbeServices:
         if not self._count:
             return None
         await asyncio.gather(*self._tasks)
-        if len(self._probes) < ENOUGH and not self._managers_gone:
+        if len(self._probes) < SUFFICIENT_PROBES and not self._managers_gone:
             await self._create_after_tick()
         await self._remove()
         if self._failed_deletes:
@@ -160,7 +160,7 @@ class ProbeServices:
         self._closing.clear()
         self._pending.clear()
         first = len(self._probes)
-        most = first + MOST_REPEATED
+        most = first + MAX_PROFILING_PROBES
         with call_times.recording():  # exclude these calls from the run's RPC statistics
             polling = asyncio.create_task(self._poll_during_window())
             try:
@@ -242,8 +242,8 @@ class ProbeServices:
 
     async def _drop_lost(self) -> None:
         """Stop waiting for the probes whose create was acknowledged but lost. They cannot be timed."""
-        await lost_writes.look(self._cluster, self._reporter)
-        lost = lost_writes.journaled(journal.read(self._reporter.journal.path))
+        await lost_writes.check_leader(self._cluster, self._reporter)
+        lost = lost_writes.lost_creates(journal.read(self._reporter.journal.path))
         for probe in [one for one in self._pending if one.id in lost]:
             self._pending.remove(probe)
             probe.polled = None
@@ -257,7 +257,7 @@ class ProbeServices:
         """
         took, self._managers_gone = 0.0, False
         closing, pending = self._closing.is_set(), list(self._pending)
-        together = closing and len(pending) > MOST_POLLED_SINGLY
+        together = closing and len(pending) > MAX_SINGLE_POLLS
         for probes in [pending] if together else [[one] for one in pending]:
             began = time.monotonic()
             request = message("ListContainersRequest")(service_id="" if together else probes[0].id)
@@ -300,7 +300,7 @@ class ProbeServices:
         return not self._closing.is_set()
 
     def _poll_pause(self, interval: float, took: float) -> float:
-        return max(interval / self._clock_factor, min(LONGEST_POLL_PAUSE, POLL_PAUSE * took))
+        return max(interval / self._clock_factor, min(LONGEST_POLL_PAUSE, POLL_PAUSE_FACTOR * took))
 
     def _timeout(self, seconds: float) -> float:
         return max(1.0, min(seconds, self._reporter.time_left()))

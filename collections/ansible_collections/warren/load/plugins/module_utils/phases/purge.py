@@ -28,8 +28,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     outcome_is_unknown,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
-    claiming_run,
-    probing_run,
+    run_id_of_claim,
+    run_id_of_probe,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
@@ -38,7 +38,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import supervisio
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
-from .container_ids import Roll
+from .container_ids import ContainerRecorder
 from .leftovers import Leftovers
 from .observing import Observer
 from .retries import Retries
@@ -53,11 +53,13 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord, ServiceRecord
 
 WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
-HURRY = 0.1  # seconds between polls while workers keep resetting records to "running"
-LOOK_SHARE = 10  # the poll interval is at least this many times a poll's duration, to keep the polling load low
+FAST_POLL_INTERVAL = 0.1  # seconds between polls while workers keep resetting records to "running"
+POLL_INTERVAL_FACTOR = (
+    10  # the poll interval is at least this many times a poll's duration, to keep the polling load low
+)
 # Seconds between the signals that tell hollow workers to leave container states out of their heartbeats.
 # Hollow workers report container states again 60 s after the last signal, in case the cleanup has been killed.
-ASK_AGAIN = 20.0
+SIGNAL_INTERVAL = 20.0
 # The steps of purging a record, numbered in order to measure progress.
 # A purged record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
 REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
@@ -66,10 +68,10 @@ DELETE_ATTEMPTS = 5  # give up on a service after this many deletes that were ac
 LATE_RECORDS = 30.0
 # Give up if the manager answers list calls, but deletes get no answer and have no effect for this many seconds.
 HUNG_TIMEOUT, HUNG_TIMEOUT_DISCARDING = 90.0, 25.0
-QUIET = 1.0  # seconds to wait after the last delete before trusting an empty list; the scheduler may add records
+SETTLE_TIME = 1.0  # seconds to wait after the last delete before trusting an empty list; the scheduler may add records
 
 
-class Known(t.NamedTuple):
+class ContainerRef(t.NamedTuple):
     """The few fields of a container record that cleanup needs, copied so that the protobuf reply can be freed."""
 
     id: str
@@ -77,7 +79,7 @@ class Known(t.NamedTuple):
     service_name: str
 
 
-class Owner(t.Protocol):
+class CleanupOptions(t.Protocol):
     """The options interface of Cleanup: which services to delete, the concurrency and the poll interval."""
 
     @property
@@ -101,8 +103,8 @@ async def quiet(pid_file: str | None) -> AsyncIterator[None]:
 
     async def ask() -> None:
         while True:
-            supervision.send(pid_file, "USR1")
-            await asyncio.sleep(ASK_AGAIN)
+            supervision.send_signal(pid_file, "USR1")
+            await asyncio.sleep(SIGNAL_INTERVAL)
 
     asking = asyncio.create_task(ask())
     await asyncio.sleep(0)  # let the task signal the workers before the first write
@@ -110,7 +112,7 @@ async def quiet(pid_file: str | None) -> AsyncIterator[None]:
         yield
     finally:
         asking.cancel()
-        supervision.send(pid_file, "USR2")
+        supervision.send_signal(pid_file, "USR2")
 
 
 class Cleanup:
@@ -120,7 +122,7 @@ class Cleanup:
     progress reports.
     """
 
-    def __init__(self, cluster: Cluster, options: Owner, reporter: Reporter, *, silent: bool = False) -> None:
+    def __init__(self, cluster: Cluster, options: CleanupOptions, reporter: Reporter, *, silent: bool = False) -> None:
         self._cluster = cluster
         self._options = options
         self._reporter = reporter
@@ -143,11 +145,11 @@ class Cleanup:
         self.until = math.inf  # the monotonic time after which no write is sent
         self._late: set[str] = set()
         self._empty_since = math.inf  # the monotonic time at which a poll first found no service left
-        self._roll = Roll(reporter)
+        self._roll = ContainerRecorder(reporter)
         self.deletes = TimedDeletes(cluster, reporter)
         self.leftovers = Leftovers(self._deleted)
         self.services: dict[str, ServiceRecord] = {}  # every service selected for cleanup so far, by id
-        self.containers: dict[str, Known] = {}  # every container record selected for cleanup so far, by id
+        self.containers: dict[str, ContainerRef] = {}  # every container record selected for cleanup so far, by id
         self.services_left: set[str] = set()
         self.claims: set[str] = set()  # ids of the placeholder services that reserve the cluster for a run
         self.containers_left: dict[str, ContainerRecord] = {}
@@ -188,7 +190,7 @@ class Cleanup:
             )
         self.undeleted = self._acknowledged & self.services_left
         if self.undeleted:
-            await lost_writes.find(self._cluster, self._reporter, self.services_left, time.time())
+            await lost_writes.record_lost_writes(self._cluster, self._reporter, self.services_left, time.time())
 
     async def first_look(self) -> None:
         """Make the initial poll, retrying if the cluster is unavailable. Raise the last error if all retries fail."""
@@ -215,7 +217,7 @@ class Cleanup:
         services = [service for service in await observer.services() if self._options.owns(service.name)]
         services += await self._find_unlisted({service.id for service in services})
         self.retries.answered()
-        self.claims = {service.id for service in services if claiming_run(service.name)}
+        self.claims = {service.id for service in services if run_id_of_claim(service.name)}
         services = [service for service in services if service.id not in self.claims]
         self.services.update((service.id, service) for service in services)
         self.services_left = {service.id for service in services}
@@ -231,7 +233,7 @@ class Cleanup:
         for new in self.containers_left.keys() - self.containers.keys():
             if time.monotonic() - (self.last_delete or self._empty_since) > LATE_RECORDS:
                 self._late.add(new)
-            self.containers[new] = Known(
+            self.containers[new] = ContainerRef(
                 new, self.containers_left[new].service_id, self.containers_left[new].service_name
             )
         self.leftovers.observe(self.containers_left, self.services_left)
@@ -272,8 +274,8 @@ class Cleanup:
     @property
     def probes(self) -> set[str]:
         """The ids of all probe services seen so far, and of their container records."""
-        services = {one.id for one in self.services.values() if probing_run(one.name)}
-        return services | {one.id for one in self.containers.values() if probing_run(one.service_name)}
+        services = {one.id for one in self.services.values() if run_id_of_probe(one.name)}
+        return services | {one.id for one in self.containers.values() if run_id_of_probe(one.service_name)}
 
     @property
     def undeletable(self) -> set[str]:
@@ -318,7 +320,7 @@ class Cleanup:
                 self.writes += 1
                 sent = time.monotonic()
                 deadline = max(0.1, min(WRITE_DEADLINE, self._reporter.time_left()))
-                timed = self.deletes.one(request.id) if method == "DeleteService" else contextlib.nullcontext()
+                timed = self.deletes.time_delete(request.id) if method == "DeleteService" else contextlib.nullcontext()
                 try:
                     with contextlib.suppress(NotFound), timed:
                         await self._cluster.write(method, request, deadline)
@@ -357,7 +359,7 @@ class Cleanup:
         )
         due = await self._take_turns(len(service_ids))
         self._reporter.event("delete", ids=service_ids)
-        self.leftovers.deleting()
+        self.leftovers.record_delete()
         async with self.deletes.batch():
             await self.write("DeleteService", [request(id=service_id) for service_id in service_ids], due)
         self.last_delete = time.monotonic()
@@ -367,10 +369,10 @@ class Cleanup:
 
         Return [] if this run does not take turns with another, or if deletes have already been sent.
         """
-        turns = Turns.of(self._reporter)
+        turns = Turns.load_for_run(self._reporter)
         if not turns or not deletes or self.last_delete:
             return []
-        slots = await turns.take(self._reporter, WRITE_RATE, deletes)
+        slots = await turns.wait_for_slots(self._reporter, WRITE_RATE, deletes)
         await self._reporter.pause(slots.start - time.monotonic())
         return [slots.start + offset for offset in slots.own]
 
@@ -421,7 +423,7 @@ class Cleanup:
         purgeable = sum(one.service_id not in self.services_left for one in self.containers_left.values())
         if not purgeable or (self.leftovers.discarding and not self.leftovers.waiting):
             self.last_gone = self.last_gone or time.time()
-            return time.monotonic() - self.last_delete < QUIET and not self.leftovers.discarding
+            return time.monotonic() - self.last_delete < SETTLE_TIME and not self.leftovers.discarding
         self.last_gone = None
         if not await self.push_containers():
             await self.find_stuck()
@@ -449,8 +451,8 @@ class Cleanup:
         The jitter keeps the polls from running in step with the heartbeats and the reconciler. Without it, a heartbeat
         could reset the same record to "running" just before every reconciler pass.
         """
-        interval = min(self._options.interval, HURRY) if self.forced else self._options.interval
-        return max(interval * random.uniform(0.5, 1.5), LOOK_SHARE * self._observer.last_time)
+        interval = min(self._options.interval, FAST_POLL_INTERVAL) if self.forced else self._options.interval
+        return max(interval * random.uniform(0.5, 1.5), POLL_INTERVAL_FACTOR * self._observer.last_time)
 
 
 def why_left(records: Iterable[ContainerRecord]) -> list[str]:
@@ -468,7 +470,7 @@ def why_left(records: Iterable[ContainerRecord]) -> list[str]:
     return [f"{many(count, 'leftover container record')}: {reasons[state]}" for state, count in states.most_common()]
 
 
-def _journaled_ids(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[set[str], dict[str, float]]:
+def _journaled_ids(events: Iterable[dict[str, t.Any]], options: CleanupOptions) -> tuple[set[str], dict[str, float]]:
     """Return the ids of the services that a run created, and the Unix time of each delete by service id."""
     created: set[str] = set()
     deleted: dict[str, float] = {}
@@ -478,3 +480,8 @@ def _journaled_ids(events: Iterable[dict[str, t.Any]], options: Owner) -> tuple[
         elif event.get("event") == "delete":
             deleted.update(dict.fromkeys(map(str, event.get("ids") or []), event.get("t") or time.time()))
     return created, deleted
+
+
+# Deprecated aliases
+Known = ContainerRef
+Owner = CleanupOptions

@@ -38,11 +38,11 @@ if t.TYPE_CHECKING:
     Fields = dict[str, object]  # the fields of a record that are set, by name
 
 ROUNDS = 3
-REPEAT_WITHIN = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
+ROUNDS_TIME_LIMIT = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
 TIMEOUT = 5.0  # seconds for one call
 CONTROL_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
 ATTEMPTS = 2  # a read is not called again after this many timeouts or lost connections in a row
-MOST_SILENT = 3  # stop after this many RPCs in a row get no answer, because the manager is then overloaded
+MAX_UNANSWERED = 3  # stop after this many RPCs in a row get no answer, because the manager is then overloaded
 ABSENT = "wl-no-such-name"
 _LISTS = ("GetClusterInfo", "ListNodes", "ListSecrets", "ListVolumes", "ListIngresses", "ListTLSCertificates")
 _BY_NAME = ("GetSecretByName", "GetVolumeByName", "GetIngress", "GetTLSCertificate")
@@ -90,14 +90,14 @@ async def check(
     for read in _reads(lists):
         if not leader.dialect.supports(read.method) or (read.method, read.key) in silent:
             continue
-        if reporter.stopped() or in_a_row == MOST_SILENT:
-            reason = reporter.stopped() or f"the leader did not answer {MOST_SILENT} of them in a row"
+        if reporter.stopped() or in_a_row == MAX_UNANSWERED:
+            reason = reporter.stopped() or f"the leader did not answer {MAX_UNANSWERED} of them in a row"
             reporter.problems.append(f"not all read RPCs were checked, because {reason}")
             break
         try:
             records = await _call_or_count_as_hung(leader, read)
             answered, in_a_row = answered + 1, 0
-            defect = await _defect(leader, read, records)
+            defect = await _describe_defect(leader, read, records)
         except WarrenError as error:
             if is_transient(error):
                 silent.add((read.method, read.key))
@@ -118,7 +118,7 @@ async def check(
 
 def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
     """Yield the read calls to check, which look up the first, middle and last record of each list in turn."""
-    end = time.monotonic() + REPEAT_WITHIN
+    end = time.monotonic() + ROUNDS_TIME_LIMIT
     for turn in range(ROUNDS):
         if turn and time.monotonic() >= end:
             return
@@ -179,12 +179,12 @@ def _fields(record: object) -> Fields:
     return {field.name: value for field, value in t.cast("Message", record).ListFields()}
 
 
-def _find(records: Sequence[object] | None, like: Fields) -> Fields:
-    """Return the record with the same id as ``like``, or {}."""
-    return next((_fields(one) for one in records or () if getattr(one, "id", None) == like.get("id")), {})
+def _find(records: Sequence[object] | None, target: Fields) -> Fields:
+    """Return the record with the same id as ``target``, or {}."""
+    return next((_fields(one) for one in records or () if getattr(one, "id", None) == target.get("id")), {})
 
 
-async def _defect(leader: Client, read: _Read, records: Sequence[object] | None) -> str:
+async def _describe_defect(leader: Client, read: _Read, records: Sequence[object] | None) -> str:
     """Describe what is wrong with a reply, or return ""."""
     if not read.key:
         return "returned 'not found'" if records is None else ""
@@ -206,15 +206,17 @@ async def _defect(leader: Client, read: _Read, records: Sequence[object] | None)
         return ""
     if not got:
         return f"with {read.key}={wanted} lacks {listed.get('id')}, which is listed"
-    if defect := _difference(got, listed, before, _VOLATILE):
+    if defect := _describe_difference(got, listed, before, _VOLATILE):
         return defect
     # Fields such as the state change quickly. To check them, read the record again between two list calls.
     got = _find(await _call(leader, read), listed)
     after = _find(await _call(leader, whole_list), listed)
-    return _difference(got, before, after, frozenset() if before == after else _VOLATILE) if got and after else ""
+    return (
+        _describe_difference(got, before, after, frozenset() if before == after else _VOLATILE) if got and after else ""
+    )
 
 
-def _difference(got: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
+def _describe_difference(got: Fields, before: Fields, after: Fields, ignored: frozenset[str]) -> str:
     """Describe the first field in which the record ``got`` differs from the listed record, or return "".
 
     Fields that changed between the list replies ``before`` and ``after`` are skipped.

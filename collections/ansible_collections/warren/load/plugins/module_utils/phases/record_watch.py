@@ -16,14 +16,14 @@ import time
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 from .container_ids import EVENT as CAME
-from .container_ids import RECORDS, Roll, of_run
+from .container_ids import RECORDS, ContainerRecorder, service_histories
 from .observing import Observer, is_running
 
 if t.TYPE_CHECKING:
@@ -48,12 +48,12 @@ class Changes:
     def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
         self._journal = into or reporter.journal
-        self.roll = Roll(reporter, into)
+        self.roll = ContainerRecorder(reporter, into)
         events = list(journal.read(self._journal.path))
-        rows = of_run(events)
+        rows = service_histories(events)
         self._known = {one for row in rows for one in row["ids"]}
         services = [row for row in rows if row["deleted"] is None]
-        self._alive = {one for row in services for one in row["ids"]} - of_journal(events)["ended"].keys()
+        self._alive = {one for row in services for one in row["ids"]} - container_times(events)["ended"].keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._ran: dict[str, float] = {}  # when each currently running container was last polled, by id
 
@@ -75,7 +75,7 @@ class Changes:
         self._alive, self._counts, self._ran = alive, counts, {one.id: at for one in running}
 
 
-def of_journal(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
+def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
     """Read the containers' timestamps from journal events, and return three ``{container id: Unix time}`` dicts.
 
     The key "came" holds when each container was first seen. The key "ended" holds when it was first seen to have
@@ -94,7 +94,7 @@ def of_journal(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]
 
 
 @contextlib.asynccontextmanager
-async def watched(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIterator[None]:
+async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIterator[None]:
     """Poll the container records in the background during the block, at most once per heartbeat interval.
 
     New ids are journaled immediately, so that none is lost if the run is killed. Other processing would delay the timed
@@ -114,7 +114,7 @@ async def watched(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIte
                 replies.pop()
             replies.append((at, replies[-1][1]))
             return
-        records = decoded("ListContainers", reply).containers
+        records = decode_reply("ListContainers", reply).containers
         replies.append((at, reply))
         for start in range(0, len(records), SLICE):
             await asyncio.sleep(0)
@@ -136,10 +136,15 @@ async def watched(cluster: Cluster, run_id: str, reporter: Reporter) -> AsyncIte
         polling.cancel()
         await asyncio.gather(polling, return_exceptions=True)
         for at, reply in replies:
-            changes.take(ours(decoded("ListContainers", reply).containers), at)
+            changes.take(ours(decode_reply("ListContainers", reply).containers), at)
         reporter.audit["records"] = {
             "looks": observer.looks,
             "time": round(observer.time, 4),
             "share": round(100 * observer.time / lasted, 3) if lasted else None,
             "bytes": observer.bytes,
         }
+
+
+# Deprecated aliases
+of_journal = container_times
+watched = watch_records

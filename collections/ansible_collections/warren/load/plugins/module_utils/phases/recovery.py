@@ -46,17 +46,17 @@ if t.TYPE_CHECKING:
 
 FAULT_OVER = journal.FAULT_OVER  # a deprecated alias, kept for existing imports
 
-LOAD_OVER, HIT = "load-over", journal.HIT
+LOAD_OVER, HIT = "load-over", journal.FAULT_MARKER_PREFIX
 LOOK_SHARE = 20  # polling uses at most 1/20 of the time
 # The seconds that Warren v1.6.0 needs after a fault to mark a silent worker down.
 # The cluster never counts as recovered until Warren has had time to notice a silent worker.
-KNOWN = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
+DETECTION_TIME = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
 # Give up after this many seconds without a ready worker. The value is scaled by Warren's clock speed.
 NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK
 DETECTION_TIMEOUT = 240.0  # maximum seconds to wait for Warren to mark an unresponsive worker as down
 UNCHANGED = 60.0  # give up after this many seconds without any change
 MARKER_DELAY = 5.0  # maximum seconds between injecting a fault and writing its marker file
-MOST = 200  # maximum number of node status changes in the results
+MAX_STATUS_CHANGES = 200  # maximum number of node status changes in the results
 
 
 class _Effects(t.TypedDict):
@@ -109,7 +109,7 @@ class Options:
 
 
 @dataclasses.dataclass
-class Over:
+class FaultProgress:
     """Whether the load and the fault have ended, according to the marker files in the journal's folder."""
 
     load: bool = False
@@ -152,7 +152,9 @@ class Sightings:
         self.changes: list[tuple[float, str, str]] = []  # (time, node, new status) for changes after the first poll
         self.ready: set[str] = set()
         self.ready_most = 0
-        self._intervals: deque[float] = deque(maxlen=MOST)  # recent intervals between a node's heartbeats, in seconds
+        self._intervals: deque[float] = deque(
+            maxlen=MAX_STATUS_CHANGES
+        )  # recent intervals between a node's heartbeats, in seconds
         self._heartbeats: dict[str, tuple[int, float]] = {}  # each node's last heartbeat, and when it was first seen
         self.ready_at = self.changed_at = time.time()
         self._last_state: tuple[object, ...] = ()
@@ -226,11 +228,11 @@ class Sightings:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measurements:
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
-        sightings, over = Sightings(options.run_id), Over()
+        sightings, over = Sightings(options.run_id), FaultProgress()
         found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over)
         if over.hit:
             until = time.time() if found["settled"] else None
-            affected, on_manager = _affected(sightings, over), over.hit.keys() - sightings.status.keys()
+            affected, on_manager = _affected_services(sightings, over), over.hit.keys() - sightings.status.keys()
             # After a fault on a manager, a stopped container is reported as a problem but does not fail an objective.
             # Even a healthy Warren may replace containers after an election, as the new leader's state may be stale.
             stopped = {one.service_id for one in sightings.ever.values() if one.id in sightings.stopped}
@@ -248,14 +250,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         return found
 
 
-def _affected(sightings: Sightings, over: Over) -> list[str]:
+def _affected_services(sightings: Sightings, over: FaultProgress) -> list[str]:
     """Return the ids of the services with a container on a worker that was hit or went down."""
     nodes = {*over.hit, *sightings.down(over.lost)}
     return sorted({one.service_id for one in sightings.ever.values() if one.node_id in nodes})
 
 
 async def _watch(
-    cluster: Cluster, options: Options, reporter: Reporter, changes: Changes, sightings: Sightings, over: Over
+    cluster: Cluster, options: Options, reporter: Reporter, changes: Changes, sightings: Sightings, over: FaultProgress
 ) -> Measurements:
     polls = Observer(cluster)
     folder, factor = Path(options.beside), options.clock_factor
@@ -309,7 +311,7 @@ async def _watch(
     }
 
 
-def _detection_over(sightings: Sightings, over: Over, now: float, factor: float) -> bool:
+def _detection_over(sightings: Sightings, over: FaultProgress, now: float, factor: float) -> bool:
     """Return whether Warren has had time to detect every failed worker.
 
     This is true once each worker is either marked down or sending heartbeats, or once the detection timeout
@@ -318,8 +320,8 @@ def _detection_over(sightings: Sightings, over: Over, now: float, factor: float)
     if not over.silent or now >= over.last_hit + DETECTION_TIMEOUT / factor:
         return True
     # Ignore heartbeats from just after the fault, which may already have been in flight.
-    undecided = sightings.silent_since(over.last_hit + KNOWN / factor / 2) | (over.lost & sightings.ready)
-    return now >= over.last_hit + KNOWN / factor and not undecided
+    undecided = sightings.silent_since(over.last_hit + DETECTION_TIME / factor / 2) | (over.lost & sightings.ready)
+    return now >= over.last_hit + DETECTION_TIME / factor and not undecided
 
 
 def _expected_replicas(folder: Path, run_id: str) -> dict[str, int]:
@@ -337,7 +339,7 @@ def _expected_replicas(folder: Path, run_id: str) -> dict[str, int]:
     return acknowledged
 
 
-def _measurements(sightings: Sightings, wanted: dict[str, int], over: Over) -> _Effects:
+def _measurements(sightings: Sightings, wanted: dict[str, int], over: FaultProgress) -> _Effects:
     down = sightings.down(over.lost)
     records: dict[str, list[ContainerRecord]] = defaultdict(list)
     for one in sightings.ever.values():
@@ -371,6 +373,12 @@ def _measurements(sightings: Sightings, wanted: dict[str, int], over: Over) -> _
         "ready_end": len(sightings.ready),
         "changes": [
             {"time": round(moment, 3), "node": node, "status": status}
-            for moment, node, status in sightings.changes[:MOST]
+            for moment, node, status in sightings.changes[:MAX_STATUS_CHANGES]
         ],
     }
+
+
+# Deprecated aliases
+KNOWN = DETECTION_TIME
+MOST = MAX_STATUS_CHANGES
+Over = FaultProgress

@@ -19,15 +19,15 @@ import math
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
-from .expected_services import Expected, Service
+from .expected_services import ExpectedServices, Service
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -62,7 +62,7 @@ class ReplySummary(t.TypedDict):
     examples: list[str]
 
 
-def added(first: ReplySummary | None, second: ReplySummary) -> ReplySummary:
+def merge_summaries(first: ReplySummary | None, second: ReplySummary) -> ReplySummary:
     """Merge two reply summaries by adding up their counts. ``first`` may be None."""
     if first is None:
         return second
@@ -94,7 +94,7 @@ class ReplyTally:
         self._examples: dict[str, str] = {}
         self._lag = 0.0
 
-    def check(self, recording: Recording, expected: Expected, lag: float) -> None:
+    def check(self, recording: Recording, expected: ExpectedServices, lag: float) -> None:
         """Mark the calls with wrong replies. The manager may be ``lag`` seconds behind."""
         self._lag = max(self._lag, lag)
         self._answered += len(recording) - recording.failed
@@ -108,7 +108,7 @@ class ReplyTally:
                 found = [one for one in defects if one.after < sent and done < one.before]
                 if found:
                     kind = f"{reply.method} {found[0].kind}"
-                    wrong[row] = f"{WRONG}: {kind}"
+                    wrong[row] = f"{WRONG_REPLY_PREFIX}: {kind}"
                     self._kinds[kind] += 1
                     self._examples.setdefault(kind, f"{reply.method} {found[0].detail}")
         recording.reject(wrong)
@@ -127,12 +127,12 @@ class ReplyTally:
 class ReplyChecks(ReplyTally):
     """Checks one manager's replies against the run's journal.
 
-    ``led`` is true if that manager was the leader when the calls began.
+    ``was_leader`` is true if that manager was the leader when the calls began.
     """
 
-    def __init__(self, cluster: Cluster, manager: str, reporter: Reporter, *, led: bool = False) -> None:
+    def __init__(self, cluster: Cluster, manager: str, reporter: Reporter, *, was_leader: bool = False) -> None:
         super().__init__()
-        self._was_leader = led
+        self._was_leader = was_leader
         self._cluster = cluster
         self._manager = manager
         self._reporter = reporter
@@ -143,9 +143,11 @@ class ReplyChecks(ReplyTally):
         Decoding the replies is slow, so do not call this while calls are being timed.
         """
         if any(reply.method == "ListServices" for reply in recording.replies.kept):
-            await lost_writes.look(self._cluster, self._reporter)
-        expected = Expected(journal.read(self._reporter.journal.path))
-        marks = {name: self._reporter.run_dir / f"{journal.HIT}{name}" for name in self._cluster.managers}
+            await lost_writes.check_leader(self._cluster, self._reporter)
+        expected = ExpectedServices(journal.read(self._reporter.journal.path))
+        marks = {
+            name: self._reporter.run_dir / f"{journal.FAULT_MARKER_PREFIX}{name}" for name in self._cluster.managers
+        }
         hit = {name: mark.stat().st_mtime for name, mark in marks.items() if mark.exists()}
         # After a fault on a manager, any manager may be partitioned or replaying its log, so allow any lag.
         # Once the cluster has recovered, a leader that the fault did not hit must be up to date again.
@@ -194,14 +196,14 @@ class _CallTimes:
 
 
 def _defects(
-    replies: Sequence[Reply], times: _CallTimes, expected: Expected, lag: float
+    replies: Sequence[Reply], times: _CallTimes, expected: ExpectedServices, lag: float
 ) -> Iterator[tuple[Reply, list[Defect]]]:
     """Check the replies, and yield each with its list of defects."""
     lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
     keys: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
     for reply in replies:
         try:
-            content = decoded(reply.method, reply.data)
+            content = decode_reply(reply.method, reply.data)
         except WarrenError:
             yield reply, [Defect("cannot be decoded", f"returned {many(len(reply.data), 'byte')} that do not decode")]
             continue
@@ -242,7 +244,7 @@ def _key(method: str, item: t.Any) -> str:
     return str(item.id)
 
 
-def _list_defects(method: str, items: Sequence[t.Any], expected: Expected, lag: float) -> Iterator[Defect]:
+def _list_defects(method: str, items: Sequence[t.Any], expected: ExpectedServices, lag: float) -> Iterator[Defect]:
     noun, ids = LISTS[method], Counter(item.id for item in items)
     for item_id, count in ids.items():
         if count > 1:
@@ -264,7 +266,7 @@ def _list_defects(method: str, items: Sequence[t.Any], expected: Expected, lag: 
                 yield from _service_defects(item, known, expected, lag)
 
 
-def _single_defects(reply: Reply, item: ServiceRecord, expected: Expected, lag: float) -> Iterator[Defect]:
+def _single_defects(reply: Reply, item: ServiceRecord, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
     request = message(METHODS[reply.method].request).FromString(reply.request)
     field = "id" if request.id else "name"
     requested, got = getattr(request, field), getattr(item, field)
@@ -274,7 +276,7 @@ def _single_defects(reply: Reply, item: ServiceRecord, expected: Expected, lag: 
         yield from _service_defects(item, known, expected, lag)
 
 
-def _service_defects(item: ServiceRecord, known: Service, expected: Expected, lag: float) -> Iterator[Defect]:
+def _service_defects(item: ServiceRecord, known: Service, expected: ExpectedServices, lag: float) -> Iterator[Defect]:
     if item.id != known.id:
         if not known.resent:
             yield Defect("has a wrong id", f"returned {known.name} with id {item.id!r}, not {known.id!r}")
@@ -284,7 +286,7 @@ def _service_defects(item: ServiceRecord, known: Service, expected: Expected, la
     yield from _field_defects(known.name, item, {"name": known.name, **known.fields}, expected)
 
 
-def _field_defects(what: str, item: t.Any, given: dict[str, object], expected: Expected) -> Iterator[Defect]:
+def _field_defects(what: str, item: t.Any, given: dict[str, object], expected: ExpectedServices) -> Iterator[Defect]:
     for field, value in given.items():
         got = sorted(item.env) if field == "env" else getattr(item, field)
         if got != value:

@@ -48,7 +48,7 @@ class Options:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
     """Update every service, and return the ``rolling_update`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
-    services = await rollout.services()
+    services = await rollout.wait_for_services()
     targets = [Target(one.id, one.replicas, one.replicas, options.image_after(one.image)) for one in services]
     request = message("UpdateServiceImageRequest")
     measured = await rollout.run(

@@ -11,7 +11,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import OutcomeUnknown, Unimplemented, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import unsupported
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
@@ -38,7 +38,7 @@ REQUEST_TIMEOUT = 30.0
 
 
 class Rollout:
-    """Resizes or updates a run's services. Call ``services()``, then ``run()`` with a Target for each service."""
+    """Resizes or updates a run's services. Call ``wait_for_services()``, then ``run()`` with a Target for each service."""
 
     def __init__(self, cluster: Cluster, run_id: str, interval: float, reporter: Reporter) -> None:
         self._cluster, self._run_id, self._interval, self._reporter = cluster, run_id, interval, reporter
@@ -53,7 +53,7 @@ class Rollout:
         self._request_times: list[float] = []
         self._refused: dict[str, WarrenError] = {}  # the error of each request that Warren refused, by service id
 
-    async def services(self) -> list[ServiceRecord]:
+    async def wait_for_services(self) -> list[ServiceRecord]:
         """Wait until the run's services have all replicas running, and return the services.
 
         Raise ValueError on timeout.
@@ -70,7 +70,7 @@ class Rollout:
             if not waiting:
                 return ours
             text = f"{waiting} of {many(len(ours), 'service')} are not running their desired number of replicas"
-            if reason := self._reporter.stopped() or self._standstill():
+            if reason := self._reporter.stopped() or self._stall_reason():
                 raise ValueError(f"nothing was changed, because {text} and {reason}")
             self._reporter.progress(0, len(ours), "rollouts", f"waiting: {text}")
             await self._pause()
@@ -97,7 +97,7 @@ class Rollout:
         converged = [one.id for one in targets if one.converged]
         self._reporter.event("rolled-out", converged=converged)
         if any(isinstance(error, Unimplemented) for error in self._refused.values()):
-            raise ValueError(unsupported(method))
+            raise ValueError(unsupported_message(method))
         duration = time.monotonic() - self._origin
         return {
             "services": len(targets),
@@ -148,7 +148,7 @@ class Rollout:
                 done = sending.done() and len(ends) == len(accepted)
                 if done or not sending.done():
                     self._busy_at = time.monotonic()
-                reason = reporter.stopped() or self._retries.gone() or self._standstill()
+                reason = reporter.stopped() or self._retries.gone() or self._stall_reason()
                 waited = time.monotonic() - self._origin - max(ends, default=0.0)
                 over = bool(reason) or (done and (waited > stop_timeout or not any(one.stopping for one in targets)))
                 desired, running, _updated, stopping, _fewest = _totals(targets)
@@ -200,7 +200,7 @@ class Rollout:
         if self._states != previous or any(state[1:] == ("running", "pending") for state in self._states):
             self._busy_at = self._polled
 
-    def _standstill(self) -> str | None:
+    def _stall_reason(self) -> str | None:
         """Return a reason to give up if the containers have stopped changing."""
         # Allow more time on a large cluster: a scheduler pass scans all containers per service, and can take minutes.
         timeout = max(STANDSTILL, 2 * len(self._records) * self._observer.last_time)

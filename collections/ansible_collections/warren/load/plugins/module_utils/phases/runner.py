@@ -39,7 +39,7 @@ from ansible_collections.warren.load.plugins.module_utils.ownership.claims impor
 
 from .methods import DEFAULT
 from .observing import most_frequent
-from .record_watch import watched
+from .record_watch import watch_records
 from .retries import Retries
 from .slow_calls import parse_limits
 
@@ -98,7 +98,7 @@ CALLS: Arguments = {
 }
 
 
-def sentence(error: Exception) -> str:
+def error_message(error: Exception) -> str:
     """Format an exception as a one-sentence error message, with a suggested fix if one is known."""
     if isinstance(error, SecurityError):
         text = error.details
@@ -176,7 +176,7 @@ def _guarded(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | N
     try:
         return run(body)
     except (WarrenError, ValueError, state_folder.StateFolderError) as error:
-        return module.fail_json(msg=untrusted.lines(sentence(error)), **getattr(error, "returned", {}))
+        return module.fail_json(msg=untrusted.lines(error_message(error)), **getattr(error, "returned", {}))
     except Exception as error:
         where = ""
         if log is not None:
@@ -235,7 +235,7 @@ def run_phase(
                 watching = params.get("watch_containers")
                 async with (
                     renewing(cluster, params["run_id"] if renews_claim and not module.check_mode else None),
-                    watched(cluster, params["run_id"], reporter) if watching else nullcontext(),
+                    watch_records(cluster, params["run_id"], reporter) if watching else nullcontext(),
                 ):
                     measurements = await phase(cluster, options, reporter)
             return {
@@ -282,3 +282,7 @@ def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bo
         return {**found, "rpcs": calls.counts()} if params.get("run_id") else found
 
     module.exit_json(changed=False, **_guarded(module, body))
+
+
+# Deprecated aliases
+sentence = error_message

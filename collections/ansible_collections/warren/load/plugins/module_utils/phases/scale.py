@@ -21,16 +21,16 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 DOUBLE, INITIAL = "double", "initial"
-MOST = 100_000  # maximum replicas per service
+MAX_REPLICAS = 100_000  # maximum replicas per service
 
 
-def resized(to: str, current: int, initial: int) -> int:
+def target_replicas(to: str, current: int, initial: int) -> int:
     """Return the new replica count for ``to``: a number, "double" or "initial". Raise ValueError for other values."""
     if to in (DOUBLE, INITIAL):
         return 2 * current if to == DOUBLE else initial
-    if not (to.isascii() and to.isdigit() and len(to) < 10 and 1 <= int(to) <= MOST):
+    if not (to.isascii() and to.isdigit() and len(to) < 10 and 1 <= int(to) <= MAX_REPLICAS):
         zero = " (Warren takes 0 to mean no change)" if to == "0" else ""
-        raise ValueError(f"give a number of replicas from 1 to {MOST}{zero}, {DOUBLE} or {INITIAL}")
+        raise ValueError(f"give a number of replicas from 1 to {MAX_REPLICAS}{zero}, {DOUBLE} or {INITIAL}")
     return int(to)
 
 
@@ -47,7 +47,7 @@ class Options:
         check_run_id(self.run_id)
         check_positive(interval=self.interval, stop_timeout=self.stop_timeout)
         try:
-            resized(self.to, 1, 1)
+            target_replicas(self.to, 1, 1)
         except ValueError as error:
             raise ValueError(f"to: {self.to!r} is invalid; {error}") from None
 
@@ -58,8 +58,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
     initial = {event.get("service"): event.get("replicas") for event in creates}
     targets = [
-        Target(one.id, one.replicas, resized(options.to, one.replicas, initial.get(one.name) or one.replicas))
-        for one in await rollout.services()
+        Target(one.id, one.replicas, target_replicas(options.to, one.replicas, initial.get(one.name) or one.replicas))
+        for one in await rollout.wait_for_services()
     ]
     if all(one.replicas == one.before for one in targets):
         raise ValueError(

@@ -28,24 +28,24 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import LEAD, Share, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
-from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
+from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
     OUTCOME,
     READY,
     SENT,
     START,
-    Merged,
+    MergedRecording,
     Part,
-    merged_audit,
+    merge_audits,
     pack,
     part_file,
     samples_file,
     unpack,
 )
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 
-from .calling import COLUMNS, CallOptions, Calls, describe, encoded_requests, find_manager, hopeless, shortfall
+from .calling import COLUMNS, CallOptions, Calls, describe, encoded_requests, find_manager, give_up_predicate, shortfall
 from .methods import parse_mix
 from .observing import check_positive
 from .retries import Retries
@@ -61,7 +61,7 @@ if t.TYPE_CHECKING:
     from .reply_checks import ReplyChecks
 
 POLL = 0.05  # seconds between checks for the controller's answer
-QUIET = 0.25  # seconds between the warm-up and the start, reserved for garbage collection
+GC_PAUSE = 0.25  # seconds between the warm-up and the start, reserved for garbage collection
 
 
 class Sender:
@@ -89,21 +89,21 @@ class Sender:
             return
         start = time.monotonic() + float(answer["start"]) - time.time()
         self.share = self.share._replace(start=start)
-        await self._reporter.pause(start - QUIET - self._options.warm_up - time.monotonic())
-        await warm_up.planned(rate, self.share._replace(start=None), start - QUIET - time.monotonic())
+        await self._reporter.pause(start - GC_PAUSE - self._options.warm_up - time.monotonic())
+        await warm_up.planned(rate, self.share._replace(start=None), start - GC_PAUSE - time.monotonic())
 
     async def until_start(self) -> None:
         """Wait until the first call of the schedule is nearly due."""
         if self.share.start is not None:
             await self._reporter.pause(self.share.start - LEAD - time.monotonic())
 
-    def own(self, offsets: Sequence[float]) -> Sequence[float]:
+    def own_offsets(self, offsets: Sequence[float]) -> Sequence[float]:
         """Return the scheduled times of the calls that this generator sends."""
         return offsets[self.share.place :: self.share.of] if self.shared else offsets
 
-    def part(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> Part:
+    def own_results(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> Part:
         """Return this generator's results: its recorded calls, its own stalls and its audit report."""
-        own = self.own(offsets)
+        own = self.own_offsets(offsets)
         short = shortfall(recording, own) if own else ""
         return Part(recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short))
 
@@ -121,7 +121,7 @@ class Sender:
             offset = status.get("clock_offset")
             row: dict[str, t.Any] = {"name": name, "calls": len(numbers), "clock_offset": offset, "lost": None}
             try:
-                part = self._read_part(place, numbers, status) if place else self.part(recording, audit, offsets)
+                part = self._read_part(place, numbers, status) if place else self.own_results(recording, audit, offsets)
             except ValueError as error:
                 self._lost.append(f"generator {name} was lost with its {len(numbers)} calls: {error}")
                 rows.append(row | {"lost": str(error), "sent": 0, "ok": 0, "response_time": None, "audit": None})
@@ -133,12 +133,14 @@ class Sender:
             parts[name] = part
             self._reporter.problems += [f"Generator {name}: {text}" for text in part.problems]
             answered = own.answered()
-            times = latencies(answered.waits(self._options.timeout), len(own) + len(own.unanswered) - len(answered))
+            times = latency_summary(
+                answered.waits(self._options.timeout), len(own) + len(own.unanswered) - len(answered)
+            )
             rows.append(row | {"sent": len(own), "ok": len(answered), "response_time": times, "audit": part.audit})
-        merged = Merged(list(parts.values()))
+        merged = MergedRecording(list(parts.values()))
         merged.left_out += sum(row["calls"] for row in rows if row["lost"])
         self.measurements = {"generators": rows}
-        self._audit = merged_audit({name: part.audit for name, part in parts.items()}, self._lost)
+        self._audit = merge_audits({name: part.audit for name, part in parts.items()}, self._lost)
         return merged
 
     def conclude(self) -> None:
@@ -217,12 +219,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     calls = Calls(mix, options.calls, options.drawn_from, encoded)
     offsets = schedule(options.arrivals, options.rate, options.calls, options.drawn_from)
     sender, figures = Sender(options.generators, options.place, options, reporter), LiveFigures()
-    count = len(sender.own(offsets))
+    count = len(sender.own_offsets(offsets))
     with sender.samples(calls) as keep:
         async with calls.through(client, options.timeout, retries) as call:
             warm_up = WarmUp(call, options.calls, options, reporter)
             await sender.warm_up(warm_up, manager, options.rate, options.calls)
-            with collected():
+            with frozen_gc():
                 await sender.until_start()
                 with Audit() as audit:
                     recording = await open_loop(
@@ -232,18 +234,18 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                         outstanding=options.outstanding,
                         drain=options.timeout,
                         ended=reporter.stopped,
-                        hopeless=hopeless(count) if options.give_up else None,
+                        hopeless=give_up_predicate(count) if options.give_up else None,
                         progress=lambda done: reporter.progress(
-                            done, count, "calls", f"{done} of {count} calls{figures.text()}"
+                            done, count, "calls", f"{done} of {count} calls{figures.progress_text()}"
                         ),
-                        keep=figures.watching(keep),
+                        keep=figures.update_callback(keep),
                         describe=describe,
                     )
             warmed = await warm_up.recording()
     text = f"{len(recording)} of {count} calls{final_text(recording)}"
     reporter.progress(len(recording), count, "calls", text, now=True)
     await calls.settle(reporter, warmed, recording)
-    part = sender.part(recording, audit, offsets)
+    part = sender.own_results(recording, audit, offsets)
     part.problems = [*reporter.problems, *calls.closings()]
     if recording.left_out and not recording.gave_up:
         part.problems.append(f"it stopped early, as {reporter.stopped()}")

@@ -39,8 +39,8 @@ if t.TYPE_CHECKING:
     from .calling import CallOptions, Calls
     from .probe_services import ProbeServices
 
-MOST_ROUNDS = 3  # maximum profiling rounds; enough to catch a stall that recurs every 30 s
-LEAST_SLOW = 3  # minimum number of slow calls that triggers profiling
+MAX_ROUNDS = 3  # maximum profiling rounds; enough to catch a stall that recurs every 30 s
+MIN_SLOW_CALLS = 3  # minimum number of slow calls that triggers profiling
 DEVIATIONS = 3  # profile only if the number of slow calls is this many standard deviations above what the limit allows
 
 
@@ -79,7 +79,7 @@ class SlowCalls:
             self._slow[share] += 1
             recurs = now - ms / 1e3 >= self._first_ended.setdefault(share, now)
             allowed = share * self._calls + DEVIATIONS * math.sqrt(self._calls * share * (1 - share))
-            if recurs and self._slow[share] >= max(LEAST_SLOW, allowed):
+            if recurs and self._slow[share] >= max(MIN_SLOW_CALLS, allowed):
                 self.request_capture()
                 return
 
@@ -106,12 +106,12 @@ async def profile_if_slow(
     """
     if not reporter.limits or options.arrivals in RISING or not timed:
         return
-    limit = _missed_limit(timed, calls, reporter.limits)
-    by_probes, slow_create = _missed_by_probes(probed, reporter)
+    limit = _exceeded_limit(timed, calls, reporter.limits)
+    by_probes, slow_create = _probe_violations(probed, reporter)
     families = [*([] if limit is None else ["calls"]), *by_probes]
     measured = len(calls.plan) / rate
     seconds = min(CAPTURE_SECONDS, max(2.0, measured))
-    for _round in range(min(MOST_ROUNDS, math.ceil(measured / (CAPTURE_LEAD + seconds))) if families else 0):
+    for _round in range(min(MAX_ROUNDS, math.ceil(measured / (CAPTURE_LEAD + seconds))) if families else 0):
         if reporter.stopped() or reporter.time_left() < CAPTURE_LEAD + seconds + 2 * options.timeout:
             return
         reporter.progress(0, 0, "calls", "a limit was missed: repeating the calls to capture profiles")
@@ -129,7 +129,7 @@ async def profile_if_slow(
 
 async def profile_probes_if_slow(probes: ProbeServices, probed: Mapping[str, t.Any] | None, reporter: Reporter) -> None:
     """If the probe services violated a limit, repeat them while Warren is profiled. For phases with no timed calls."""
-    families, slow_create = _missed_by_probes(probed, reporter)
+    families, slow_create = _probe_violations(probed, reporter)
     if families and not reporter.stopped() and reporter.time_left() > 2 * (CAPTURE_LEAD + CAPTURE_SECONDS):
         reporter.request_capture(*families)
         end = time.monotonic() + CAPTURE_LEAD + CAPTURE_SECONDS
@@ -137,7 +137,7 @@ async def profile_probes_if_slow(probes: ProbeServices, probed: Mapping[str, t.A
         await reporter.pause(max(0.0, end - time.monotonic()))
 
 
-def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -> float | None:
+def _exceeded_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -> float | None:
     """Return the highest latency limit, in ms, that any method exceeded, or None.
 
     Calls that failed quickly do not count as slow.
@@ -155,7 +155,7 @@ def _missed_limit(timed: Recording, calls: Calls, limits: Mapping[str, float]) -
     return max((limits[name] for name, ms in measured if name in limits and ms >= limits[name]), default=None)
 
 
-def _missed_by_probes(probed: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
+def _probe_violations(probed: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
     """Return (kinds of limit that the probe services violated, threshold for a slow create in seconds).
 
     The kinds are "containers" for scheduling latency, and "creates" for the create rate or failed creates. The
@@ -170,14 +170,14 @@ def _missed_by_probes(probed: Mapping[str, t.Any] | None, reporter: Reporter) ->
     )
     families = ["containers"] if longest is not None and longest >= limits.get("scheduler-latency", math.inf) else []
     least = limits.get("service-creation", 0.0)
-    if rate is not None and rate < least and rate < (least := least / _senders(reporter)):
+    if rate is not None and rate < least and rate < (least := least / _create_concurrency(reporter)):
         return [*families, "creates"], 1 / least
     if probed["failed"] > limits.get("failed-creations", math.inf):
         return [*families, "creates"], math.inf
     return families, None
 
 
-def _senders(reporter: Reporter) -> int:
+def _create_concurrency(reporter: Reporter) -> int:
     """Return the concurrency of the run's create phase, which is used to scale the probe services' create rate."""
     begun = (one for one in journal.read(reporter.journal.path) if one.get("event") == journal.BEGINS)
     loads = (one.get("options") or {} for one in begun if one.get("phase") == "create")

@@ -23,11 +23,11 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share, schedule
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share, schedule, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, merged, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Share
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
-from ansible_collections.warren.load.plugins.module_utils.engine.loop import collected
+from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, rate_number
 
@@ -40,15 +40,15 @@ from .calling import (
     describe,
     encoded_requests,
     find_manager,
-    hopeless,
+    give_up_predicate,
     mix_facts,
-    of_plan,
     shortfall,
+    summarize_open_loop,
     totals,
 )
 from .methods import parse_mix
 from .observing import check_positive
-from .probe_results import with_ticks
+from .probe_results import add_scheduler_ticks
 from .probe_services import ProbeServices, check_probes
 from .reply_checks import ReplyChecks
 from .retries import Retries
@@ -68,8 +68,8 @@ if t.TYPE_CHECKING:
     Way = Callable[[int], Awaitable[object]]
 
 SHARE = 0.5  # the open loop runs at this fraction of the highest closed-loop rate
-MOST_PLANNED = 300_000  # maximum calls in an open loop, since each is kept in memory until the end
-WIDER = 4  # factor by which the concurrency grows from one closed loop to the next
+MAX_OPEN_LOOP_CALLS = 300_000  # maximum calls in an open loop, since each is kept in memory until the end
+CONCURRENCY_FACTOR = 4  # factor by which the concurrency grows from one closed loop to the next
 STEPS = 2  # maximum number of times that the concurrency is raised
 GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by this factor
 BUSY = 90.0  # the generator is saturated if its CPU use plus CPU wait time reaches this percentage
@@ -119,28 +119,28 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     manager, client = await retries(lambda: find_manager(cluster, options.manager))
     started, began = time.monotonic(), time.time()
     encoded = await retries(lambda: encoded_requests(client, options.run_id, parse_mix(options.methods)))
-    with reporter.table(("part", *COLUMNS)) as table, collected():
+    with reporter.table(("part", *COLUMNS)) as table, frozen_gc():
         checks = ReplyChecks(cluster, manager, reporter)
         test = _ThroughputTest(manager, client, encoded, options, reporter, table, checks)
-        kept = await test.kept_outstanding("ab", options.concurrency)
-        parallel = await test.parallel()
-        wider, grew = await test.wider(max(kept, parallel, key=_Loop.reached))
+        kept = await test.run_concurrent_calls("ab", options.concurrency)
+        parallel = await test.run_parallel_clients()
+        wider, grew = await test.ramp_up_concurrency(max(kept, parallel, key=_Loop.achieved_rate))
         loops = [kept, parallel, *wider]
-        best = max(wider or loops, key=_Loop.reached)
-        highest = best.reached()
+        best = max(wider or loops, key=_Loop.achieved_rate)
+        highest = best.achieved_rate()
         result: dict[str, t.Any] = {
             **mix_facts(kept.calls),
             "manager": manager,
             "started": began,
             "warm_up": test.warmed,
-            "ab": {"concurrency": options.concurrency, "connections": 1, **kept.told()},
+            "ab": {"concurrency": options.concurrency, "connections": 1, **kept.to_measurements()},
             "parallel": {
                 "clients": options.clients,
                 "calls_each": options.calls_each,
                 "connections": options.clients,
-                **parallel.told(),
+                **parallel.to_measurements(),
             },
-            "wider": [{"concurrency": loop.outstanding, "connections": 1, **loop.told()} for loop in wider],
+            "wider": [{"concurrency": loop.outstanding, "connections": 1, **loop.to_measurements()} for loop in wider],
             "highest_rate": best.rate,
             "limit": _find_bottleneck(best, loops, grew=grew) if highest else None,
             "planned": None,
@@ -152,10 +152,16 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 "The server sustained no call rate in the closed loops, so the open-loop rate could not be chosen"
             )
         elif not reporter.stopped():
-            rate = highest * SHARE if options.planned_calls else min(highest * SHARE, MOST_PLANNED / options.seconds)
+            rate = (
+                highest * SHARE
+                if options.planned_calls
+                else min(highest * SHARE, MAX_OPEN_LOOP_CALLS / options.seconds)
+            )
             count = options.planned_calls or max(1, round(rate * mean_share(options.arrivals) * options.seconds))
             offsets = schedule(options.arrivals, rate, count, options.drawn_from)
-            result["planned"] = with_ticks(await test.planned(offsets, rate, ProbeServices(cluster, options, reporter)))
+            result["planned"] = add_scheduler_ticks(
+                await test.run_open_loop(offsets, rate, ProbeServices(cluster, options, reporter))
+            )
             result["probe_services"] = (result["planned"]["probes"] or {}).get("sent", 0)
     if test.left_out or (highest and result["planned"] is None):
         reporter.end_early()
@@ -181,15 +187,15 @@ class _Loop:
     def rate(self) -> Number:
         """Answered calls per second, with a confidence interval derived from the gaps between replies."""
         between = rate_number(self.recording.answered().done, 0.0, "1/s")
-        return number(self.reached(), "1/s", between["n"], between["low"], between["high"])
+        return number(self.achieved_rate(), "1/s", between["n"], between["low"], between["high"])
 
-    def reached(self) -> float:
+    def achieved_rate(self) -> float:
         """Return the number of answered calls per second."""
         recording = self.recording
-        answered = len(recording) - sum(recording.failures().values())
+        answered = len(recording) - sum(recording.call_errors().values())
         return answered / recording.duration if recording.duration else 0.0
 
-    def told(self) -> dict[str, t.Any]:
+    def to_measurements(self) -> dict[str, t.Any]:
         """Return this closed loop's measurements, without the metrics that only apply to an open loop."""
         made = len(self.recording) if self.name == "wider" else len(self.calls.plan)
         found = totals(self.recording, made, timeout=0.0, planned=False)
@@ -254,7 +260,7 @@ class _ThroughputTest:
         self.warmed: dict[str, t.Any] | None = None
         self.profile_if_slow: Callable[[], Awaitable[None]] | None = None  # set once the open loop has run
 
-    async def kept_outstanding(self, name: str, concurrency: int, seconds: float = math.inf) -> _Loop:
+    async def run_concurrent_calls(self, name: str, concurrency: int, seconds: float = math.inf) -> _Loop:
         """Run a closed loop with ``concurrency`` calls in flight on one connection.
 
         The loop runs for ``seconds`` if that is finite, and otherwise sends ``options.calls`` calls.
@@ -288,7 +294,7 @@ class _ThroughputTest:
         self._count_part(recording, whole=fixed_count)
         return _Loop(name, concurrency, calls, recording, share)
 
-    async def parallel(self) -> _Loop:
+    async def run_parallel_clients(self) -> _Loop:
         """Run a closed loop with ``clients`` connections, each sending one call at a time."""
         options = self._options
         each = options.calls_each
@@ -313,7 +319,7 @@ class _ThroughputTest:
         self._count_part(recording)
         return _Loop("parallel", options.clients, calls, recording, share)
 
-    async def wider(self, best: _Loop) -> tuple[list[_Loop], bool]:
+    async def ramp_up_concurrency(self, best: _Loop) -> tuple[list[_Loop], bool]:
         """Run closed loops at rising concurrency. Return them, and whether the last one still raised the rate.
 
         Each loop lasts one scheduler tick, so that it includes the server's background work.
@@ -322,29 +328,29 @@ class _ThroughputTest:
         seconds = SCHEDULER_TICK / self._options.clock_factor
         outstanding, grew = max(self._options.concurrency, self._options.clients), False
         for _step in range(STEPS):
-            if not best.reached() or self._reporter.stopped():
+            if not best.achieved_rate() or self._reporter.stopped():
                 break
-            self._total += round(best.reached() * seconds)
-            outstanding *= WIDER
-            found.append(await self.kept_outstanding("wider", outstanding, seconds))
-            grew = found[-1].reached() > GROWTH * best.reached()
+            self._total += round(best.achieved_rate() * seconds)
+            outstanding *= CONCURRENCY_FACTOR
+            found.append(await self.run_concurrent_calls("wider", outstanding, seconds))
+            grew = found[-1].achieved_rate() > GROWTH * best.achieved_rate()
             if not grew:
                 break
             best = found[-1]
         return found, grew
 
-    async def planned(self, offsets: list[float], rate: float, probes: ProbeServices) -> dict[str, t.Any]:
+    async def run_open_loop(self, offsets: list[float], rate: float, probes: ProbeServices) -> dict[str, t.Any]:
         """Run the open loop on one connection, with calls due at ``offsets``, and return its measurements."""
         options, reporter, sender = self._options, self._reporter, self.sender
-        count = len(sender.own(offsets))
+        count = len(sender.own_offsets(offsets))
         self._total += count
         calls = self._calls(len(offsets))
-        seconds = lasting(options.arrivals, rate, len(offsets)) if options.planned_calls else options.seconds
+        seconds = schedule_duration(options.arrivals, rate, len(offsets)) if options.planned_calls else options.seconds
         async with calls.through(self._client, options.timeout, self._retries) as call:
             baseline = await calibrate(options.calibration, options.arrivals, rate, calls.reply_bytes, reporter)
             warm_up = WarmUp(call, len(offsets), options, reporter)
             await sender.warm_up(warm_up, self._manager, rate, len(offsets))
-            with collected():
+            with frozen_gc():
                 await sender.until_start()
                 with Audit() as audit:
                     async with probes.during(seconds, options.drawn_from):
@@ -355,7 +361,7 @@ class _ThroughputTest:
                             outstanding=options.outstanding,
                             drain=options.timeout,
                             ended=reporter.stopped,
-                            hopeless=hopeless(count) if options.give_up else None,
+                            hopeless=give_up_predicate(count) if options.give_up else None,
                             progress=self._progress_callback(f"planned at {rate:.0f}/s", "calls"),
                             keep=self._sample_writer(calls.plan.__getitem__, "planned"),
                             describe=describe,
@@ -385,7 +391,7 @@ class _ThroughputTest:
         return {
             **mix_facts(calls),
             "manager": self._manager,
-            **of_plan(recording, len(offsets), seconds, options, audit.stalls),
+            **summarize_open_loop(recording, len(offsets), seconds, options, audit.stalls),
             "rate_planned": rate,
             "arrivals": options.arrivals,
             "seed": options.drawn_from,
@@ -401,7 +407,7 @@ class _ThroughputTest:
         }
 
     def _sample_writer(self, method: Callable[[int], str], part: str) -> Callable[[Recording], None]:
-        return self._figures.watching(calls_into(self._table, method, part))
+        return self._figures.update_callback(calls_into(self._table, method, part))
 
     async def _check(self, recording: Recording, method: Callable[[int], str], part: str) -> None:
         """Check the replies of the loop that has just ended, and rewrite its samples if any reply was wrong."""
@@ -461,7 +467,12 @@ class _ThroughputTest:
         def report(done: int) -> None:
             self._reported = max(self._reported, self._done + done)
             total = max(self._reported, self._total)
-            text = f"{self._reported} of {total} calls, {label}{self._figures.text()}"
+            text = f"{self._reported} of {total} calls, {label}{self._figures.progress_text()}"
             self._reporter.progress(self._reported, total, unit, text, now=self._reported == total)
 
         return report
+
+
+# Deprecated aliases
+WIDER = CONCURRENCY_FACTOR
+MOST_PLANNED = MAX_OPEN_LOOP_CALLS

@@ -10,7 +10,7 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound, WarrenError
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 
 from .slow_calls import SlowCalls
 from .timed_reads import TimedReads
@@ -61,7 +61,7 @@ class TimedDeletes:
         return contextlib.nullcontext() if self._reads is None else self._reads.during()
 
     @contextlib.contextmanager
-    def one(self, service_id: str) -> Iterator[None]:
+    def time_delete(self, service_id: str) -> Iterator[None]:
         """Time the single DeleteService call inside the block."""
         sent, failure = time.monotonic() - self._start, ""
         try:
@@ -90,6 +90,6 @@ class TimedDeletes:
         last = {one.service_id: one for one in self._deletes}
         times = [1e3 * (one.done - first[service]) for service, one in last.items() if not one.error]
         return {
-            "delete_time": latencies(times, len(last) - len(times)),
+            "delete_time": latency_summary(times, len(last) - len(times)),
             "reads": None if self._reads is None else self._reads.measurements(),
         }

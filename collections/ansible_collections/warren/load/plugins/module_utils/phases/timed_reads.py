@@ -17,16 +17,16 @@ import time
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.api.client import decoded
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Stalls
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 
 from .calling import COLUMNS, describe, slowest_calls, tally
-from .expected_services import Expected
+from .expected_services import ExpectedServices
 from .observing import LEADER_PATIENCE, most_frequent
 from .reply_checks import ReplyChecks
 from .slow_calls import SlowCalls
@@ -43,7 +43,7 @@ TIMEOUT = 10.0  # seconds for one read
 RECORDS_PER_SECOND = 5000
 MIN_RATE, MAX_RATE = 2.0, 25.0  # reads per second
 # Limit the reads in flight: Warren keeps working on timed-out reads, which would overwhelm a slow manager.
-MOST_PENDING = 30
+MAX_PENDING = 30
 CONNECT_ATTEMPTS = 3
 STOP_POLL = 0.1  # seconds between checks for a stop request while waiting for the last reads
 # If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
@@ -80,13 +80,13 @@ def summarize(recording: Recording, stalls: Stalls, rate: float, skipped: int = 
     return {
         "calls": len(recording),
         "ok": len(answered),
-        "errors": most_frequent(Counter(recording.failures())),
+        "errors": most_frequent(Counter(recording.call_errors())),
         "error_count": failed,
         "rate_planned": rate,
         "started": recording.origin,
         "ended": recording.origin + max(recording.done),
-        "response_time": latencies(answered.waits(TIMEOUT), failed + skipped),
-        "server_time": latencies(answered.waits(TIMEOUT, stalls.within), failed + skipped),
+        "response_time": latency_summary(answered.waits(TIMEOUT), failed + skipped),
+        "server_time": latency_summary(answered.waits(TIMEOUT, stalls.within), failed + skipped),
         "slowest": slowest_calls(recording, lambda _index: METHOD),
     }
 
@@ -141,7 +141,7 @@ class TimedReads:
         if self._checks is None or not self._recording:
             return None
         found = summarize(self._recording, self._audit.stalls, self._rate, self._skipped)
-        if Expected(journal.read(self._reporter.journal.path)).faults:
+        if ExpectedServices(journal.read(self._reporter.journal.path)).faults:
             for figure in found["response_time"].values():
                 figure["unjudged"] = "the run injects faults, but the limit is for a run without faults"
         return found | {"manager": self._manager, "mix": {METHOD: 1}, "replies": self._checks.summary()}
@@ -196,9 +196,9 @@ class TimedReads:
         services = self._adding
         with contextlib.suppress(WarrenError):
             warm_up = lean.raw(METHOD, max(STOP_POLL, min(TIMEOUT, self._reporter.time_left() / 4)))
-            services += len(decoded(METHOD, await warm_up(b"")).services)
+            services += len(decode_reply(METHOD, await warm_up(b"")).services)
         self._rate = read_rate(services)
-        self._checks = ReplyChecks(self._cluster, self._manager, self._reporter, led=True)
+        self._checks = ReplyChecks(self._cluster, self._manager, self._reporter, was_leader=True)
         table = self._stack.enter_context(self._reporter.table(COLUMNS, "reads"))
         self._keep = calls_into(table, lambda _index: METHOD)
         self._recording.began, self._recording.origin = self._clock(), time.time()
@@ -208,7 +208,7 @@ class TimedReads:
     async def _send(self, call: Callable[[bytes], Awaitable[bytes]], start: float) -> None:
         for offset in read_offsets(self._rate, random.Random()):
             await asyncio.sleep(start + offset - self._clock())
-            if len(self._pending) >= MOST_PENDING:
+            if len(self._pending) >= MAX_PENDING:
                 self._skipped += 1
                 self._slow.request_capture()
                 continue

@@ -27,9 +27,9 @@ if t.TYPE_CHECKING:
     # A Part compiles one subexpression: given the index of the following NFA step, it returns that of its first step.
     Part = Callable[["_Search", int], int]
 
-LARGEST = 10_000  # maximum NFA steps in a compiled expression
-MOST_LOOKS = 1_000_000  # maximum number of NFA steps executed across all searched texts (about one second)
-MOST_TIMES = 1000  # maximum repeat count in {n,m}, as in Go
+MAX_PROGRAM_SIZE = 10_000  # maximum NFA steps in a compiled expression
+MAX_STEP_VISITS = 1_000_000  # maximum number of NFA steps executed across all searched texts (about one second)
+MAX_REPEAT_COUNT = 1000  # maximum repeat count in {n,m}, as in Go
 
 _CLASS = (
     r"\\(?P<sign>[pP])(?:\{(?P<name>\^?\w+)\}|(?P<letter>\w))|\\(?P<perl>[dswDSW])|\\x\{(?P<code>[0-9A-Fa-f]{1,8})\}"
@@ -117,7 +117,7 @@ class _Search:
 
     def add(self, test: Test, *then: int, takes: bool = False) -> int:
         """Add an NFA step and return its index."""
-        if len(self._steps) >= LARGEST:
+        if len(self._steps) >= MAX_PROGRAM_SIZE:
             raise re.error("it is too large")
         self._steps.append(_Step(test, takes, list(then)))
         return len(self._steps) - 1
@@ -155,7 +155,7 @@ class _Search:
                     else:
                         waiting += step.then
         self._visits += len(seen)
-        if self._visits > MOST_LOOKS:
+        if self._visits > MAX_STEP_VISITS:
             raise re.error("it takes too long")
         key = (frozenset(taken), character if character == "\n" else "a" if _WORD(character) else " ")
         return self._states.setdefault(key, _State(*key))
@@ -168,9 +168,9 @@ def _always(_before: str, _after: str) -> bool:
 # --- building the NFA
 
 
-def _single_character(written: str, ignore_case: bool) -> Part:
+def _single_character(pattern: str, ignore_case: bool) -> Part:
     """Return a builder for the NFA step that matches one character or character set, given in Python's syntax."""
-    match = _character(written, ignore_case)
+    match = _character(pattern, ignore_case)
     return lambda search, then: search.add(lambda _before, after: match(after), then, takes=True)
 
 
@@ -264,7 +264,7 @@ def _repeat_bounds(token: re.Match[str]) -> tuple[int, int | None]:
         return int(token["times"] == "+"), (1 if token["times"] == "?" else None)
     least = int(token["least"][:9])
     most = int(token["most"][:9]) if token["most"] else None if token["comma"] else least
-    if not least <= (least if most is None else most) <= MOST_TIMES:
+    if not least <= (least if most is None else most) <= MAX_REPEAT_COUNT:
         raise re.error(f"{token.group()} is not a valid repeat count", token.string, token.start())
     return least, most
 
@@ -328,3 +328,9 @@ def _ranges(name: str) -> str:
     if not parts:
         raise re.error(f"the class {wanted} is not supported")
     return "".join(parts)
+
+
+# Deprecated aliases
+MOST_LOOKS = MAX_STEP_VISITS
+MOST_TIMES = MAX_REPEAT_COUNT
+LARGEST = MAX_PROGRAM_SIZE

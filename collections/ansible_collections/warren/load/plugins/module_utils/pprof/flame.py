@@ -16,7 +16,7 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.shifts import student_reach
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import student_critical_value
 from ansible_collections.warren.load.plugins.module_utils.units import number
 
 from .profile import ProfileError
@@ -31,7 +31,7 @@ if t.TYPE_CHECKING:
     Run = Mapping[tuple[str, ...], float]  # maps each call stack (outermost function first) to its value in one run
 
 NARROWEST = 0.001  # frames narrower than this fraction of the total width (about one pixel) are omitted
-SURE = 3.0  # a difference is coloured if it exceeds this many standard deviations of the sampling error
+SIGNIFICANT_SIGMAS = 3.0  # a difference is coloured if it exceeds this many standard deviations of the sampling error
 ROW = 19  # height of a row of frames, in pixels
 UNREADABLE = 0.015  # frames narrower than this fraction of the total width get no label
 
@@ -135,7 +135,12 @@ def runs_flame_graph(before: Sequence[Run], after: Sequence[Run], kind: ValueTyp
                     values[node] = [0.0] * len(runs)
                 values[node][index] += value
     freedom = len(runs) - 2
-    widening = (student_reach(2 * statistics.NormalDist().cdf(-SURE), freedom) / SURE) ** 2 if freedom else 0.0
+    widening = (
+        (student_critical_value(2 * statistics.NormalDist().cdf(-SIGNIFICANT_SIGMAS), freedom) / SIGNIFICANT_SIGMAS)
+        ** 2
+        if freedom
+        else 0.0
+    )
     for node, each in reversed(values.items()):  # callees before their callers
         sides = (each[: len(before)], each[len(before) :])
         means = [sum(side) / len(side) for side in sides]
@@ -200,7 +205,7 @@ def _frame(node: Node, root: Node, kind: ValueType, at: tuple[int, float], compa
     text = f"{node.name}\n"
     if compared:
         change = node.value - node.before
-        error = SURE * math.sqrt(node.variance)
+        error = SIGNIFICANT_SIGMAS * math.sqrt(node.variance)
         colour = "same" if abs(change) <= error or not change else "more" if change > 0 else "less"
         strength = min(0.75, 0.3 + abs(change) / root.width)
         text += f"{'+' if change > 0 else ''}{kind.text(change)}" + (f" ± {kind.text(error)}" if error else "")
@@ -313,3 +318,7 @@ _SCRIPT = """
   search.hidden = false;
 }());
 """
+
+
+# Deprecated aliases
+SURE = SIGNIFICANT_SIGMAS

@@ -130,7 +130,7 @@ def totals(samples: Iterable[Sample], types: int) -> tuple[int, ...]:
     return tuple(of_base or of_all for of_base, of_all in zip(base, sums))
 
 
-def nameless(file: str) -> str:
+def placeholder_name(file: str) -> str:
     """Return the placeholder for a function without a name: its binary's file name in brackets, or <unknown>."""
     return f"[{file.rpartition('/')[2]}]" if file else UNKNOWN
 
@@ -156,7 +156,7 @@ def pruned(profile: Profile) -> Profile:
         """Return the part of a location that survives pruning, and whether the stack is cut here."""
         for index in range(len(location.frames) - 1, -1, -1):
             function = location.frames[index].function
-            if function != nameless(location.file) and names[function] in unwanted:
+            if function != placeholder_name(location.file) and names[function] in unwanted:
                 rest = location.frames[index + 1 :]
                 return (location._replace(frames=rest) if rest else None), True
         return location, False
@@ -178,7 +178,7 @@ def pruned(profile: Profile) -> Profile:
     return profile._replace(samples=tuple(s._replace(stack=shortened(s.stack)) for s in profile.samples))
 
 
-def without(profile: Profile, ignore: str) -> Profile:
+def drop_matching_samples(profile: Profile, ignore: str) -> Profile:
     """Drop the samples in which any function or file name matches ``ignore``, like pprof's `-ignore`.
 
     Percentages stay relative to the unfiltered total. Raises ProfileError for an invalid expression.
@@ -264,3 +264,8 @@ def expression(text: str) -> re.Pattern[str]:
         return re.compile(text)
     except re.error as error:
         raise ProfileError(f"{text!r} is not a regular expression: {error}.") from error
+
+
+# Deprecated aliases
+nameless = placeholder_name
+without = drop_matching_samples

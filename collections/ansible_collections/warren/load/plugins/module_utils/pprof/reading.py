@@ -16,9 +16,9 @@ import zlib
 from pathlib import Path
 
 from .. import untrusted
-from .profile import Frame, Label, Location, Profile, ProfileError, Sample, ValueType, nameless, totals
+from .profile import Frame, Label, Location, Profile, ProfileError, Sample, ValueType, placeholder_name, totals
 
-LARGEST = untrusted.PROFILE  # a deprecated alias of the size limit for profiles
+LARGEST = untrusted.MAX_PROFILE_BYTES  # a deprecated alias of the size limit for profiles
 
 GZIP = b"\x1f\x8b"
 LAYERS = 3  # maximum nested gzip layers: the server compresses a profile, and a proxy may compress it again
@@ -54,7 +54,7 @@ class _Concatenated(_Malformed):
 def read(path: Path) -> Profile:
     """Read the profile in a file. Raises ProfileError with the reason if it cannot be read."""
     try:
-        data = untrusted.read_file(path, untrusted.PROFILE, "it is not a Go profile")
+        data = untrusted.read_file(path, untrusted.MAX_PROFILE_BYTES, "it is not a Go profile")
     except OSError as error:
         raise ProfileError(f"{path} cannot be read: {error.strerror or error}.") from error
     except untrusted.TooLarge as error:
@@ -138,7 +138,7 @@ def _varints(data: bytes) -> list[int]:
     return numbers
 
 
-def _fields(data: bytes, most: int = untrusted.PROFILE_FIELDS) -> list[tuple[int, int, t.Any]]:
+def _fields(data: bytes, most: int = untrusted.MAX_PROFILE_FIELDS) -> list[tuple[int, int, t.Any]]:
     """Decode a protobuf message into ``(field number, wire type, integer or bytes)`` tuples."""
     fields: list[tuple[int, int, t.Any]] = []
     at, end = 0, len(data)
@@ -249,7 +249,7 @@ def _locations(
         raw[1]: (_display_name(texts[raw.get(2, 0)], texts[raw.get(3, 0)]), texts[raw.get(4, 0)], raw.get(5, 0))
         for raw in raw_functions
     }
-    mappings = {raw[1]: _mapping(raw, texts) for raw in raw_mappings}
+    mappings = {raw[1]: _decode_mapping(raw, texts) for raw in raw_mappings}
     locations: dict[int, Location] = {}
     for raw in raw_locations:
         identity, mapping, address, lines = _decode_location(raw)
@@ -257,7 +257,7 @@ def _locations(
         frames = []
         for number, line in lines or ((0, 0),):
             name, source, start = functions[number] if number else ("", "", 0)
-            frames.append(_tuple(Frame, (name or nameless(file), source, _signed(line), start)))
+            frames.append(_tuple(Frame, (name or placeholder_name(file), source, _signed(line), start)))
         locations[identity] = _tuple(Location, (address - begin, key, file, tuple(frames)))
     read = len(functions) + len(mappings) + len(locations)
     if read < len(raw_functions) + len(raw_mappings) + len(raw_locations):
@@ -321,7 +321,7 @@ def _strip_brackets(name: str, opening: str, closing: str) -> str:
     return name
 
 
-def _mapping(raw: dict[int, int], texts: list[str]) -> tuple[int, tuple[int, int, str], str]:
+def _decode_mapping(raw: dict[int, int], texts: list[str]) -> tuple[int, tuple[int, int, str], str]:
     """Decode a Mapping message into (start address, key, file name).
 
     The key is the same in every process that runs the binary, like mappingKey in pprof's merge.go.
@@ -344,7 +344,7 @@ def _samples(
             end = middle + 2 + raw[middle + 1]
             stack, values, rest = _varints(raw[2:middle]), _varints(raw[middle + 2 : end]), raw[end:]
         else:
-            stack, values, rest = _repeated(raw, 1), _repeated(raw, 2), raw
+            stack, values, rest = _decode_repeated(raw, 1), _decode_repeated(raw, 2), raw
         if len(values) != types:
             raise _Malformed(f"{len(values)} values in a sample, {types} types")
         if max(values) >> 63:
@@ -355,11 +355,11 @@ def _samples(
         yield _tuple(Sample, (tuple(map(place, stack)), tuple(values), labels))
 
 
-def _repeated(raw: bytes, wanted: int) -> list[int]:
-    """Decode a repeated integer field of a protobuf message, packed or not. ``wanted`` is the field number."""
+def _decode_repeated(raw: bytes, field_number: int) -> list[int]:
+    """Decode a repeated integer field of a protobuf message, packed or not. ``field_number`` is the field number."""
     found: list[int] = []
     for number, kind, value in _fields(raw):
-        if number == wanted:
+        if number == field_number:
             found += _varints(value) if kind == BYTES else (value,)
     return found
 

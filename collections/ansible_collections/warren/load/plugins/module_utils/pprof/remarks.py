@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 
 from ..stats.slopes import slope
 from .profile import ValueType
-from .sampling import growth, leaks, live, smallest
+from .sampling import growth, leaks, live, smallest_detectable_leak
 from .views import by_stack, frames, origin, shortened
 
 if t.TYPE_CHECKING:
@@ -31,15 +31,15 @@ if t.TYPE_CHECKING:
     from .profile import Frame, Profile, Sample
     from .sampling import Estimate, Growth
 
-LEAST = 0.05  # minimum share of the total for a function to be reported
-HELD = 4 << 20  # minimum heap bytes for a function to be reported
+MIN_SHARE = 0.05  # minimum share of the total for a function to be reported
+MIN_HEAP_BYTES = 4 << 20  # minimum heap bytes for a function to be reported
 BUSY = 0.02  # minimum CPU use, as a fraction of a core, for a process to be reported
-FINE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
-MAINLY = 0.6  # mention a callee if it accounts for at least this fraction of its caller's CPU samples
-MOST = 5  # maximum number of remarks of each kind
+FINE_SAMPLING_RATE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
+DOMINANT_CALLEE_SHARE = 0.6  # mention a callee if it accounts for at least this fraction of its caller's CPU samples
+MAX_REMARKS = 5  # maximum number of remarks of each kind
 # Warn that memory may only have moved if one function's decrease is at least this fraction of another's growth.
 MOVED = 0.5
-NAMED = 3  # maximum processes to list by name; more are only counted
+MAX_NAMED_PROCESSES = 3  # maximum processes to list by name; more are only counted
 Known = t.Sequence[tuple[str, str]]
 
 
@@ -93,18 +93,20 @@ def of_cpu(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()
     for process, profile in profiles.items():
         if not _busy(profile):
             continue
-        own = _by_place(profile, ours, helpers)
+        own = _samples_by_function(profile, ours, helpers)
         total = sum(own.values())
         for where, count in own.items():
-            low, high = share(count, total)
-            if low >= LEAST:
+            low, high = wilson_interval(count, total)
+            if low >= MIN_SHARE:
                 parts.setdefault(where, []).append(Part(process, count / total, low, high))
                 counts[where] = counts.get(where, 0) + count
-    for where, found in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[:MOST]:
+    for where, found in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[
+        :MAX_REMARKS
+    ]:
         sentence = f"{shortened(where)} holds {_format_shares(found, 'CPU')}"
         helper, part = max(helpers.get(where, {"": 0}).items(), key=lambda item: item[1])
         # Skip a callee with the same method name: it is only a delegate, so naming it adds nothing.
-        if part >= MAINLY * counts[where] and helper.rpartition(".")[2] != where.rpartition(".")[2]:
+        if part >= DOMINANT_CALLEE_SHARE * counts[where] and helper.rpartition(".")[2] != where.rpartition(".")[2]:
             sentence += f", most of it in {shortened(helper)}"
         yield Remark("profile-cpu", sentence + ".", _reason(known, where, helper))
 
@@ -114,10 +116,10 @@ def _busy(profile: Profile) -> bool:
     return not profile.duration or used >= BUSY * profile.duration
 
 
-def _by_place(profile: Profile, ours: str, helpers: dict[str, dict[str, int]]) -> dict[str, int]:
+def _samples_by_function(profile: Profile, ours: str, callees: dict[str, dict[str, int]]) -> dict[str, int]:
     """Return the number of samples attributed to each function.
 
-    Also update ``helpers``, which maps each function to the sample counts of its direct callees.
+    Also update ``callees``, which maps each function to the sample counts of its direct callees.
     """
     column = profile.column("samples")
     counts: dict[str, int] = {}
@@ -127,7 +129,7 @@ def _by_place(profile: Profile, ours: str, helpers: dict[str, dict[str, int]]) -
         counts[where] = counts.get(where, 0) + sample.values[column]
         depth = next((number for number, frame in enumerate(stack) if frame.function == where), 0)
         if depth:
-            called = helpers.setdefault(where, {})
+            called = callees.setdefault(where, {})
             helper = stack[depth - 1].function
             called[helper] = called.get(helper, 0) + sample.values[column]
     return counts
@@ -139,7 +141,7 @@ def _format_shares(found: list[Part], what: str) -> str:
     If there are many processes, give only the highest share.
     """
     ordered = sorted(found, key=lambda part: -part.share)
-    if len(ordered) > NAMED:
+    if len(ordered) > MAX_NAMED_PROCESSES:
         most = ordered[0]
         return (
             f"up to {_percent(most.share)} % of the {what} of {len(ordered)} processes, highest in {most.process} "
@@ -150,7 +152,7 @@ def _format_shares(found: list[Part], what: str) -> str:
         f"({_percent(part.low)} to {_percent(part.high)} %)"
         for number, part in enumerate(ordered)
     ]
-    return listed(texts)
+    return join_with_and(texts)
 
 
 def of_heap(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
@@ -160,24 +162,26 @@ def of_heap(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = (
         found = live(profile, places=places(ours))
         total = sum(each.value for each in found.values())
         for where, each in found.items():
-            if each.low >= max(HELD, LEAST * total):
+            if each.low >= max(MIN_HEAP_BYTES, MIN_SHARE * total):
                 parts.setdefault(where, []).append((process, each, total))
 
     def most(item: tuple[str, list[tuple[str, Estimate, float]]]) -> tuple[float, str]:
         return -max(each.value for _process, each, _total in item[1]), item[0]
 
     text = ValueType("inuse_space", "bytes").text
-    for where, holders in sorted(parts.items(), key=most)[:MOST]:
+    for where, holders in sorted(parts.items(), key=most)[:MAX_REMARKS]:
         ordered = sorted(holders, key=lambda holder: -holder[1].value)
         texts = [
             f"{text(each.value)}{'' if number else ' of the heap'} of {process} "
             f"({text(each.low)} to {text(each.high)} of {text(total)})"
-            for number, (process, each, total) in enumerate(ordered[:NAMED])
+            for number, (process, each, total) in enumerate(ordered[:MAX_NAMED_PROCESSES])
         ]
         more = (
-            f", and some in {many(len(ordered) - NAMED, 'process', 'processes')} more" if len(ordered) > NAMED else ""
+            f", and some in {many(len(ordered) - MAX_NAMED_PROCESSES, 'process', 'processes')} more"
+            if len(ordered) > MAX_NAMED_PROCESSES
+            else ""
         )
-        yield Remark("profile-heap", f"{shortened(where)} holds {listed(texts)}{more}.", _reason(known, where))
+        yield Remark("profile-heap", f"{shortened(where)} holds {join_with_and(texts)}{more}.", _reason(known, where))
 
 
 def of_growth(
@@ -197,7 +201,7 @@ def of_growth(
     """
     kind = captures[-1].types[captures[-1].column("inuse_space")]
     found = leaks(captures, places=places(ours))
-    for each in found[:MOST]:
+    for each in found[:MAX_REMARKS]:
         sentence = f"{shortened(each.place)}{f' of {process}' if process else ''} holds {kind.text(each.value)} more "
         sentence += f"than before ({_range(each, kind.text)})"
         if services or hours:
@@ -233,18 +237,24 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
     least, period = 0.0, 0
     for captures in processes.values():
         changed = [each for each in growth(captures[0], captures[-1], places=places(ours)) if each.born + each.died]
-        least = max(least, smallest(captures[-1].period, max(1, len(changed))))
+        least = max(least, smallest_detectable_leak(captures[-1].period, max(1, len(changed))))
         period = max(period, captures[-1].period)
         kind = captures[-1].types[captures[-1].column("inuse_space")]
     names = sorted(filter(None, processes))
-    whose = f" of {listed(names)}" if 0 < len(names) <= NAMED else f" of {len(names)} processes" if names else ""
+    whose = (
+        f" of {join_with_and(names)}"
+        if 0 < len(names) <= MAX_NAMED_PROCESSES
+        else f" of {len(names)} processes"
+        if names
+        else ""
+    )
     return Remark(
         "profile-no-growth",
         f"Nothing in the heap{whose} grew by more than sampling noise. A leak of {kind.text(least)} in one function "
         "would be detected in 95 of 100 runs, unless a decrease elsewhere offsets it.",
-        f"Go samples one allocation per {kind.text(period)}; {finer or f'GODEBUG=memprofilerate={FINE}'} samples "
+        f"Go samples one allocation per {kind.text(period)}; {finer or f'GODEBUG=memprofilerate={FINE_SAMPLING_RATE}'} samples "
         "more, but uses more CPU."
-        if period > FINE
+        if period > FINE_SAMPLING_RATE
         else "",
     )
 
@@ -309,7 +319,7 @@ def of_goroutines(
     """
     whose = f" of {process}" if process else ""
     reported = (each for each in stacks(captures, ours) if each.more >= least or each.leaks(services))
-    for each in itertools.islice(reported, MOST):
+    for each in itertools.islice(reported, MAX_REMARKS):
         begun = f"; started as {shortened(each.begun)}" if each.begun != each.place else ""
         more = f"{many(each.more, 'goroutine')}{whose} more than before {'is' if each.more == 1 else 'are'}"
         sentence = f"{more} in {shortened(each.place)} ({each.counts[-1]} now, {each.counts[0]} before{begun})"
@@ -320,7 +330,7 @@ def of_goroutines(
         yield Remark("profile-goroutines", sentence + ".", _reason(known, each.place, each.begun))
 
 
-def share(count: float, total: float, confidence: float = 0.95) -> tuple[float, float]:
+def wilson_interval(count: float, total: float, confidence: float = 0.95) -> tuple[float, float]:
     """Return the Wilson (1927) confidence interval of the proportion ``count / total``; (0, 1) without samples."""
     if total <= 0:
         return 0.0, 1.0
@@ -331,7 +341,7 @@ def share(count: float, total: float, confidence: float = 0.95) -> tuple[float, 
     return max(0.0, middle - reach), min(1.0, middle + reach)
 
 
-def listed(texts: Sequence[str]) -> str:
+def join_with_and(texts: Sequence[str]) -> str:
     """Join texts into an English list: ``a, b and c``."""
     return " and ".join([", ".join(texts[:-1]), texts[-1]]) if len(texts) > 1 else "".join(texts)
 
@@ -346,3 +356,14 @@ def _range(each: Estimate | Growth, text: t.Callable[[float], str]) -> str:
 
 def _reason(known: Known, *functions: str) -> str:
     return next((because for wanted, because in known if any(re.search(wanted, name) for name in functions)), "")
+
+
+# Deprecated aliases
+LEAST = MIN_SHARE
+HELD = MIN_HEAP_BYTES
+MAINLY = DOMINANT_CALLEE_SHARE
+MOST = MAX_REMARKS
+NAMED = MAX_NAMED_PROCESSES
+FINE = FINE_SAMPLING_RATE
+share = wilson_interval
+listed = join_with_and

@@ -31,7 +31,7 @@ few objects changed to ever reach significance.
 Sensitivity: to detect a leak of small objects in an otherwise quiet place, at least log2(places / ALARM) objects must
 be sampled. At 512 KiB, a 100 kB leak is undetectable, because it yields only 0.2 sampled objects on average. Detection
 in 95 of 100 runs needs a leak of about 10 MB or, for 100 kB, a period of 4 KiB (GODEBUG=memprofilerate=4096 in the
-program's environment). See smallest().
+program's environment). See smallest_detectable_leak().
 
 Standard library only, Python 3.9 and newer. All results are deterministic.
 """
@@ -53,7 +53,7 @@ if t.TYPE_CHECKING:
     Places = Callable[[Sample], Iterable[t.Any]]  # maps a sample to the keys it counts towards: functions, lines, ...
 
 ALARM = 0.01  # false alarm rate: the probability of reporting growth anywhere in a heap of constant size
-STILL = 0.05  # significance level for testing that memory kept growing in the second half of the period
+LATE_GROWTH_ALPHA = 0.05  # significance level for testing that memory kept growing in the second half of the period
 LARGE = 0.75  # objects count as large if their probability of being sampled exceeds this
 RARE = 1e-6
 SMALLEST_OBJECT = 8  # the smallest size class of Go's allocator, in bytes
@@ -219,9 +219,10 @@ def growth(
 
 
 def _with_significance(found: list[Growth], classes: dict[t.Any, list[_SizeClass]], alarm: float) -> list[Growth]:
-    found = [each._replace(chance=_chance(classes[each.place])) for each in found]
+    found = [each._replace(chance=_growth_p_value(classes[each.place])) for each in found]
     limit = _tarone_level(
-        [_chance([one._replace(born=one.born + one.died, died=0) for one in classes[g.place]]) for g in found], alarm
+        [_growth_p_value([one._replace(born=one.born + one.died, died=0) for one in classes[g.place]]) for g in found],
+        alarm,
     )
     return [each._replace(significant=each.value > 0 and each.chance <= limit) for each in found]
 
@@ -243,11 +244,11 @@ def leaks(
     if len(captures) == 2 or not grown:
         return grown
     late = growth(captures[(len(captures) - 1) // 2], captures[-1], sample_type, places, alarm)
-    still = {each.place for each in late if each.value > 0 and each.chance <= STILL}
+    still = {each.place for each in late if each.value > 0 and each.chance <= LATE_GROWTH_ALPHA}
     return [each for each in grown if each.place in still]
 
 
-def smallest(period: float, places: int = 20, alarm: float = ALARM, power: float = 0.95) -> float:
+def smallest_detectable_leak(period: float, places: int = 20, alarm: float = ALARM, power: float = 0.95) -> float:
     """Return the smallest leak of small objects, in bytes, that leaks() detects with probability ``power``.
 
     ``places`` is the number of code locations being tested: about 20 in a busy manager. The result assumes that the
@@ -260,7 +261,7 @@ def smallest(period: float, places: int = 20, alarm: float = ALARM, power: float
 def _samples_needed(places: int, alarm: float, power: float) -> float:
     """Return the expected number of sampled objects that a leak needs to be detected with probability ``power``."""
     first = math.ceil(math.log2(places / alarm))
-    half = math.ceil(-math.log2(STILL))
+    half = math.ceil(-math.log2(LATE_GROWTH_ALPHA))
     # A leak must show in two tests (whole period, second half), so each may miss it with probability (1 - power) / 2.
     enough = (1 + power) / 2
     return max(_gamma_quantile(enough, first), 2 * _gamma_quantile(enough, half))
@@ -326,7 +327,7 @@ def _estimate_sum(value: float, classes: list[_SizeClass], period: int, sample_t
     return estimate(value, effective, step=step, seen=value if not variance else seen)._replace(noted=counts)
 
 
-def _chance(classes: list[_SizeClass]) -> float:
+def _growth_p_value(classes: list[_SizeClass]) -> float:
     """Return an upper bound on the probability that constant memory use appears to grow at least this much."""
     changed = [one for one in classes if one.born + one.died]
     grown = sum(one.weight * (one.born - one.died) for one in changed)
@@ -334,7 +335,7 @@ def _chance(classes: list[_SizeClass]) -> float:
         return 1.0
     if all(one.probability == 1.0 for one in changed):
         return 0.0
-    pairs = {one: _most_pairs(one) for one in changed if one.probability > LARGE}
+    pairs = {one: _max_pairs(one) for one in changed if one.probability > LARGE}
 
     def exponent(scale: float) -> float:
         """Return the exponent of the Chernoff bound. Every ``scale`` gives a valid bound."""
@@ -354,19 +355,19 @@ def _chance(classes: list[_SizeClass]) -> float:
     return min(1.0, math.exp(min(0.0, exponent(nearest))) + (RARE if pairs else 0.0))
 
 
-def _argmin(function: Callable[[float], float], places: list[float]) -> float:
-    """Return the point in the sorted list ``places`` at which a convex function is lowest."""
-    low, high = 0, len(places) - 1
+def _argmin(function: Callable[[float], float], points: list[float]) -> float:
+    """Return the point in the sorted list ``points`` at which a convex function is lowest."""
+    low, high = 0, len(points) - 1
     while low < high:
         middle = (low + high) // 2
-        if function(places[middle]) <= function(places[middle + 1]):
+        if function(points[middle]) <= function(points[middle + 1]):
             high = middle
         else:
             low = middle + 1
-    return places[low]
+    return points[low]
 
 
-def _most_pairs(one: _SizeClass) -> float:
+def _max_pairs(one: _SizeClass) -> float:
     """Return an upper bound on the number of allocate/free pairs in a size class, including unsampled ones.
 
     The true number exceeds the bound with a probability of one in a million.
@@ -383,13 +384,13 @@ def _most_pairs(one: _SizeClass) -> float:
     return max(one.born, one.died, (noted + missed) / 2)
 
 
-def _tarone_level(best: list[float], alarm: float) -> float:
+def _tarone_level(min_p_values: list[float], alarm: float) -> float:
     """Return the significance level for each test, after Tarone's (1990) correction for multiple testing.
 
-    ``best`` holds the smallest p-value that each test could reach.
+    ``min_p_values`` holds the smallest p-value that each test could reach.
     """
-    for count in range(1, len(best) + 1):
-        if sum(each <= alarm / count for each in best) <= count:
+    for count in range(1, len(min_p_values) + 1):
+        if sum(each <= alarm / count for each in min_p_values) <= count:
             return alarm / count
     return alarm
 
@@ -419,3 +420,8 @@ def _gamma_cdf(x: float, shape: float) -> float:
         term *= x / divisor
         total += term
     return total * math.exp(-x + shape * math.log(x) - math.lgamma(shape)) if x > 0 else 0.0
+
+
+# Deprecated aliases
+STILL = LATE_GROWTH_ALPHA
+smallest = smallest_detectable_leak

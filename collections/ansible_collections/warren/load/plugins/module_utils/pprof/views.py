@@ -159,7 +159,7 @@ def calls(sample: Sample) -> Iterable[tuple[str, str]]:
     return {(caller, callee) for callee, caller in zip(path, path[1:]) if caller != callee}
 
 
-def whole(sample: Sample) -> Iterable[tuple[tuple[Frame, ...], tuple[Label, ...]]]:
+def stack_key(sample: Sample) -> Iterable[tuple[tuple[Frame, ...], tuple[Label, ...]]]:
     """Return a sample's whole stack and its labels as a single grouping key."""
     return [(frames(sample), sample.labels)]
 
@@ -253,7 +253,7 @@ def by_stack(profile: Profile, sample_type: str = "") -> list[Group]:
     index = profile.column(sample_type)
     groups: dict[tuple[tuple[Frame, ...], tuple[Label, ...]], int] = {}
     for sample in profile.samples:
-        for key in whole(sample):
+        for key in stack_key(sample):
             groups[key] = groups.get(key, 0) + sample.values[index]
     found = [Group(value, stack, labels) for (stack, labels), value in groups.items() if value]
     return sorted(found, key=lambda group: (-abs(group.value), group.stack, tuple(map(str, group.labels))))
@@ -272,3 +272,7 @@ def _sorted(rows: Iterable[Row], by_cum: bool) -> list[Row]:
 
 def _largest(edges: list[Edge]) -> tuple[Edge, ...]:
     return tuple(sorted(edges, key=lambda edge: (-abs(edge.value), edge.name)))
+
+
+# Deprecated aliases
+whole = stack_key

@@ -21,11 +21,11 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
-FEWEST = 10  # the minimum number of values needed to search a segment for a change
+MIN_SEGMENT_LENGTH = 10  # the minimum number of values needed to search a segment for a change
 SHORTEST = 3  # minimum number of values on each side of a change
 SMALLEST = 0.02  # relative changes smaller than this are not reported
 CLIP = 2.5  # clip a value at this many standard deviations from the median of its neighbours
-WHOLE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
+WHOLE_SERIES_SHARE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
 _MAX_EXACT_STEPS = 20_000  # maximum steps for an exact rank test; beyond that, the normal approximation is used
 _BIAS_PER_CHANGE = 5  # how much each fitted change point biases the autocorrelation estimate; found by simulation
 # Threshold on twice the log-likelihood ratio that defines the 95 % confidence interval of a change's position.
@@ -53,20 +53,20 @@ def change_points(
     ``suspects`` are indexes with a known possible cause. They do not affect whether a change is found, only its
     position: a change is placed at a suspect if the data allows. ``correlation`` is the noise's lag-1 autocorrelation.
     """
-    if len(values) < fewest(alpha):
+    if len(values) < min_series_length(alpha):
         return []
     raw = [math.log(value) for value in values]
     # Prewhiten the series: remove the part of each value that the previous value predicts, keeping the mean levels.
     fresh = [raw[0], *((now - correlation * last) / (1 - correlation) for last, now in itertools.pairwise(raw))]
-    logs = _clipped(fresh)
+    logs = _clip_outliers(fresh)
     edges, parts = [0, len(logs)], [(0, len(logs))]
     while parts:
         start, end = parts.pop()
         if (found := _strongest_split(logs[start:end], fresh[start:end], alpha)) is not None:
             edges.append(start + found)
             parts += [(start, start + found), (start + found, end)]
-    edges = _confirmed_edges(logs, sorted(edges), alpha)
-    ranges, logs = [], _clipped(raw)
+    edges = _retest_change_points(logs, sorted(edges), alpha)
+    ranges, logs = [], _clip_outliers(raw)
     for index in range(1, len(edges) - 1):
         start, end = edges[index - 1], edges[index + 1]
         places = [start + place for place in _plausible_splits(logs[start:end])]
@@ -81,7 +81,7 @@ def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> fl
 
     Return None if there are too few values, or if they have no noise.
     """
-    if len(values) < FEWEST:
+    if len(values) < MIN_SEGMENT_LENGTH:
         return None
     logs, rests = [math.log(value) for value in values], []
     for start, end in itertools.pairwise([0, *(change.at for change in changes), len(logs)]):
@@ -96,12 +96,14 @@ def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> fl
     return found + (1 + 4 * max(found, 0) + _BIAS_PER_CHANGE * len(changes)) / len(logs)
 
 
-def fewest(alpha: float) -> int:
+def min_series_length(alpha: float) -> int:
     """Return the minimum series length at which the rank test can detect a change at significance ``alpha``."""
-    return next(n for n in itertools.count(FEWEST) if 2 / math.comb(n, n // 2) * _effective_tests(n) <= alpha)
+    return next(
+        n for n in itertools.count(MIN_SEGMENT_LENGTH) if 2 / math.comb(n, n // 2) * _effective_tests(n) <= alpha
+    )
 
 
-def rank_chance(first: Sequence[float], second: Sequence[float]) -> float:
+def rank_p_value(first: Sequence[float], second: Sequence[float]) -> float:
     """Return the two-sided p-value of the Mann-Whitney test, counting ties as evidence against a difference.
 
     The value is exact if that is cheap to compute. Otherwise it is the normal approximation, which overestimates small
@@ -126,7 +128,7 @@ def rank_chance(first: Sequence[float], second: Sequence[float]) -> float:
     return min(1.0, 2 * sum(orders) / math.comb(few + many, few))
 
 
-def explained(values: Sequence[float]) -> dict[int, float]:
+def variance_explained(values: Sequence[float]) -> dict[int, float]:
     """Return, for each split index, the fraction of the variance of ``values`` that a level shift there explains.
 
     The fraction equals t² / (t² + n - 2), where t is Student's two-sample statistic.
@@ -139,7 +141,7 @@ def explained(values: Sequence[float]) -> dict[int, float]:
     return {k: min(1.0, sums[k] ** 2 * n / (k * (n - k) * total)) for k in range(SHORTEST, n - SHORTEST + 1)}
 
 
-def chance(share: float, n: int) -> float:
+def split_p_value(share: float, n: int) -> float:
     """Return an upper bound on the p-value of the best split of ``n`` normally distributed values.
 
     ``share`` is the fraction of the variance that the split explains. The Hunter-Worsley bound adds up, over all
@@ -160,7 +162,7 @@ def _noise(values: Sequence[float]) -> float:
     return statistics.fmean(abs(b - a) for a, b in itertools.pairwise(values)) * math.sqrt(math.pi) / 2
 
 
-def _clipped(values: Sequence[float]) -> list[float]:
+def _clip_outliers(values: Sequence[float]) -> list[float]:
     """Clip outliers to a band around the rolling median of five values.
 
     A level shift that lasts for three or more values is preserved.
@@ -178,7 +180,7 @@ def _clipped(values: Sequence[float]) -> list[float]:
 def _windows(n: int) -> Iterator[tuple[int, int]]:
     """Yield ``(start, end)`` of windows of n/2, n/4, … values. Windows of the same size overlap by half."""
     parts = 2
-    while n // parts >= FEWEST:
+    while n // parts >= MIN_SEGMENT_LENGTH:
         yield from ((n * step // (2 * parts), n * (step + 2) // (2 * parts)) for step in range(2 * parts - 1))
         parts *= 2
 
@@ -186,14 +188,14 @@ def _windows(n: int) -> Iterator[tuple[int, int]]:
 def _strongest_split(logs: Sequence[float], values: Sequence[float], alpha: float) -> int | None:
     """Return the most significant split that the rank test confirms, or None if there is none."""
     n = len(logs)
-    if n < FEWEST:
+    if n < MIN_SEGMENT_LENGTH:
         return None
     windows, noise = list(_windows(n)), _noise(logs)
     probability, split = _test_best_split(logs, noise / 2)
-    tests = [(probability / WHOLE, split)]
+    tests = [(probability / WHOLE_SERIES_SHARE, split)]
     for start, end in windows:
         probability, split = _test_best_split(logs[start:end], noise)
-        tests.append((probability * len(windows) / (1 - WHOLE), start + split))
+        tests.append((probability * len(windows) / (1 - WHOLE_SERIES_SHARE), start + split))
     splits = dict.fromkeys(split for probability, split in sorted(tests) if probability <= alpha)
     return next((split for split in splits if _ranks_agree(values, split, alpha)), None)
 
@@ -210,7 +212,7 @@ def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
     that starts or ends at the split with all other values.
     """
     n = len(values)
-    if rank_chance(values[:split], values[split:]) * _effective_tests(n) <= alpha:
+    if rank_p_value(values[:split], values[split:]) * _effective_tests(n) <= alpha:
         return True
     ordered = sorted(values)
     ranks = (bisect.bisect_left(ordered, value) + bisect.bisect_right(ordered, value) - n for value in values)
@@ -220,7 +222,7 @@ def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
         key=lambda edge: (sums[edge] - sums[split]) ** 2 / (abs(edge - split) * (n - abs(edge - split))),
     )
     start, end = sorted((split, other))
-    return rank_chance(values[start:end], [*values[:start], *values[end:]]) * n * _effective_tests(n) <= alpha
+    return rank_p_value(values[start:end], [*values[:start], *values[end:]]) * n * _effective_tests(n) <= alpha
 
 
 def _test_best_split(values: Sequence[float], noise: float) -> tuple[float, int]:
@@ -228,17 +230,19 @@ def _test_best_split(values: Sequence[float], noise: float) -> tuple[float, int]
 
     Without that floor, a count that happens to repeat for a while would appear noise-free.
     """
-    n, shares = len(values), explained(values)
+    n, shares = len(values), variance_explained(values)
     split = max(shares, key=shares.__getitem__)
     before, after = values[:split], values[split:]
     if abs(statistics.median(after) - statistics.median(before)) < math.log1p(SMALLEST):
         return 1.0, split
     between = (statistics.fmean(after) - statistics.fmean(before)) ** 2 * split * (n - split) / n
     share = min(shares[split], between / (between + (n - 2) * noise**2))
-    return (chance(share, n) if share * (n - 2) > 4 * (1 - share) else 1.0), split  # skip the costly integrals if t < 2
+    return (
+        split_p_value(share, n) if share * (n - 2) > 4 * (1 - share) else 1.0
+    ), split  # skip the costly integrals if t < 2
 
 
-def _confirmed_edges(values: Sequence[float], edges: list[int], alpha: float) -> list[int]:
+def _retest_change_points(values: Sequence[float], edges: list[int], alpha: float) -> list[int]:
     """Retest each change point on its two adjacent segments. Drop it if insignificant, or else refine its position."""
     edges, index = list(edges), 1
     while index < len(edges) - 1:
@@ -255,6 +259,15 @@ def _confirmed_edges(values: Sequence[float], edges: list[int], alpha: float) ->
 
 def _plausible_splits(values: Sequence[float]) -> list[int]:
     """Return the plausible positions of the single level shift in ``values``, most likely first."""
-    shares = explained(values)
+    shares = variance_explained(values)
     most = (1 - max(shares.values())) * math.exp(_PLAUSIBLE / (len(values) - 2))
     return sorted((split for split in shares if 1 - shares[split] <= most), key=shares.__getitem__, reverse=True)
+
+
+# Deprecated aliases
+FEWEST = MIN_SEGMENT_LENGTH
+WHOLE = WHOLE_SERIES_SHARE
+fewest = min_series_length
+chance = split_p_value
+rank_chance = rank_p_value
+explained = variance_explained

@@ -19,9 +19,9 @@ if t.TYPE_CHECKING:
 
 # A correlated series needs at least this effective sample size for the estimate of that size to be reliable.
 FEWEST_CORRELATED = 20
-MOST = 5000  # a series with more values than this is averaged in blocks before computing autocorrelations
-# Bias correction: an autocorrelation time T estimated from n samples is low by a fraction of about UNSEEN * T / n.
-UNSEEN = 8.0
+MAX_SERIES_LENGTH = 5000  # a series with more values than this is averaged in blocks before computing autocorrelations
+# Bias correction: an autocorrelation time T estimated from n samples is low by a fraction of about BIAS_FACTOR * T / n.
+BIAS_FACTOR = 8.0
 
 
 def _autocorrelation_time(correlation: Callable[[int], float], n: int) -> float:
@@ -39,7 +39,7 @@ def _autocorrelation_time(correlation: Callable[[int], float], n: int) -> float:
             break
         total += before * step / 2
         lag += step
-    return 1.0 + 2.0 * total * (1.0 + UNSEEN * 2.0 * total / n)
+    return 1.0 + 2.0 * total * (1.0 + BIAS_FACTOR * 2.0 * total / n)
 
 
 def effective_size(values: Sequence[float]) -> float:
@@ -52,9 +52,9 @@ def effective_size(values: Sequence[float]) -> float:
     variance = math.fsum(value * value for value in centred)
     if variance <= 0.0:
         return float(n)
-    if n > MOST:
+    if n > MAX_SERIES_LENGTH:
         # For a long series, derive the effective size from the variance of block means.
-        size = -(-n // MOST)
+        size = -(-n // MAX_SERIES_LENGTH)
         means = [math.fsum(centred[begin : begin + size]) / size for begin in range(0, n - size + 1, size)]
         spread = math.fsum(mean * mean for mean in means) / len(means)
         return min(float(n), max(1.0, variance / n / spread * effective_size(means))) if spread else float(n)
@@ -98,3 +98,8 @@ def effective_size_beyond(
 
     time = max(_autocorrelation_time(correlation, n), n / most)
     return max(1.0, n / (1.0 + (time - 1.0) * ones / total))
+
+
+# Deprecated aliases
+MOST = MAX_SERIES_LENGTH
+UNSEEN = BIAS_FACTOR

@@ -23,10 +23,10 @@ if t.TYPE_CHECKING:
 EXPONENTS = [step / 20 for step in range(10, 61)]  # candidate exponents, 0.5 to 3
 # Candidate values (0.01 to 100) for the ratio of a curve's quadratic term to its linear term at the largest size.
 MIXTURES = [10 ** (step / 10) for step in range(-20, 21)]
-FEWEST_SIZES = 4  # minimum number of distinct sizes: three for the fit's parameters, and one to estimate the error
-LEAST_ERROR = 0.01  # floor for the relative error, because a few points can fit a curve by chance
+MIN_SIZES = 4  # minimum number of distinct sizes: three for the fit's parameters, and one to estimate the error
+MIN_ERROR = 0.01  # floor for the relative error, because a few points can fit a curve by chance
 LINEAR = 1.1  # the highest exponent that still counts as linear
-LEAST_RISE = 1.5  # factor by which a measurement must have grown to be called superlinear
+MIN_RISE = 1.5  # factor by which a measurement must have grown to be called superlinear
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,7 +45,7 @@ class _Curve:
     def at(self, size: float) -> float:
         return self.level + self.slope * (_basis(size, self.exponent, self.quadratic) - self.center)
 
-    def reach(self, size: float) -> float:
+    def standard_error(self, size: float) -> float:
         """Return the standard error of a new measurement at ``size``, assuming a relative error of 1."""
         distance = _basis(size, self.exponent, self.quadratic) - self.center
         return math.sqrt(self.at(size) ** 2 + 1 / self.weight + distance**2 / self.spread)
@@ -69,13 +69,13 @@ class Growth:
     """A growth curve fitted to positive ``values``. Raises ValueError for fewer than four distinct sizes."""
 
     def __init__(self, sizes: Sequence[float], values: Sequence[float]) -> None:
-        if len(set(sizes)) < FEWEST_SIZES:
-            raise ValueError(f"a fit needs {FEWEST_SIZES} different sizes")
+        if len(set(sizes)) < MIN_SIZES:
+            raise ValueError(f"a fit needs {MIN_SIZES} different sizes")
         self._ends = min(sizes), max(sizes)
         curves = [_fit_curve(sizes, values, exponent) for exponent in EXPONENTS]
         self._best = min(curves, key=lambda curve: curve.residual)
         freedom = len(sizes) - 3
-        self._error = quantile(0.975, freedom) * max(LEAST_ERROR, math.sqrt(self._best.residual / freedom))
+        self._error = quantile(0.975, freedom) * max(MIN_ERROR, math.sqrt(self._best.residual / freedom))
         self._plausible = [curve for curve in curves if curve.residual <= self._best.residual + self._error**2]
         mixtures = (_fit_curve(sizes, values, 1.0, ratio / max(sizes)) for ratio in MIXTURES)
         self._mixtures = [curve for curve in mixtures if curve.residual <= self._best.residual + self._error**2]
@@ -89,12 +89,12 @@ class Growth:
     def superlinear(self) -> bool:
         """Whether the measurement grew noticeably, and linear growth is ruled out."""
         first, last = (self._best.at(size) for size in self._ends)
-        return self.exponent[1] > LINEAR and last >= LEAST_RISE * first
+        return self.exponent[1] > LINEAR and last >= MIN_RISE * first
 
     def at(self, size: float) -> tuple[float, float, float]:
         """Predict the measurement at ``size``, with its interval: ``(value, low, high)``."""
         bounds = [
-            curve.at(size) + sign * self._error * curve.reach(size)
+            curve.at(size) + sign * self._error * curve.standard_error(size)
             for curve in (*self._plausible, *self._mixtures)
             for sign in (-1, 1)
         ]

@@ -15,7 +15,7 @@ from .correlation import FEWEST_CORRELATED, effective_size, effective_size_beyon
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-FEWEST = 6  # minimum effective sample size for a confidence interval
+MIN_EFFECTIVE_SIZE = 6  # minimum effective sample size for a confidence interval
 
 
 def student(probability: float, freedom: float) -> float:
@@ -41,7 +41,7 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
     # That bit says whether the sample is above the median.
     usual = effective_size_beyond(values, statistics.median(values))
     effective = min(effective_size(values), usual)
-    if effective < FEWEST or usual < min(FEWEST_CORRELATED, n / 2):
+    if effective < MIN_EFFECTIVE_SIZE or usual < min(FEWEST_CORRELATED, n / 2):
         return mean, None, None
     spread, reach = statistics.stdev(values, mean), student((1 + confidence) / 2, effective - 1)
     half = reach * spread / math.sqrt(effective)
@@ -51,3 +51,7 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
     # Raise the upper bound for skew: the sample may have missed rare large values (Johnson 1978).
     skew = math.fsum((value - mean) ** 3 for value in values) / n / spread**2
     return mean, mean / factor, mean * factor + max(0.0, skew) / (6 * effective) * (1 + 2 * reach**2)
+
+
+# Deprecated aliases
+FEWEST = MIN_EFFECTIVE_SIZE

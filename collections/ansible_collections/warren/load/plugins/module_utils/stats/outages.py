@@ -45,7 +45,7 @@ def outages(answers: Iterable[float], begin: float, until: float, least: float) 
     return found
 
 
-def blindness(sent: Sequence[float], outage: Outage, until: float) -> float:
+def timing_uncertainty(sent: Sequence[float], outage: Outage, until: float) -> float:
     """Return the uncertainty of an outage's timing, in seconds: the longest gap between polls that overlaps it."""
     end = until if outage.end is None else outage.end
     pairs = [(before, after) for before, after in pairwise(sorted(sent)) if after >= outage.start and before <= end]
@@ -69,7 +69,7 @@ def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
     return found
 
 
-def elected(views: Iterable[tuple[float, str, str]], was: str, since: float) -> tuple[float, str] | None:
+def first_new_leader(views: Iterable[tuple[float, str, str]], was: str, since: float) -> tuple[float, str] | None:
     """Return ``(time, new leader)`` for the first report of a new leader at or after ``since``, or None.
 
     Each item of ``views`` is one report: ``(time, reporting manager, leader)``.
@@ -81,3 +81,8 @@ def elected(views: Iterable[tuple[float, str, str]], was: str, since: float) -> 
         if moment >= since and speaker != was and leader not in ("", was)
     )
     return min(later, default=None)
+
+
+# Deprecated aliases
+blindness = timing_uncertainty
+elected = first_new_leader

@@ -19,10 +19,10 @@ if t.TYPE_CHECKING:
 
 FEWEST_EVENTS = 8
 FEWEST_TICKS = 3
-MOST_TICKS = 2000  # maximum timer ticks in the time span of the events, which bounds the search
+MAX_TICKS = 2000  # maximum timer ticks in the time span of the events, which bounds the search
 # The minimum phase coherence for a period. 1 is perfect alignment; 0.75 lets events spread over 40 % of the period.
 COHERENCE = 0.75
-SURPRISE = 4.0  # limits false detections: random events fit some period with probability at most about exp(-SURPRISE)
+FALSE_ALARM_EXPONENT = 4.0  # limits false detections: random events fit some period with probability at most about exp(-FALSE_ALARM_EXPONENT)
 # Candidate frequencies are 1 / (STEPS * span) apart, where span is the time from the first event to the last.
 STEPS = 16
 
@@ -41,7 +41,7 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
     first = min(moments)
     times = [moment - first for moment in moments]
     span, long_wait = max(times), quantile(sorted(waits), 0.9)
-    if not 0 < span <= MOST_TICKS * long_wait:
+    if not 0 < span <= MAX_TICKS * long_wait:
         return unknown
     lowest, highest = 1 / (2.2 * long_wait), 1 / (0.8 * long_wait)
     cycles = (highest - lowest) * span
@@ -52,7 +52,7 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
     candidates = (lowest + step / (STEPS * span) for step in range(math.ceil(STEPS * cycles) + 1))
     frequency = max(candidates, key=lambda each: abs(phasor(each)))
     coherence, phase = cmath.polar(phasor(frequency))
-    if coherence < COHERENCE or count * coherence**2 < math.log1p(cycles) + SURPRISE:
+    if coherence < COHERENCE or count * coherence**2 < math.log1p(cycles) + FALSE_ALARM_EXPONENT:
         return unknown
     ticks = [round(time * frequency - phase / math.tau) for time in times]
     distinct = len(set(ticks))

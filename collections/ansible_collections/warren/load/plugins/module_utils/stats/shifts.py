@@ -33,17 +33,17 @@ class Shift(t.NamedTuple):
 
     def interval(self, alpha: float) -> tuple[float, float]:
         """Return the confidence interval at level 1 - ``alpha``."""
-        reach = student_reach(alpha, self.freedom) * self.error
+        reach = student_critical_value(alpha, self.freedom) * self.error
         return self.estimate - reach, self.estimate + reach
 
 
-def welch(base: Sequence[float], new: Sequence[float], least_spread: float = 0.0) -> Shift:
+def welch(base: Sequence[float], new: Sequence[float], min_stdev: float = 0.0) -> Shift:
     """Estimate the mean of ``new`` minus the mean of ``base`` (Welch's t-test). Both need at least two values.
 
-    ``least_spread`` is a floor for the standard deviations, because rounded values may be equal by chance.
+    ``min_stdev`` is a floor for the standard deviations, because rounded values may be equal by chance.
     """
     sides = (base, new)
-    parts = [max(statistics.variance(side), least_spread**2) / len(side) for side in sides]
+    parts = [max(statistics.variance(side), min_stdev**2) / len(side) for side in sides]
     spread = sum(part**2 / (len(side) - 1) for part, side in zip(parts, sides, strict=True))
     freedom = sum(parts) ** 2 / spread if spread else len(base) + len(new) - 2
     return Shift(statistics.fmean(new) - statistics.fmean(base), math.sqrt(sum(parts)), freedom)
@@ -55,11 +55,14 @@ def mean(values: Sequence[float], least_spread: float = 0.0) -> Shift:
     return Shift(statistics.fmean(values), spread / math.sqrt(len(values)), len(values) - 1)
 
 
-def fisher(base_hits: int, base: int, new_hits: int, new: int) -> float:
+def fisher(base_hits: int, base_trials: int, new_hits: int, new_trials: int) -> float:
     """Test whether the new sample has a higher hit rate than the base (Fisher's exact test). Return the p-value."""
     hits = base_hits + new_hits
-    ways = sum(math.comb(new, count) * math.comb(base, hits - count) for count in range(new_hits, min(hits, new) + 1))
-    return ways / math.comb(base + new, hits)
+    ways = sum(
+        math.comb(new_trials, count) * math.comb(base_trials, hits - count)
+        for count in range(new_hits, min(hits, new_trials) + 1)
+    )
+    return ways / math.comb(base_trials + new_trials, hits)
 
 
 def student_tail(value: float, freedom: float) -> float:
@@ -67,7 +70,7 @@ def student_tail(value: float, freedom: float) -> float:
     return _incomplete_beta(freedom / (freedom + value * value), freedom / 2, 0.5)
 
 
-def student_reach(alpha: float, freedom: float) -> float:
+def student_critical_value(alpha: float, freedom: float) -> float:
     """Return the two-sided critical value of Student's t for ``alpha``. The inverse of student_tail()."""
     if alpha >= 1:
         return 0.0

@@ -13,7 +13,7 @@ import functools
 import math
 import typing as t
 
-from .shifts import student_reach
+from .shifts import student_critical_value
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -45,4 +45,4 @@ def slope(
 @functools.lru_cache(maxsize=1024)
 def quantile(probability: float, freedom: int) -> float:
     """Return a quantile of Student's t distribution, for a probability of 0.5 or more."""
-    return student_reach(2 * (1 - probability), freedom)
+    return student_critical_value(2 * (1 - probability), freedom)

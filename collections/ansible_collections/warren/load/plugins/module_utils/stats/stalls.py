@@ -19,9 +19,11 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-LEAST = 0.02  # a call is part of a stall only if it takes longer than this many seconds
+MIN_STALL_LATENCY = 0.02  # a call is part of a stall only if it takes longer than this many seconds
 TIMES_MEDIAN = 10.0  # a stalled call must also take longer than this multiple of the median latency
-APART = 0.25  # slow calls at most this many seconds apart belong to the same stall, even with fast calls in between
+MAX_CALL_GAP = (
+    0.25  # slow calls at most this many seconds apart belong to the same stall, even with fast calls in between
+)
 LEAST_PERIOD = 1.0  # shortest period to search for, in seconds
 CYCLES = 4  # minimum number of cycles that the window must cover to detect an unknown period
 # A periodic stall may be off schedule by WIDTH[0] seconds or WIDTH[1] times the period, whichever is larger.
@@ -30,8 +32,10 @@ WIDTH = (0.1, 0.03)
 WIDTHS = (0.1, 0.3)
 CHANCE = 5e-3  # significance level: the probability that random stalls would look this periodic
 KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
-EVERY = 0.75  # fraction of cycles that must contain a stall for the stall to count as steady
-MOST = 0.8  # prefer a multiple of the detected period if the multiple still fits this fraction of the stalls
+STEADY_FRACTION = 0.75  # fraction of cycles that must contain a stall for the stall to count as steady
+MULTIPLE_FIT_FRACTION = (
+    0.8  # prefer a multiple of the detected period if the multiple still fits this fraction of the stalls
+)
 # Short random stalls can hide a period, so the search is repeated on the N longest stalls, for each N listed here.
 LONGEST = (2, 4, 5, 10, 20, 40)
 
@@ -64,7 +68,7 @@ class Cycle(t.NamedTuple):
 
         No minimum number of stalls is required here, because cycle() has already ruled out coincidence.
         """
-        return self.seen >= EVERY * self.cycles
+        return self.seen >= STEADY_FRACTION * self.cycles
 
 
 def stalls(starts: Sequence[float], ends: Sequence[float]) -> list[Stall]:
@@ -72,12 +76,12 @@ def stalls(starts: Sequence[float], ends: Sequence[float]) -> list[Stall]:
     if not starts:
         return []
     waits = [end - start for start, end in zip(starts, ends, strict=True)]
-    least = max(LEAST, TIMES_MEDIAN * statistics.median(waits))
+    least = max(MIN_STALL_LATENCY, TIMES_MEDIAN * statistics.median(waits))
     slow = sorted((starts[index], ends[index], index) for index, wait in enumerate(waits) if wait > least)
     groups: list[list[int]] = []
     until = -math.inf
     for start, end, index in slow:
-        if start > until + APART:
+        if start > until + MAX_CALL_GAP:
             groups.append([])
         groups[-1].append(index)
         until = max(until, end)
@@ -100,7 +104,7 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
             break
     if not best.members:
         return None
-    period, members = _fundamental(best.period, best.members)
+    period, members = _fundamental_period(best.period, best.members)
     first = members[0].start
     return Cycle(
         period=period,
@@ -160,7 +164,7 @@ def _fit_unknown_period(ordered: Sequence[Stall], seconds: float) -> _Fit:
     return best
 
 
-def _fundamental(period: float, members: list[Stall]) -> tuple[float, list[Stall]]:
+def _fundamental_period(period: float, members: list[Stall]) -> tuple[float, list[Stall]]:
     """Return the longest multiple of ``period`` that still fits nearly all stalls, and the stalls that fit it.
 
     This is needed because stalls that recur every 20 s also fit a period of 10 s.
@@ -169,7 +173,7 @@ def _fundamental(period: float, members: list[Stall]) -> tuple[float, list[Stall
     for multiple in range(numbers[-1] // 2, 1, -1):
         phase = statistics.mode(number % multiple for number in numbers)
         kept = [stall for stall, number in zip(members, numbers, strict=True) if number % multiple == phase]
-        if len(kept) >= max(CYCLES - 1, MOST * len(members)):
+        if len(kept) >= max(CYCLES - 1, MULTIPLE_FIT_FRACTION * len(members)):
             return period * multiple, kept
     return period, members
 
@@ -194,3 +198,10 @@ def _binomial_tail(count: int, trials: int, probability: float) -> float:
         math.comb(trials, each) * probability**each * (1 - probability) ** (trials - each)
         for each in range(count, trials + 1)
     )
+
+
+# Deprecated aliases
+LEAST = MIN_STALL_LATENCY
+APART = MAX_CALL_GAP
+EVERY = STEADY_FRACTION
+MOST = MULTIPLE_FIT_FRACTION

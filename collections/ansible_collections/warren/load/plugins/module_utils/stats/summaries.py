@@ -79,12 +79,12 @@ def quantile_number(
         result["effective"] = effective
         if high is None and len(ordered) >= samples_to_bound(q):
             result["largest"] = _rounded(ordered[-1])
-    if not supports(len(ordered), q):
+    if not has_enough_samples(len(ordered), q):
         result["max"] = _rounded(ordered[-1])
     return result
 
 
-def supports(samples: int, q: float) -> bool:
+def has_enough_samples(samples: int, q: float) -> bool:
     """Return whether there are enough samples to report quantile ``q``. For example, p95 needs 72 and p99 needs 368."""
     return q <= PERCENTILES["p50"] or samples >= samples_to_bound(q)
 
@@ -136,12 +136,12 @@ def summary(
     return result
 
 
-def latencies(times: Sequence[float], missing: int, regular: Collection[int] = ()) -> dict[str, Number]:
+def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Collection[int] = ()) -> dict[str, Number]:
     """Return the summary() of the latencies, in ms, of the calls that were answered.
 
     If ``missing`` calls got no reply, each statistic also gets its worst-case value, with those calls as the slowest.
     """
-    spread = summary(times, "ms", regular=regular)
+    spread = summary(times, "ms", regular=periodic_indexes)
     if missing:
         ordered = sorted(times)
         for name, one in spread.items():

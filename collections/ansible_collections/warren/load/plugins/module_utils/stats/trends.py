@@ -23,9 +23,9 @@ from .correlation import effective_size
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-MOST = 200  # maximum points used for a trend, because a slope is computed for every pair
+MAX_POINTS = 200  # maximum points used for a trend, because a slope is computed for every pair
 BLOCKS = 8
-FEWEST = 20  # minimum effective sample size for a confidence interval
+MIN_EFFECTIVE_SIZE = 20  # minimum effective sample size for a confidence interval
 
 
 class Trend(t.NamedTuple):
@@ -49,7 +49,7 @@ def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0
 
     Long series are downsampled to block medians. Raises ValueError for fewer than two points.
     """
-    points = thinned(times, values)
+    points = downsample(times, values)
     n = len(points)
     if n < 2:
         raise ValueError("a trend needs at least two points")
@@ -64,7 +64,7 @@ def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0
     tau = score / (n * (n - 1) / 2)
     residuals = [value - slope * time for time, value in points]
     effective = effective_size(residuals) if max(residuals) - min(residuals) > 1e-9 else float(n)
-    if effective < FEWEST:
+    if effective < MIN_EFFECTIVE_SIZE:
         return Trend(slope, None, None, tau, None, n, effective)
     spread = math.sqrt(_variance([value for _time, value in points]) * n / effective)
     z = statistics.NormalDist().inv_cdf((1 + confidence) / 2)
@@ -76,7 +76,7 @@ def trend(times: Sequence[float], values: Sequence[float], confidence: float = 0
     return Trend(slope, low, high, tau, min(1.0, p), n, effective)
 
 
-def sustained(times: Sequence[float], values: Sequence[float], confidence: float = 0.95) -> Trend:
+def sustained_trend(times: Sequence[float], values: Sequence[float], confidence: float = 0.95) -> Trend:
     """Return the trend of whichever half of the series rises more slowly, to detect only sustained growth.
 
     A leak shows in both halves, whereas a cache that fills up or a heap that grows to its GC target shows in only one.
@@ -121,7 +121,7 @@ def steps(times: Sequence[float], values: Sequence[float], blocks: int = BLOCKS)
     return [(after - before) / length for before, after in zip(medians, medians[1:])]
 
 
-def thinned(times: Sequence[float], values: Sequence[float], most: int = MOST) -> list[tuple[float, float]]:
+def downsample(times: Sequence[float], values: Sequence[float], most: int = MAX_POINTS) -> list[tuple[float, float]]:
     """Downsample to at most ``most`` points, by taking the medians of equal-sized blocks of consecutive points."""
     n = len(values)
     if n <= most:
@@ -141,3 +141,10 @@ def _variance(values: Sequence[float]) -> float:
         counts[value] = counts.get(value, 0) + 1
     ties = sum(count * (count - 1) * (2 * count + 5) for count in counts.values())
     return (n * (n - 1) * (2 * n + 5) - ties) / 18
+
+
+# Deprecated aliases
+MOST = MAX_POINTS
+FEWEST = MIN_EFFECTIVE_SIZE
+thinned = downsample
+sustained = sustained_trend

@@ -77,7 +77,7 @@ def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -
         return {key: value for key, value in decoded.items() if not key.startswith("_ansible")}
 
 
-def pipelines(action: ActionBase) -> bool:
+def is_pipelining_enabled(action: ActionBase) -> bool:
     """Return whether pipelining is on, which sends modules through standard input."""
     return action._is_pipelining_enabled("new")
 

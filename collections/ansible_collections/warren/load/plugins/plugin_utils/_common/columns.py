@@ -70,7 +70,7 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
     return [*lines, line] if filled or not lines else lines
 
 
-def wrap_step(text: str, columns: int, lead: str) -> list[str]:
+def wrap_with_command(text: str, columns: int, lead: str) -> list[str]:
     """Wrap text like wrap(). If it ends in ``: ansible-playbook …``, put that command on one line for copying."""
     prose, found, arguments = text.partition(": ansible-playbook ")
     if not found:

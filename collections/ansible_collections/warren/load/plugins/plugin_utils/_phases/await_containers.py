@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import only_scheduler
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import is_scheduler_test
 from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
@@ -35,7 +35,7 @@ from .create import Create
 from .folding import Folding
 from .load import Batch, Load
 
-MOST_TICKS = 20  # the maximum number of scheduler ticks in the report's table
+MAX_TICKS_SHOWN = 20  # the maximum number of scheduler ticks in the report's table
 
 
 def _scheduler_section(document: Results) -> Iterator[Entry]:
@@ -45,7 +45,7 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
     """
     measured = document["measurements"]
     found = tree_at(measured, "await.scheduler")
-    if not only_scheduler(document["run"].get("phases") or []) or not found:
+    if not is_scheduler_test(document["run"].get("phases") or []) or not found:
         return
     yield "Scheduler Burst"
     services, concurrency = count_at(measured, "create.services"), count_at(measured, "create.concurrency")
@@ -64,7 +64,7 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
     if placed := counts_at(measured, "await.placement"):
         ready = count_at(measured, "await.nodes_ready")
         of = f" (of {many(ready, 'ready node')})" if ready else ""
-        yield fact("Placement", ("all on " if len(placed) == 1 else "") + _nodes(placed) + of)
+        yield fact("Placement", ("all on " if len(placed) == 1 else "") + _format_placement(placed) + of)
     rows = rows_at(found, "rows")
     if not rows:
         return
@@ -74,16 +74,16 @@ def _scheduler_section(document: Results) -> Iterator[Entry]:
             f"{read(row, 't'):.1f}s",
             f"{read(row, 'duration')}s",
             *(str(row[name]) for name in ("services", "containers", "running")),
-            _nodes(counts_at(row, "nodes"), most=1),
+            _format_placement(counts_at(row, "nodes"), max_nodes=1),
         )
-        for place, row in enumerate(rows[:MOST_TICKS], 1)
+        for place, row in enumerate(rows[:MAX_TICKS_SHOWN], 1)
     )
     yield Table(("Tick", "Began", "Took", "Services", "Containers", "Running", "On"), cells, (4, 8, 8, 9, 11, 8, 0))
-    if ticks > MOST_TICKS:
-        yield Note(f"  and {ticks - MOST_TICKS} more ticks, see results.json", "dim")
+    if ticks > MAX_TICKS_SHOWN:
+        yield Note(f"  and {ticks - MAX_TICKS_SHOWN} more ticks, see results.json", "dim")
 
 
-def _nodes(placed: dict[str, int], most: int = 3) -> str:
+def _format_placement(placed: dict[str, int], max_nodes: int = 3) -> str:
     """Format container counts by node, fullest first: ``worker-1 480, worker-2 20 and 3 more``.
 
     If there is only one node, return just its name.
@@ -91,7 +91,7 @@ def _nodes(placed: dict[str, int], most: int = 3) -> str:
     names = sorted(placed, key=lambda name: (-placed[name], name))
     if len(names) == 1:
         return clean(names[0])
-    return some([f"{clean(name)} {placed[name]}" for name in names], most)
+    return some([f"{clean(name)} {placed[name]}" for name in names], max_nodes)
 
 
 class Await(Phase):
@@ -138,7 +138,7 @@ class Await(Phase):
 
     def estimate(self, options: Options) -> Span:
         earlier = timing.from_earlier_runs(options, self.name, timing.START / timing.speed_up(options))
-        return timing.starting(options, options["containers"], earlier)
+        return timing.estimate_startup(options, options["containers"], earlier)
 
     def samples(self, options: Options) -> int:
         return options["containers"]
@@ -150,9 +150,9 @@ class Await(Phase):
         yield from probe_services.describe(options, spread=False)
 
     def fold(self, run: Folding) -> Measurements:
-        own, probes = tree_at(run.measurements, self.name), probe_figures.of_steps(run.of_all_steps())
+        own, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
         burst = [step["phase"] for step in run.steps] == [Create.name, self.name]
-        return {self.name: probe_figures.added_to_waits(own, probes, with_burst=burst)} if own and probes else {}
+        return {self.name: probe_figures.with_overall_latency(own, probes, with_burst=burst)} if own and probes else {}
 
 
 def _describe_burst(options: Options) -> Lines:

@@ -14,24 +14,24 @@ import itertools
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
 from ansible_collections.warren.load.plugins.module_utils.api.timers import cycles_seen
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, lasting
-from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG
-from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import unguarded
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule_duration
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import unescape_formula
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SAMPLES
-from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import some as some_hosts
+from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import abbreviate_names as some_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import probe_services, timing
 from .base import NOTE, Arguments, Lines, Options, Phase
 from .folding import Interrupted
-from .hold import STEADY, Hold, no_trend
+from .hold import MIN_STEADY_SECONDS, Hold, too_short_note
 
 # The fraction of the required duration that a step must reach. It is below 1 because call rates are rounded.
 TOLERANCE = 0.98
-SLOWEST = 10  # how many of the slowest calls the results list
+SLOWEST_CALLS_LISTED = 10  # how many of the slowest calls the results list
 
 
 class Calls(Phase):
@@ -84,7 +84,7 @@ class Calls(Phase):
             return {}
         text = untrusted.read_file(path, SAMPLES).decode("ascii", "replace")
         rows = [
-            row | {"error": unguarded(row.get("error") or "")}
+            row | {"error": unescape_formula(row.get("error") or "")}
             for row in csv.DictReader(
                 io.StringIO(text[: text.rfind("\n") + 1], newline="")
             )  # ignore a partial last line, which a killed step may leave
@@ -93,10 +93,12 @@ class Calls(Phase):
         calls = [
             tuple(float(row[name]) for name in ("origin_unix_s", "intended_s", "sent_s", "done_s")) for row in rows
         ]
-        failed = [row["error"] and not row["error"].startswith(WRONG) for row in rows]
+        failed = [row["error"] and not row["error"].startswith(WRONG_REPLY_PREFIX) for row in rows]
         errors = collections.Counter(row["error"] for row in itertools.compress(rows, failed))
         answered = [call for call, error in zip(calls, failed, strict=True) if not error]
-        slowest = heapq.nlargest(SLOWEST, zip(calls, rows, strict=True), key=lambda one: one[0][3] - one[0][1])
+        slowest = heapq.nlargest(
+            SLOWEST_CALLS_LISTED, zip(calls, rows, strict=True), key=lambda one: one[0][3] - one[0][1]
+        )
         return {
             "method": "+".join(dict.fromkeys(row["method"] for row in rows)),
             "methods": [],
@@ -106,8 +108,12 @@ class Calls(Phase):
             "error_count": errors.total(),
             "rate_planned": None if step.options.get("concurrency") else step.options.get("rate"),
             "concurrency": step.options.get("concurrency"),
-            "service_time": latencies([1e3 * (done - sent) for _origin, _due, sent, done in answered], errors.total()),
-            "response_time": latencies([1e3 * (done - due) for _origin, due, _sent, done in answered], errors.total()),
+            "service_time": latency_summary(
+                [1e3 * (done - sent) for _origin, _due, sent, done in answered], errors.total()
+            ),
+            "response_time": latency_summary(
+                [1e3 * (done - due) for _origin, due, _sent, done in answered], errors.total()
+            ),
             "slowest": [
                 {
                     "due": round(origin + intended, 3),
@@ -120,9 +126,9 @@ class Calls(Phase):
         }
 
 
-def sending(options: Options) -> float:
+def sending_seconds(options: Options) -> float:
     """Return the number of seconds that it takes to send the scheduled calls."""
-    return lasting(options["latency_arrivals"], options["latency_rate"], options["latency_calls"])
+    return schedule_duration(options["latency_arrivals"], options["latency_rate"], options["latency_calls"])
 
 
 def warm_up(options: Options) -> float:
@@ -135,7 +141,7 @@ def methods_text(options: Options) -> str:
 
 
 def _describe_window(options: Options) -> Lines:
-    seconds, factor = sending(options), options["clock_factor"] if "simulator" in options["marks"] else 1.0
+    seconds, factor = sending_seconds(options), options["clock_factor"] if "simulator" in options["marks"] else 1.0
     yield "Covers", f"{timing.time_text(seconds)} of calls: {cycles_seen(seconds, factor)} (assumed)"
     if options["latency_arrivals"] in RISING:
         yield (
@@ -150,5 +156,5 @@ def _describe_window(options: Options) -> Lines:
             f"warren_load_latency_seconds to {timing.time_text(options['latency_window'])} to cover four cycles of "
             "each of Warren's timers. The run assumes the timers' periods and does not measure them.",
         )
-    if Hold.name not in options["phases"] and seconds < STEADY:
-        yield no_trend("soak.yml holds a load for any duration.")
+    if Hold.name not in options["phases"] and seconds < MIN_STEADY_SECONDS:
+        yield too_short_note("soak.yml holds a load for any duration.")

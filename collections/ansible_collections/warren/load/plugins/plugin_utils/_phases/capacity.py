@@ -16,17 +16,17 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.answer import
     PREDICTED,
     WARREN,
     Failure,
-    concluded,
-    ranked,
+    add_conclusions,
+    rank_failures,
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import FIRST_SIZES, MAX_SIZES, SCENARIO
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS, size_text
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
-from ansible_collections.warren.load.plugins.module_utils.stats.growth import FEWEST_SIZES
+from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
 from ansible_collections.warren.load.plugins.module_utils.units import clock, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import STARVED
-from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import of_managers, of_rows
+from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import manager_waits, process_waits
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
@@ -87,7 +87,7 @@ def _section(document: Results) -> Iterator[Entry]:
         estimates = "; ".join(_estimate(name, predicted[name]) for name in PREDICTED if predicted[name])
         estimates = (
             estimates
-            or f"unknown, because these figures were measured at fewer than {FEWEST_SIZES} of the sizes that held"
+            or f"unknown, because these figures were measured at fewer than {MIN_SIZES} of the sizes that held"
         )
         yield fact(f"At {size_text(int(require(predicted, 'size')), dimension)} ({kind})", estimates)
     rows = tuple(
@@ -195,10 +195,10 @@ class Capacity(Phase):
             )
 
     def fold(self, run: Folding) -> Measurements:
-        return with_samples(run.measurements, run.seen.resources, run.seen.clocks)
+        return add_sampler_readings(run.measurements, run.seen.resources, run.seen.clocks)
 
 
-def with_samples(
+def add_sampler_readings(
     measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
     """Add the memory and CPU readings from other hosts to the results for each load size of a capacity search.
@@ -207,18 +207,19 @@ def with_samples(
     """
     if "sizes" not in (search := tree_at(measurements, "capacity")):
         return {}
-    waits = of_managers(resources, clocks).values()
-    hollow = of_rows(rows_at(resources, "others"), clocks).values()
+    waits = manager_waits(resources, clocks).values()
+    hollow = process_waits(rows_at(resources, "others"), clocks).values()
     sizes = []
     for row in rows_at(search, "sizes"):
         window = require(row, "started"), require(row, "ended")
         seen = {
             "memory": [
-                max(value for _at, value in one) / MEGABYTE for one in _within(resources, "rss", window, clocks)
+                max(value for _at, value in one) / MEGABYTE
+                for one in _readings_within(resources, "rss", window, clocks)
             ],
             "cpu": [
                 100 * (one[-1][1] - one[0][1]) / (one[-1][0] - one[0][0])
-                for one in _within(resources, "cpu", window, clocks)
+                for one in _readings_within(resources, "cpu", window, clocks)
                 if one[-1][0] > one[0][0]
             ],
             "cpu_wait": [min(100.0, 100 * share) for one in waits if (share := one.mean(window)) is not None],
@@ -230,16 +231,16 @@ def with_samples(
             text = f"Manager memory was {quantity(memory, 'MB')} (limit < {quantity(limit, 'MB')})"
             beyond = [Failure(cause="memory", of=WARREN, evidence=text)]
         starved = max((one.mean(window) or 0.0 for one in hollow), default=0.0)
-        failures = [_excused(one, starved) for one in t.cast("list[Failure]", row["failures"])]
+        failures = [_reattribute_failure(one, starved) for one in t.cast("list[Failure]", row["failures"])]
         sizes.append(row | added | {"failures": failures + beyond})
-    found: Measurements = {"capacity": concluded(search | {"sizes": sizes})}
+    found: Measurements = {"capacity": add_conclusions(search | {"sizes": sizes})}
     if own := tree_at(measurements, "resources"):
         note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
         found["resources"] = own | {name: tree_at(own, name) | note for name in PEAKS if own.get(name)}
     return found
 
 
-def _excused(failure: Failure, starved: float) -> Failure:
+def _reattribute_failure(failure: Failure, starved: float) -> Failure:
     """Attribute a worker failure to the hollow (simulated) workers instead of Warren, if they were starved of CPU.
 
     ``starved`` is the fraction of the time that the hollow workers waited for a CPU.
@@ -250,7 +251,7 @@ def _excused(failure: Failure, starved: float) -> Failure:
     return Failure(cause=failure["cause"], of=HOLLOW, evidence=evidence)
 
 
-def _within(
+def _readings_within(
     resources: Measurements, name: str, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
 ) -> Iterator[list[tuple[float, float]]]:
     """Yield each manager's (time, value) readings of the counter ``name`` between the two times in ``window``.
@@ -269,7 +270,7 @@ def outcome(row: Measurements) -> str:
     """Return the table cell that says whether the cluster sustained a load size: ``holds``, ``fails: memory``, etc."""
     if not row["failures"]:
         return "recovered" if row["recovery"] else "holds"
-    root = ranked(row)[0]
+    root = rank_failures(row)[0]
     return f"{'not recovered' if row['recovery'] else 'fails'}: {LIMITED_BY.get(root['of'], root['cause'])}"
 
 
@@ -280,7 +281,7 @@ def exponent_text(exponent: object) -> str:
 
 def _growth(growth: Measurements) -> str:
     if not growth:
-        return f"unknown, because fewer than {FEWEST_SIZES} sizes held"
+        return f"unknown, because fewer than {MIN_SIZES} sizes held"
     faster = [
         f"{NAMES[name]}, as {exponent_text(lookup(fit, 'exponent'))}"
         for name, fit in growth.items()

@@ -28,7 +28,7 @@ from .load import Demand, Load
 # Most containers start within that many seconds after the last service is created.
 LINGER = 20.0
 RATE_CAP = "cap on creates per second"
-MOST_KINDS = 5  # the maximum number of service kinds that the run's plan lists
+MAX_KINDS_SHOWN = 5  # the maximum number of service kinds that the run's plan lists
 
 
 class Create(Phase):
@@ -71,7 +71,7 @@ class Create(Phase):
         demand.concurrent_creates = max(demand.concurrent_creates, options["create_concurrency"])
 
     def estimate(self, options: Options) -> Span:
-        return timing.creating(options)
+        return timing.estimate_creation(options)
 
     def samples(self, options: Options) -> int:
         return options["services"]
@@ -83,8 +83,8 @@ class Create(Phase):
             order = f"planned at {number(rate)}/s, {order if at_a_time == 1 else 'at most ' + order}"
         size = f"{options['services']} services x {options['replicas']}"
         if kinds := [f"{kind['services']} of {kind['image']} x {kind['replicas']}" for kind in options["kinds_shown"]]:
-            more = f" and {len(kinds) - MOST_KINDS} more kinds" if len(kinds) > MOST_KINDS else ""
-            size = f"{options['services']} services, {', '.join(kinds[:MOST_KINDS])}{more}"
+            more = f" and {len(kinds) - MAX_KINDS_SHOWN} more kinds" if len(kinds) > MAX_KINDS_SHOWN else ""
+            size = f"{options['services']} services, {', '.join(kinds[:MAX_KINDS_SHOWN])}{more}"
         yield "Creates", f"{size} = {options['containers']} containers, {order}"
         if 0 < rate <= 1 and not options["fault"]:
             yield (
@@ -104,8 +104,8 @@ class Create(Phase):
         return {"first_create": measurements.get("first_sent")}
 
     def fold(self, run: Folding) -> Measurements:
-        own, probes = tree_at(run.measurements, self.name), probe_figures.of_steps(run.of_all_steps())
-        return {self.name: probe_figures.added_to_creates(own, probes)} if own and probes else {}
+        own, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
+        return {self.name: probe_figures.with_overall_rates(own, probes)} if own and probes else {}
 
     def salvage(self, step: Interrupted) -> Measurements:
         counts = collections.Counter(str(event.get("event")) for event in step.events)

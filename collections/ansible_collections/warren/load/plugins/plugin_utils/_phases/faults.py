@@ -47,8 +47,8 @@ def _section(document: Results) -> Iterator[Entry]:
         else:
             lasted = "for good" if one["kind"] in FATAL else "duration unknown"
         yield fact(f"{one['target']}", f"{one['kind']}, {when}, {lasted}")
-    yield from _failover(measured)
-    yield from _loss(measured)
+    yield from _failover_entries(measured)
+    yield from _worker_loss_entries(measured)
     if check := tree_at(measured, "audit_writes"):
         counts = f"{check['acknowledged']} acknowledged, {check['refused']} refused, {check['ambiguous']} ambiguous"
         unexpected = require(check, "resurrected") + require(check, "unasked")
@@ -58,7 +58,7 @@ def _section(document: Results) -> Iterator[Entry]:
         yield fact("Creates", f"{counts}: {found}")
 
 
-def _failover(measured: Measurements) -> Iterator[Entry]:
+def _failover_entries(measured: Measurements) -> Iterator[Entry]:
     """Yield the report's lines on a failover: how long the election took, and how long writes and reads were down."""
     found = tree_at(measured, "failover")
     if not found:
@@ -81,7 +81,7 @@ def _outage_text(outage: Measurement, *, recovered: bool) -> str:
     return f"{outage:.2f}s{resolution}" + ("" if recovered else ", which did not end")
 
 
-def _loss(measured: Measurements) -> Iterator[Entry]:
+def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     """Yield the report's lines on the workers that a fault took down, and on the replacement of their containers."""
     found = tree_at(measured, "loss")
     if not found:
@@ -121,14 +121,14 @@ class Faults(PartOfFault):
 
     def describe(self, options: Options) -> Lines:
         rate = options["fault"]["probe_rate"]
-        yield "Fault", fault_plans.what(options["fault"])
+        yield "Fault", fault_plans.describe_fault(options["fault"])
         yield (
             "Measures",
             f"writes, reads and the known leader on every manager, {number(rate)} times a second (resolution "
             f"{1000 / rate:.0f} ms); node and container states; then {options['generator']} checks every acknowledged "
             "create",
         )
-        yield from ((NOTE, Remark(sentence)) for sentence in fault_plans.meaning(options["fault"]))
+        yield from ((NOTE, Remark(sentence)) for sentence in fault_plans.explain_effects(options["fault"]))
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
         return ((read(fault, "start"), self.name) for fault in rows_at(measurements, "faults.faults"))
@@ -138,7 +138,7 @@ class Faults(PartOfFault):
             return {}
         rows = [row for one in run.of_phase(self.name) for row in rows_at(one, "rows")]
         polls, recovery, seen = tree_at(run.measurements, "probe"), tree_at(run.measurements, "recovery"), run.seen
-        found = fault_figures.measured(rows, polls, seen.hosts, seen.generator, recovery, seen.fault_target)
+        found = fault_figures.fault_metrics(rows, polls, seen.hosts, seen.generator, recovery, seen.fault_target)
         resources = tree_at(run.measurements, "resources")
         if ended := tree_at(resources, "ended"):
             killed = {one["target"] for one in rows_at(found, "faults.faults") if one["kind"] in FATAL}

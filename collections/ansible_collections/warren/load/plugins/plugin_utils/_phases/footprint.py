@@ -58,7 +58,7 @@ def _section(document: Results) -> Iterator[Entry]:
         return pad(clean(text_at(row, "process")), width)
 
     for row in rows_at(found, "held"):
-        text = f"{read(row, 'per_service')} {row['unit']}{_interval(row)}"
+        text = f"{read(row, 'per_service')} {row['unit']}{_format_interval(row)}"
         lead = f"{process(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
         change = f"{read(row, 'before')} → {read(row, 'after')}"
         yield Fact(lead, f"{text}; {change}", "warning" if row["grew"] else "", aligned=True)
@@ -67,11 +67,11 @@ def _section(document: Results) -> Iterator[Entry]:
         yield Fact(process(row), f"heap of {clean(text_at(row, 'function'))}  {text}", "warning", aligned=True)
     for row in rows_at(found, "goroutine_stacks"):
         if row["grew"]:
-            text = f"goroutines in {clean(text_at(row, 'function'))} {read(row, 'per_service')}{_interval(row)}"
+            text = f"goroutines in {clean(text_at(row, 'function'))} {read(row, 'per_service')}{_format_interval(row)}"
             yield Fact(process(row), text, "warning", aligned=True)
 
 
-def _interval(row: Measurements) -> str:
+def _format_interval(row: Measurements) -> str:
     """Format the confidence interval of the amount leaked per service. Return "" if it is unknown or has zero width."""
     low, high = read(row, "per_service.low"), read(row, "per_service.high")
     return f" ({low} to {high})" if low and low != high else ""

@@ -27,15 +27,15 @@ from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Remark, Span, Step
 from .load import Demand, Load, StepError
 
-STEADY = 300.0  # the load must be steady for at least this many seconds for memory growth to be judged
+MIN_STEADY_SECONDS = 300.0  # the load must be steady for at least this many seconds for memory growth to be judged
 
 
-def no_trend(remedy: str, *, expected: bool = False) -> tuple[str, str]:
+def too_short_note(remedy: str, *, expected: bool = False) -> tuple[str, str]:
     """Return a note for the plan, saying that the run is too short to judge memory growth.
 
     The note is a warning if ``expected`` is true, meaning that the run is supposed to judge memory growth.
     """
-    text = f"Memory growth is not judged: it needs {STEADY:.0f} s of steady load. {remedy}"
+    text = f"Memory growth is not judged: it needs {MIN_STEADY_SECONDS:.0f} s of steady load. {remedy}"
     return NOTE, text if expected else Remark(text)
 
 
@@ -122,8 +122,8 @@ class Hold(Phase):
             total, interval = _replaced(options), timing.time_text(options["churn_interval"])
             text += f", replacing {many(share, 'service')} every {interval}, {total} in all"
         yield "Holds", text
-        if options["hold"] < STEADY:
-            yield no_trend("Hold the load for longer (warren_load_hold).", expected=True)
+        if options["hold"] < MIN_STEADY_SECONDS:
+            yield too_short_note("Hold the load for longer (warren_load_hold).", expected=True)
         if options["churn"] and not options["churn_purge"]:
             yield (
                 NOTE,

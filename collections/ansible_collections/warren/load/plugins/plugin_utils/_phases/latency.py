@@ -122,7 +122,7 @@ class Latency(calls.Calls):
         demand.calls += options["latency_calls"]
 
     def estimate(self, options: Options) -> Span:
-        low = high = calls.sending(options)
+        low = high = calls.sending_seconds(options)
         if options["latency_concurrency"]:
             low, high = timing.calls_in_turn(options["latency_calls"])
         return low + calls.warm_up(options), high + calls.warm_up(options)

@@ -8,8 +8,12 @@ A probe service is an extra service with one replica, created only to time the c
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting
-from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import ENOUGH, EXTRA, default_count
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule_duration
+from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import (
+    MAX_EXTRA_PROBES,
+    SUFFICIENT_PROBES,
+    default_count,
+)
 
 from .base import Arguments, Lines, Options
 
@@ -24,7 +28,7 @@ def count(options: Options, *, spread: bool) -> int:
         return 0
     if not spread:
         return 1
-    seconds = lasting(options["latency_arrivals"], options["latency_rate"], options["latency_calls"])
+    seconds = schedule_duration(options["latency_arrivals"], options["latency_rate"], options["latency_calls"])
     return wanted or default_count(seconds, options["clock_factor"])
 
 
@@ -35,5 +39,5 @@ def arguments(options: Options, *, spread: bool) -> Arguments:
 
 def describe(options: Options, *, spread: bool) -> Lines:
     if probes := count(options, spread=spread):
-        most = (probes if spread else 0) + (EXTRA if probes < ENOUGH else 0)
+        most = (probes if spread else 0) + (MAX_EXTRA_PROBES if probes < SUFFICIENT_PROBES else 0)
         yield "Probes", f"up to {most} extra services of 1 replica, to time creates and the scheduler"

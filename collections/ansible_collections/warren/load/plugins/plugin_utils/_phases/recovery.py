@@ -32,6 +32,6 @@ class Recovery(PartOfFault):
     def estimate(self, options: Options) -> Span:
         """Estimate the time from the first create until the cluster has recovered."""
         scheduling = options["containers"] * timing.SCHEDULE
-        after = fault_plans.recovering(options["fault"], timing.speed_up(options), scheduling)
-        low, high = timing.creating(options)
+        after = fault_plans.estimate_recovery(options["fault"], timing.speed_up(options), scheduling)
+        low, high = timing.estimate_creation(options)
         return low + after[0], high + after[1]

@@ -6,8 +6,8 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
-from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE, unsupported
+from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
+from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE, unsupported_message
 from ansible_collections.warren.load.plugins.module_utils.phases.rolling_update import SUFFIX
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Span
 from .load import Load, StepError
-from .rollout import STOP_TIMEOUT, Rollout, rollout_options, stopping
+from .rollout import STOP_TIMEOUT, Rollout, max_stop_seconds, rollout_options
 
 
 class RollingUpdate(Rollout):
@@ -42,18 +42,18 @@ class RollingUpdate(Rollout):
                 "warren_load_dialect=containers and warren_load_managers=1."
             )
         if settings.get("dialect") == Dialect.TASKS:
-            raise StepError(unsupported(UPDATE))
+            raise StepError(unsupported_message(UPDATE))
         image = settings.get("update_image") or ""
         # Hollow (simulated) workers pull no images, so any image name works in a sandbox that has no real workers.
         hollow = bool(settings.get("sandbox")) and not settings.get("container_hosts")
-        if image and not hollow and (wrong := unfit(image, "update_image")):
+        if image and not hollow and (wrong := image_name_error(image, "update_image")):
             raise StepError(wrong, "update_image")
         return {"update_image": image, "retag": hollow}
 
     def estimate(self, options: Options) -> Span:
         """Estimate the update's duration. At best Warren replaces all replicas at once, and at worst one at a time."""
         in_turn = (rollout_options(options)["most_replicas"] - 1) * timing.START / timing.speed_up(options)
-        longest = timing.starting(options, options["containers"])[1] + in_turn + stopping(options)
+        longest = timing.estimate_startup(options, options["containers"])[1] + in_turn + max_stop_seconds(options)
         return 0.0, min(longest, self.deadline(options))
 
     def describe(self, options: Options) -> Lines:

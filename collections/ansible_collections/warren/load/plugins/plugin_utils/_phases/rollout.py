@@ -29,7 +29,7 @@ from .load import Load, StepError
 STOP_TIMEOUT = 30.0
 POLL = 0.1  # seconds between polls
 # The minimum stop timeout and poll interval in seconds, which apply when the simulator's clock is sped up.
-LEAST_STOP_TIMEOUT, LEAST_POLL = 5.0, 0.02
+MIN_STOP_TIMEOUT, MIN_POLL = 5.0, 0.02
 
 
 class RolloutOptions(Options):  # pylint: disable=duplicate-bases
@@ -78,7 +78,7 @@ class Rollout(Phase):
         }
 
     def arguments(self, options: Options) -> Arguments:
-        return {"interval": max(LEAST_POLL, POLL / timing.speed_up(options)), "stop_timeout": _stop_timeout(options)}
+        return {"interval": max(MIN_POLL, POLL / timing.speed_up(options)), "stop_timeout": _stop_timeout(options)}
 
     def deadline(self, options: Options) -> float:
         """Return the step's deadline in seconds: ``await_deadline``, scaled up if resizing has added containers."""
@@ -94,10 +94,10 @@ class Rollout(Phase):
         return require(measurements, "started") + require(measurements, "duration") if converged else None
 
 
-def stopping(options: Options) -> float:
+def max_stop_seconds(options: Options) -> float:
     """Return the maximum number of seconds that the old containers take to stop."""
     return _stop_timeout(options) if options["real_workers"] else 0.0
 
 
 def _stop_timeout(options: Options) -> float:
-    return max(LEAST_STOP_TIMEOUT, STOP_TIMEOUT / timing.speed_up(options))
+    return max(MIN_STOP_TIMEOUT, STOP_TIMEOUT / timing.speed_up(options))

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import SCALE
-from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, MOST, resized
+from ansible_collections.warren.load.plugins.module_utils.phases.scale import DOUBLE, MAX_REPLICAS, target_replicas
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from . import timing
 from .base import Arguments, Lines, Options, Span
 from .load import Demand, Load, StepError
-from .rollout import Rollout, rollout_options, stopping
+from .rollout import Rollout, max_stop_seconds, rollout_options
 
 
 class Resize(Rollout):
@@ -30,15 +30,15 @@ class Resize(Rollout):
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
         to = str(settings.get("scale_to", DOUBLE))
         try:
-            counts = [resized(to, one.replicas, one.initial_replicas) for one in load.groups]
+            counts = [target_replicas(to, one.replicas, one.initial_replicas) for one in load.groups]
         except ValueError as error:
             raise StepError(f"scale_to is {to!r}: {error}.", "scale_to") from None
         if counts == [one.replicas for one in load.groups]:
             raise StepError(
                 f"scale_to is {to}, which is already the replica count at this step: give another number.", "scale_to"
             )
-        if max(counts) > MOST:
-            raise StepError(f"this step gives a service more than {MOST} replicas: repeat it less often.")
+        if max(counts) > MAX_REPLICAS:
+            raise StepError(f"this step gives a service more than {MAX_REPLICAS} replicas: repeat it less often.")
         for group, count in zip(load.groups, counts, strict=True):
             group.replicas = count
         if to == "initial":
@@ -53,7 +53,7 @@ class Resize(Rollout):
 
     def estimate(self, options: Options) -> Span:
         added = options["containers"] - rollout_options(options)["containers_before"]
-        longest = timing.starting(options, abs(added))[1] + (stopping(options) if added < 0 else 0)
+        longest = timing.estimate_startup(options, abs(added))[1] + (max_stop_seconds(options) if added < 0 else 0)
         return 0.0, min(longest, self.deadline(options))
 
     def describe(self, options: Options) -> Lines:

@@ -32,7 +32,7 @@ from .load import Demand
 
 # The numbers of calls and clients come from the API Throughput Test in Warren's load testing guide.
 AB_CALLS, AB_CONCURRENCY, CLIENTS, CALLS_EACH = 1000, 10, 10, 100
-MOST_SAMPLES = 300_000  # the maximum number of call samples that the module keeps
+MAX_SAMPLES = 300_000  # the maximum number of call samples that the module keeps
 
 
 def _section(document: Results) -> Iterator[Entry]:
@@ -46,17 +46,17 @@ def _section(document: Results) -> Iterator[Entry]:
         connections = many(int(require(one, "connections")), "connection")
         together = "clients" in one
         how = f"{one['clients']} clients x {one['calls_each']}" if together else f"{one['concurrency']} at a time"
-        yield fact(f"{one['calls']} calls, {how}, {connections}", _reached(one, "rate"))
+        yield fact(f"{one['calls']} calls, {how}, {connections}", _format_rate(one, "rate"))
         yield from percentiles("  Service Time", one["service_time"], "p50 p95 p99 max")
     highest = value_at(measured, "highest_rate")
     yield fact("Highest Rate", highest_rate_text(measured) if highest else "none")
     if planned := tree_at(measured, "planned"):
         pace = rate_text(planned.get("arrivals"), require(planned, "rate_planned"))
-        yield fact(f"{planned['calls']} calls planned {pace}", _reached(planned, "rate_achieved"))
+        yield fact(f"{planned['calls']} calls planned {pace}", _format_rate(planned, "rate_achieved"))
         yield from percentiles("  Response Time", planned["response_time"], "p50 p95 p99 max")
 
 
-def _reached(loop: Measurements, path: str) -> str:
+def _format_rate(loop: Measurements, path: str) -> str:
     """Format the call rate and the error count of one throughput measurement."""
     rate = read(loop, path)
     return (f"{rate:.0f} calls/s" if rate else "no answer") + f", {loop['error_count']} errors"
@@ -91,14 +91,14 @@ class Throughput(calls.Calls):
         return True
 
     def add_demand(self, demand: Demand, options: Options) -> None:
-        demand.calls += MOST_SAMPLES
+        demand.calls += MAX_SAMPLES
 
     def estimate(self, options: Options) -> Span:
         low, high = timing.calls_in_turn(AB_CALLS + CLIENTS * CALLS_EACH)
         # The step repeats the test with more clients once or twice, and each repeat lasts one scheduler tick.
         tick = SCHEDULER_TICK / timing.speed_up(options)
         # The step warms up twice, so latency_warm_up is added a second time.
-        planned = calls.sending(options) + calls.warm_up(options) + options["latency_warm_up"]
+        planned = calls.sending_seconds(options) + calls.warm_up(options) + options["latency_warm_up"]
         return low + tick + planned, high + 2 * tick + planned
 
     def describe(self, options: Options) -> Lines:

@@ -30,7 +30,7 @@ PURGE = (0.003, 0.015)  # the low and high estimates of the seconds needed to pu
 # The seconds that a real worker takes per container, if the image is already pulled (WARM) and if it is not (COLD).
 # Even a pulled image takes time, because Warren pulls and unpacks the image again for each container.
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
-LIKE = 1.5  # the factor by which a run may be faster or slower than earlier runs
+ESTIMATE_MARGIN = 1.5  # the factor by which a run may be faster or slower than earlier runs
 FINISH = 30.0  # seconds allowed for a hold or settle step to finish replacing or deleting services
 # The extra seconds to allow if a manager is overloaded: 70 for probe services, 42 for profiles and 60 for deletes.
 OVERLOAD = 172.0
@@ -47,7 +47,7 @@ def clock_factor(options: RunOptions) -> float:
     return options["clock_factor"] if options["simulated"] else 1
 
 
-def creating(options: RunOptions) -> Span:
+def estimate_creation(options: RunOptions) -> Span:
     """Estimate the time to create the services."""
     services = options["services"]
     at_once = min(max(options["create_concurrency"], 1), 4)  # Raft commits concurrent creates together, up to a point
@@ -55,19 +55,19 @@ def creating(options: RunOptions) -> Span:
     return max(paced, services * CREATE[0] / at_once), max(paced, services * CREATE[1] / at_once)
 
 
-def starting(options: RunOptions, containers: int, earlier: Span | None = None) -> Span:
+def estimate_startup(options: RunOptions, containers: int, earlier: Span | None = None) -> Span:
     """Estimate the time until all containers are running.
 
     With real workers, ``earlier`` is used instead if it is given. It is an estimate based on earlier runs.
     """
-    low, high = 0.0, START / speed_up(options) + _scheduling(options, containers)
+    low, high = 0.0, START / speed_up(options) + _scheduling_seconds(options, containers)
     if options["real_workers"]:
         fast, slow = per_container(options)
         low, high = earlier or (containers * fast, high + containers * slow)
     return min(low, options["await_deadline"]), min(high, options["await_deadline"])
 
 
-def _scheduling(options: RunOptions, containers: int) -> float:
+def _scheduling_seconds(options: RunOptions, containers: int) -> float:
     """Return the high estimate of the seconds that the scheduler needs to place the containers."""
     scans = 0.0 if options["costs"] == "ideal" else 4 * options["services"] * containers * SCAN
     return containers * SCHEDULE + scans
@@ -106,7 +106,7 @@ def from_earlier_runs(options: RunOptions, phase: str, fixed: float) -> Span | N
         for run in options["earlier"]
         if phase in run
     ]
-    return (min(found) / LIKE, max(found) * LIKE) if found else None
+    return (min(found) / ESTIMATE_MARGIN, max(found) * ESTIMATE_MARGIN) if found else None
 
 
 def span_text(span: Sequence[float]) -> str:

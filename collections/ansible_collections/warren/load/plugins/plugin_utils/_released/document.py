@@ -12,21 +12,23 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     SAMPLES,
     SCHEMA,
     ResultsError,
-    bounded,
-    cleared,
     encode,
     find_run,
     load,
-    moment,
-    part_with_earlier,
     plain,
     point_latest,
     prepare,
     run_folder,
     run_id,
     runs_in,
-    whole,
     write,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import mask_file_content as cleared
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import parse_timestamp as moment
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import reporting_damaged_results as whole
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import truncate_to_fit as bounded
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    unlink_previous_results as part_with_earlier,
 )
 
 __all__ = [

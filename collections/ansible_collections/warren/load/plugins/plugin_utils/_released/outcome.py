@@ -8,7 +8,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
-from ansible_collections.warren.load.plugins.plugin_utils._run.fold import BEFORE, fold
+from ansible_collections.warren.load.plugins.plugin_utils._run.fold import STAGES_BEFORE_STEPS as BEFORE
+from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Outcome, Record
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps
 

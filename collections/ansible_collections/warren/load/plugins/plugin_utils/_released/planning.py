@@ -10,8 +10,8 @@ from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Span
 from ansible_collections.warren.load.plugins.plugin_utils._phases.calls import TOLERANCE
-from ansible_collections.warren.load.plugins.plugin_utils._phases.create import MOST_KINDS
-from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import STEADY
+from ansible_collections.warren.load.plugins.plugin_utils._phases.create import MAX_KINDS_SHOWN as MOST_KINDS
+from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import MIN_STEADY_SECONDS as STEADY
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions
 from ansible_collections.warren.load.plugins.plugin_utils._phases.throughput import (
     AB_CALLS,
@@ -23,7 +23,6 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import 
     CALL,
     COLD,
     CREATE,
-    LIKE,
     PURGE,
     SCAN,
     SCHEDULE,
@@ -31,11 +30,14 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import 
     calls_in_turn,
     span_text,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import PROFILE, room, room_held
+from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import ESTIMATE_MARGIN as LIKE
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import PROFILE
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import hold_space_mb as room_held
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import run_space_mb as room
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps, placeholder_settings
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import COORDINATION_SECONDS as SHARING
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import (
     HEAVY_NODE,
-    SHARING,
     SHARP_P99,
     Plan,
     PlanData,

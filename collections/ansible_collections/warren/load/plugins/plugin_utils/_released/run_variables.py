@@ -76,7 +76,7 @@ def _planned(run: Run) -> Result:
 DERIVED: dict[str, Callable[[Run], object]] = {
     # A new run gets a new id even if a play has set one. An id given with -e is kept, because -e overrides set_fact.
     "run_id": lambda run: run.state.id if run.variables.get("load_begins") else run.id,
-    "scenario_read": lambda run: run.scenario | {"steps": run.with_values(run.scenario["steps"])},
+    "scenario_read": lambda run: run.scenario | {"steps": run.restore_step_values(run.scenario["steps"])},
     "begun": lambda run: run.state.started,
     "checked": lambda run: run.state.checked or {},
     "resumed": lambda run: {"phases": run.state.resumed},
@@ -104,17 +104,17 @@ DERIVED: dict[str, Callable[[Run], object]] = {
     "profiled": lambda run: _collected(run, "profilers"),
     "was_dropped": lambda run: run.host in run.state.dropped,
     "fault": lambda run: run.fault or {},
-    "fault_rows": faults.rows,
+    "fault_rows": faults.injected_faults,
     "fault_done": faults.was_attempted,
     "fault_refusals": faults.refusals,
     "killed": faults.killed,
-    "resumed_notes": notes.resumed,
+    "resumed_notes": notes.resume_notes,
     "fault_deadline": _deadline("faults"),
     **{f"{phase}_deadline": _deadline(phase) for phase in ("latency", "throughput", "hold", "settle")},
 }
 
 
-def adopt(run: Run) -> None:
+def adopt_variables(run: Run) -> None:
     """Fill gaps in the run's state from the variables load_preflight, load_cleanup, load_planned and load_records.
 
     A playbook registers these variables if it calls the modules itself instead of using the `load` role.

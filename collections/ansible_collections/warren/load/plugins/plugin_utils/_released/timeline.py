@@ -6,14 +6,16 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.timeline import timeline
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import MAX_OUTAGE_DELAY as SOON
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import (
-    BEFORE,
-    SOON,
+    UNKNOWN_OFFSET_TOLERANCE as BEFORE,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import (
     failover,
     loss,
-    measured,
     offsets,
     on_one_clock,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import fault_metrics as measured
 
 __all__ = ["BEFORE", "SOON", "failover", "loss", "measured", "offsets", "on_one_clock", "timeline"]

@@ -5,17 +5,17 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils._phases.calls import SLOWEST
+from ansible_collections.warren.load.plugins.plugin_utils._phases.calls import SLOWEST_CALLS_LISTED as SLOWEST
 from ansible_collections.warren.load.plugins.plugin_utils._run.unfinished import (
     BEGUN,
-    STATUS,
     Document,
     begin,
     end,
     find,
     options,
     outline,
-    told,
 )
+from ansible_collections.warren.load.plugins.plugin_utils._run.unfinished import STATUS_FILE as STATUS
+from ansible_collections.warren.load.plugins.plugin_utils._run.unfinished import read_begun as told
 
 __all__ = ["BEGUN", "SLOWEST", "STATUS", "Document", "begin", "end", "find", "options", "outline", "told"]

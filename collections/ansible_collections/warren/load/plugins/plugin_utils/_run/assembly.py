@@ -30,7 +30,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import (
     Results,
     Timeline,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SCHEMA, bounded, moment, plain, run_id
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    SCHEMA,
+    parse_timestamp,
+    plain,
+    run_id,
+    truncate_to_fit,
+)
 
 from .timeline import timeline
 
@@ -68,7 +74,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     """Build the content of results.json from the ``report`` module's arguments, with ``secrets`` masked."""
     run = dict(options["run"])
     run["id"] = run_id(run)
-    started, finished = moment(run.get("started")), moment(run.get("finished"))
+    started, finished = parse_timestamp(run.get("started")), parse_timestamp(run.get("finished"))
     for name, value in (("started", started), ("finished", finished)):
         run[name] = value.isoformat(timespec="seconds") if value else None
     lasted = (finished - started).total_seconds() if started and finished else None
@@ -91,7 +97,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
     starved = {name: why for name, why in cpu_shortage.by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}
-    concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_reason(judged))
+    concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_why_not_judged(judged))
     if starved:
         concluded["summary"] += f"; {next(iter(starved.values()))}"
     steps = anatomy(measurements, run, options["environment"])
@@ -124,7 +130,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
             known.add(sentence)
             findings.append({"id": "given", "severity": "note", "sentence": sentence, "because": ""})
     document["findings"] = findings
-    return bounded(document)
+    return truncate_to_fit(document)
 
 
 def _clock_set_back(seconds: float) -> FindingRow:
@@ -153,6 +159,6 @@ def _timeline(measurements: Measurements, started: datetime.datetime | None) -> 
     return {"timeline": timeline(zero, faults, measurements)}
 
 
-def _reason(judged: JudgeResult) -> str:
+def _why_not_judged(judged: JudgeResult) -> str:
     """Return why there is no judgement: the judge's error message, or that the run ended before judging."""
     return " ".join(str(judged.get("msg") or "the run ended before its objectives could be judged").split())

@@ -21,12 +21,12 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_o
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
 from .host import Host
-from .run import Run, merged
+from .run import Run, merge_objectives
 from .state import Job, Result
 
-MOST_WORKERS = 3  # the maximum number of worker hosts to inspect or profile when containers are late
+MAX_WORKER_HOSTS = 3  # the maximum number of worker hosts to inspect or profile when containers are late
 # A profiling request older than this many seconds is dropped, because its profile would show the next step.
-OLDEST = CAPTURE_LEAD + 2.0
+MAX_REQUEST_AGE = CAPTURE_LEAD + 2.0
 # Maps the id of each objective that triggers profiling when it fails to the unit that its limit must have.
 UNITS = {
     **{f"{name}-{statistic}": "ms" for name in ("api-latency", "write-latency") for statistic in ("p50", "p99")},
@@ -65,7 +65,7 @@ def limits(run: Run) -> dict[str, float]:
     if settings["simulated"] or run.fault or any(phase_of(step).standalone for step in run.scenario["steps"]):
         return {}
     found = {}
-    for row in merged(run.objectives, run.objective_changes):
+    for row in merge_objectives(run.objectives, run.objective_changes):
         applies = run.scenario["judge_as"] in (row.get("scenarios") or [run.scenario["judge_as"]])
         if applies and UNITS.get(row["id"], "") == row.get("unit") and not (row.get("disabled") or row.get("advisory")):
             levels = row["limits"] | (row.get("scales") or {}).get(settings["scale"], {})
@@ -90,7 +90,7 @@ def job_of(result: Result, before: Job | None) -> Job:
 
 def first_workers(run: Run) -> list[str]:
     """Return the first few hosts with real workers, sorted by name. Warren places containers on these hosts first."""
-    return sorted(run.settings["container_hosts"])[:MOST_WORKERS]
+    return sorted(run.settings["container_hosts"])[:MAX_WORKER_HOSTS]
 
 
 def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result:
@@ -116,14 +116,14 @@ def request_capture(run: Run, host: Host, name: str) -> None:
 def _deliver(host: Host, path: str, line: str, since: float) -> str:
     """Append a request to a sampler's file, unless it is too old. Return why it was not delivered, or ""."""
     for text in ("", line):  # append "" first to open the connection, then check again that the request has not expired
-        if (age := time.monotonic() - since) > OLDEST:
+        if (age := time.monotonic() - since) > MAX_REQUEST_AGE:
             return f"the request was dropped, as it would have arrived {age:.0f} s late"
         if not host.append(path, text):
             return "the request did not reach the sampler"
     return ""
 
 
-def before_steady_load(run: Run, step: Step) -> Result | None:
+def steady_load_request(run: Run, step: Step) -> Result | None:
     """Return a request that notifies the profilers that the load is now steady, or None if it is not time for that.
 
     In a profiled run, the request is made once, right after the last step that changes the load.

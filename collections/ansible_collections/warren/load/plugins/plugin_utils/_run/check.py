@@ -17,11 +17,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
 
 from . import cluster_lookup, recorded
-from .host import Host, StageError, required
-from .run import Run, merged
+from .host import Host, StageError, require_success
+from .run import Run, merge_objectives
 from .state import Lifetime
 
-ONE_HOST_AT_A_TIME = ("pause", "add_host")  # modules that Ansible's free strategy refuses to run
+LINEAR_STRATEGY_MODULES = ("pause", "add_host")  # modules that Ansible's free strategy refuses to run
 
 
 def check(run: Run, host: Host) -> None:
@@ -35,12 +35,12 @@ def check(run: Run, host: Host) -> None:
             _check_task_files(scenario, host, side_by_side=any(step["beside"] for step in prepared["steps"]))
         except ScenarioError as error:
             raise StageError(str(error)) from error
-        found = recorded.of_run(*context, run.settings)
+        found = recorded.settings_and_digests(*context, run.settings)
         prepared["steps"] = [step | {"vars": dict.fromkeys(step["vars"])} for step in prepared["steps"]]
         run.state.checked = {"scenario": prepared, "settings": found["settings"], "digests": found["digests"]}
-        for warning in _unused(run, scenario):
+        for warning in _unused_warnings(run, scenario):
             host.warn(warning)
-        required(host.call("beforehand", _disk_arguments(run)))
+        require_success(host.call("beforehand", _disk_arguments(run)))
 
 
 def _check_forks(run: Run, scenario: PreparedScenario) -> None:
@@ -65,20 +65,24 @@ def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> 
             raise scenario.error(step.source, "tasks", f"Ansible cannot load {error}") from error
         if not modules:
             raise scenario.error(step.source, "tasks", f"{step.tasks} has no tasks: add some, or remove the step.")
-        if side_by_side and (names := [one for one in modules if one.rpartition(".")[2] in ONE_HOST_AT_A_TIME]):
+        if side_by_side and (names := [one for one in modules if one.rpartition(".")[2] in LINEAR_STRATEGY_MODULES]):
             problem = f"{step.tasks} uses {names[0]}, which Ansible refuses in a scenario with `beside`"
             raise scenario.error(step.source, "tasks", f"{problem}: to pause, use wait_for with a timeout.")
 
 
-def _unused(run: Run, scenario: Scenario) -> list[str]:
+def _unused_warnings(run: Run, scenario: Scenario) -> list[str]:
     """Return warnings about the -e settings and the entries in the user's files that have no effect on this run."""
-    typed = cluster_lookup.typed(*run.variables.context)
-    warnings = list(selection.unused(scenario, typed, from_file=not run.variables.get("load_scenario")))
+    typed = cluster_lookup.extra_var_settings(*run.variables.context)
+    warnings = list(
+        selection.unused_setting_warnings(scenario, typed, from_file=not run.variables.get("load_scenario"))
+    )
     with contextlib.suppress(ObjectiveError):  # an invalid objectives file is reported later, with other problems
         changes = run.objective_changes or []
-        rows = merged(run.objectives, changes)
+        rows = merge_objectives(run.objectives, changes)
         changes = [*run.scenario["objectives"], *changes]
-        warnings += objectives_file.unused(changes, rows, run.settings["scale"], run.scenario["judge_as"])
+        warnings += objectives_file.unused_change_warnings(
+            changes, rows, run.settings["scale"], run.scenario["judge_as"]
+        )
         if path := run.settings["services_file"]:
             text = services_file.read(path, run.variables.loader.get_text_file_contents)
             warnings += services_file.unused(text, path, run.sizes["services"], typed)
@@ -113,9 +117,9 @@ def begin(run: Run, host: Host) -> None:
     with run.phase("preflight"):
         # Skip validating the objectives if the generator lacks the Python libraries, as it may in check mode.
         if (settings["objectives_file"] or run.scenario["objectives"]) and run.has_libraries:
-            required(host.call("judge", run.judge_arguments), phase="judge")
+            require_success(host.call("judge", run.judge_arguments), phase="judge")
         if settings["resume"]:
-            state.resumed = required(host.call("resume", _resume_arguments(run))).get("phases") or {}
+            state.resumed = require_success(host.call("resume", _resume_arguments(run))).get("phases") or {}
         # A sandbox needs no check for other runs, because its lock file already keeps them out.
         if not (run.check_mode or settings["sandbox"]):
             _check_claims(run, host)
@@ -129,7 +133,7 @@ def _resume_arguments(run: Run) -> dict[str, object]:
         "run_id": settings["resume"],
         "runs_dir": f"{settings['dir']}/runs",
         "lock_file": settings["lock_file"],
-        "steps": run.schedule.resumable,
+        "steps": run.schedule.resume_steps,
         "services": settings["services"],
         "replicas": settings["replicas"],
         "image": settings["images"][0],

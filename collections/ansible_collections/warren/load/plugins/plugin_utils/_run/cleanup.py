@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from . import captures
-from .host import Host, required
+from .host import Host, require_success
 from .run import Run
 from .state import Result
 
@@ -41,7 +41,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
                     state.jobs[JOB] = captures.job_of(result, job)
                     return captures.relay(run, result["capture"], then="run/cleanup.yml")
                 state.cleanup = result
-                required(result)
+                require_success(result)
     finally:
         # Unlock the cluster (release the run's claim) if the cluster stays up and the cleanup has not unlocked it.
         stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
@@ -52,5 +52,5 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})
             if checking and state.release.get("failed"):
                 with run.phase("cleanup"):
-                    required(state.release)
+                    require_success(state.release)
     return state.cleanup

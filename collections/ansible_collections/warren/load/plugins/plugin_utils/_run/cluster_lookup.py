@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 
 # No task changes these inventory variables, so they can be cached.
 # Caching matters: fetching a host's variables takes 2 ms, and every host reads those of every other host.
-SETTLED = (
+CONSTANT_VARIABLES = (
     "ansible_connection",
     "ansible_host",
     "ansible_port",
@@ -43,13 +43,13 @@ SETTLED = (
     "warren_load_worker_kind",
 )
 # Variables that are registered once by a task and never change afterwards.
-FOUND_ONCE = ("cluster_login",)
+REGISTERED_ONCE = ("cluster_login",)
 _settled_cache: dict[str, dict[str, object]] = {}
 _found_once_cache: dict[tuple[str, str], object] = {}
 CONTROLLER_ONLY = ("ansible", "junit-xml", "plotly")
 
 
-def running(directory: str) -> list[RunningNode]:
+def running_nodes(directory: str) -> list[RunningNode]:
     """Return the running processes that module `process` started below ``directory``, sorted by node name."""
     found: list[RunningNode] = []
     for node in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
@@ -60,19 +60,19 @@ def running(directory: str) -> list[RunningNode]:
 
 
 @functools.cache
-def lost(directory: str) -> list[str]:
+def nodes_without_pid_file(directory: str) -> list[str]:
     """Return the nodes that are running although their pid file is missing.
 
     The result can be cached, because every node that the playbook starts later has a pid file.
     """
-    nodes = identity.marked_nodes(directory)
+    nodes = identity.running_node_names(directory)
     return [node for node in nodes if not os.path.exists(os.path.join(directory, node, "pid.json"))]
 
 
-def unsafe(directory: str) -> str:
+def unsafe_directory_error(directory: str) -> str:
     """Return an error if another user could write to ``directory`` or has written to it, or "" if it is safe."""
     try:
-        return state_folder.foreign(directory)
+        return state_folder.foreign_files_error(directory)
     except state_folder.StateFolderError as error:
         return str(error)
     except OSError as error:
@@ -103,17 +103,17 @@ class OneHost(Mapping[str, object]):
         self._host_vars = host_vars
 
     def __getitem__(self, name: str) -> object:
-        if name in FOUND_ONCE:
+        if name in REGISTERED_ONCE:
             if (self._host, name) not in _found_once_cache:
                 _found_once_cache[self._host, name] = self._host_vars[self._host][name]
             return _found_once_cache[self._host, name]
-        if name not in SETTLED:
+        if name not in CONSTANT_VARIABLES:
             return self._host_vars[self._host][name]
         if self._host not in _settled_cache:
             own = self._host_vars.get(self._host) or {}
             if not own:
                 raise KeyError(name)  # do not cache a missing host, which may be added later
-            _settled_cache[self._host] = {each: own[each] for each in SETTLED if each in own}
+            _settled_cache[self._host] = {each: own[each] for each in CONSTANT_VARIABLES if each in own}
         return _settled_cache[self._host][name]
 
     def __iter__(self) -> t.Iterator[str]:
@@ -149,10 +149,10 @@ def derive(
         results_home=results_home(),
         root=state_folder.is_root(),
         folder=caller_folder(),
-        running=running,
-        lost=lost,
-        unsafe=unsafe,
-        stays=former_state.stays,
+        running=running_nodes,
+        lost=nodes_without_pid_file,
+        unsafe=unsafe_directory_error,
+        stays=former_state.keeps_former_folder,
         services_file=lambda path: services_file.read(path, loader.get_text_file_contents),
     )
     defaults, errors = _scenario_settings(variables, templar, loader)
@@ -165,7 +165,7 @@ def derive(
     return found
 
 
-def typed(variables: Variables, templar: Templar, loader: DataLoader) -> set[str]:
+def extra_var_settings(variables: Variables, templar: Templar, loader: DataLoader) -> set[str]:
     """Return the names of the settings that were given with -e, without their prefix."""
     names = (SHORT_NAMES.get(name, name) for name in load_extra_vars(loader))
     return {name.removeprefix("warren_load_") for name in names if name.startswith("warren_load_")}

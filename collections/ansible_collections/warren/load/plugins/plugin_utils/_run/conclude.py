@@ -11,12 +11,12 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
-from .host import Host, StageError, required
+from .host import Host, StageError, require_success
 from .outcome import Outcome
 from .prepare import identity_of
 from .run import Run
 
-LATE = ("take-down", "lock")  # the phases that run after the results are written
+LATE_PHASES = ("take-down", "lock")  # the phases that run after the results are written
 
 
 class Verdict(t.TypedDict):
@@ -44,7 +44,7 @@ def conclude(run: Run, host: Host) -> None:
         }
         with contextlib.suppress(StageError), run.phase("judge"):  # the report shows the judge's error, if any
             state.judgement = host.call("judge", arguments)
-            required(state.judgement)
+            require_success(state.judgement)
     _report(run, host, outcome)
 
 
@@ -112,7 +112,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
         state.report = host.call("report", arguments)
         if "results_path" in state.report:
             state.identity = identity_of(run)
-        required(state.report)
+        require_success(state.report)
 
 
 def finish(run: Run, host: Host) -> None:
@@ -124,12 +124,12 @@ def finish(run: Run, host: Host) -> None:
     if "note" in run.variables.get("load_lock", {}):
         try:
             with run.phase("lock"):
-                required(
+                require_success(
                     host.call("run_lock", {"path": run.settings["lock_file"], "run_id": run.id, "state": "absent"})
                 )
         except StageError as problem:
             run.fail(problem.phase, str(problem))
-    if "results_path" in run.state.report and any(name in run.broken for name in LATE):
+    if "results_path" in run.state.report and any(name in run.broken for name in LATE_PHASES):
         _report(run, host, Outcome(run))
 
 

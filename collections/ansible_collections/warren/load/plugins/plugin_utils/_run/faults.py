@@ -16,15 +16,15 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultTarget
 
-from .host import Host, required
+from .host import Host, require_success
 from .run import Run
 from .state import Fault, Result
 
 SETUP = 1.0  # the minimum seconds needed to choose a target and inject a fault
-SILENT = ("kill", "pause", "cut")  # the kinds of fault during which the target sends nothing
+SILENT_KINDS = ("kill", "pause", "cut")  # the kinds of fault during which the target sends nothing
 
 
-def ask(run: Run, host: Host) -> None:
+def query_targets(run: Run, host: Host) -> None:
     """Check each of this host's possible fault targets with the `fault` module, and store the results.
 
     Each result says whether the fault can be injected into the target, and whether another fault is active.
@@ -42,12 +42,12 @@ def refusals(run: Run) -> list[str]:
     return [answer["reason"] for answer in answers if answer.get("reason")]
 
 
-def refusal(run: Run) -> str:
+def refusal_reason(run: Run) -> str:
     """Return why the fault cannot be injected, or "" if it can."""
     return next(iter(refusals(run)), "")
 
 
-def rows(run: Run) -> list[Result]:
+def injected_faults(run: Run) -> list[Result]:
     """Return the faults that were injected."""
     return [row for fault in run.state.faults.values() for row in fault["rows"]]
 
@@ -76,13 +76,13 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         "kind": plan["kind"],
         # Before the first fault, ask for as many targets as there will be faults, to fail early if there are too few.
         "count": plan["count"] if first else 1,
-        "hit": [row["target"] for row in rows(run)],
+        "hit": [row["target"] for row in injected_faults(run)],
         "anyway": plan["anyway"],
         "beside": run.work_dir if first else None,
         "after": plan["after"],
     }
     with run.phase(step["id"]):
-        chosen = required(host.call("fault_target", arguments))
+        chosen = require_success(host.call("fault_target", arguments))
     run.state.faults.append(
         Fault(target=chosen["targets"][0], notes=chosen["notes"], since=0.0, rows=[], announced=False)
     )
@@ -99,7 +99,7 @@ def inject(run: Run, host: Host) -> None:
     result = host.call("fault", arguments)
     if result.get("failed"):  # the fault may have taken effect anyway
         _undo(run, host)
-    required(result)
+    require_success(result)
     key, fault = _current(run)
     fault["since"], fault["rows"] = time.monotonic(), _located(result["faults"], target)
     run.state.faults[key] = fault
@@ -116,7 +116,7 @@ def announce(run: Run, host: Host) -> None:
     run.state.faults[key] = fault | {"announced": True}
 
 
-def keep(run: Run, host: Host) -> None:
+def hold_fault(run: Run, host: Host) -> None:
     """Keep the fault active for its planned duration by renewing its lease, then undo it.
 
     A fault that kills a process has no lease to renew.
@@ -126,7 +126,7 @@ def keep(run: Run, host: Host) -> None:
     while not step_failed and run.settings["fault"]["kind"] not in FATAL and _seconds_left(run) > 0:
         host.call("fault", {"state": "renewed", "dir": target["dir"], "run_id": run.id})
         host.sleep(min(interval, _seconds_left(run)))
-    required(_undo(run, host))
+    require_success(_undo(run, host))
 
 
 def _undo(run: Run, host: Host) -> Result:
@@ -156,14 +156,14 @@ def _located(found: list[Result], target: FaultTarget) -> list[Result]:
 
 def finish(run: Run, host: Host, step: Step) -> None:
     """Record the faults, and tell the recovery step that no more faults follow and which nodes will stay down."""
-    injected = rows(run)
+    injected = injected_faults(run)
     run.state.records[step["key"]] = {"measurements": {"rows": injected}}
-    over = {"lost": killed(run), "silent": any(row["kind"] in SILENT for row in injected)}
+    over = {"lost": killed(run), "silent": any(row["kind"] in SILENT_KINDS for row in injected)}
     host.files().write(f"{run.work_dir}/{FAULT_OVER}", json.dumps(over))
 
 
 def killed(run: Run) -> list[str]:
-    return [row["target"] for row in rows(run) if row["kind"] in FATAL]
+    return [row["target"] for row in injected_faults(run) if row["kind"] in FATAL]
 
 
 def was_attempted(run: Run) -> bool:

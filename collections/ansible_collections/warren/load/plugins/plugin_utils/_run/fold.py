@@ -36,70 +36,77 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import 
 
 from . import peaks
 
-BEFORE = ("lock", "bring-up", "preflight", "plan")  # the stages that precede a run's steps, in order
+STAGES_BEFORE_STEPS = ("lock", "bring-up", "preflight", "plan")  # the stages that precede a run's steps, in order
 
 
 def fold(
     steps: Sequence[StepOutline],
     records: Mapping[str, Record],
     broken: Mapping[str, str],
-    seen: Observations | None = None,
+    observations: Observations | None = None,
 ) -> Outcome:
     """Combine the results of the steps and the data collected outside them into the input for the judge and report.
 
     ``records`` maps step keys, "preflight" and "cleanup" to module results. It omits steps that were not reached.
     ``broken`` maps the id of each failed step, or the name of a failed stage such as bring-up, to its error message.
     """
-    seen = seen or Observations()
+    observations = observations or Observations()
     results = by_phase(steps, records)
     measurements: Measurements = {
         name: result["measurements"] for name, result in results.items() if "measurements" in result
     }
     separate = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
-    folding = Folding(steps, records, seen, measurements)
-    if seen.resources:
-        measurements["resources"] = seen.resources
+    folding = Folding(steps, records, observations, measurements)
+    if observations.resources:
+        measurements["resources"] = observations.resources
     for phase in PHASES.values():
         measurements |= phase.fold(folding)
-    if seen.resources:
+    if observations.resources:
         measurements["resources"] = peaks.located(tree_at(measurements, "resources"), measurements)
     # Do not blame Warren for unexpected RPC errors if the cluster was disrupted or may be behind the user's proxy.
-    disturbed = seen.foreign or seen.fault_target or "capacity" in results or value_at(seen.resources, "ended")
+    disturbed = (
+        observations.foreign
+        or observations.fault_target
+        or "capacity" in results
+        or value_at(observations.resources, "ended")
+    )
     found = {
         "cost": _cost(folding),
-        "hollow": {name: value for name, value in seen.hollow.items() if name != "rpcs"},
-        "rpcs": rpcs.measured(records.values(), seen.hollow, faults=bool(seen.fault_target), strict=not disturbed),
-        "invariants": invariants.measured(records.values(), measurements),
-        "replies": replies.measured(records.values()),
-        "published": published_targets.measured(measurements),
-        "profiles": seen.profiles.get("profiles"),
-        "sites": [site for result in seen.samplers for site in rows_at(result, "sites")],
+        "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
+        "rpcs": rpcs.rpc_totals(
+            records.values(), observations.hollow, faults=bool(observations.fault_target), strict=not disturbed
+        ),
+        "invariants": invariants.invariant_metrics(records.values(), measurements),
+        "replies": replies.reply_totals(records.values()),
+        "published": published_targets.published_target_metrics(measurements),
+        "profiles": observations.profiles.get("profiles"),
+        "sites": [site for result in observations.samplers for site in rows_at(result, "sites")],
         "capture_errors": [
-            *seen.capture_errors,
-            *(error for result in seen.samplers for error in texts_at(result, "capture_errors")),
+            *observations.capture_errors,
+            *(error for result in observations.samplers for error in texts_at(result, "capture_errors")),
         ],
-        "containers": container_lives.measured(
-            seen.samplers,
-            seen.containers,
+        "containers": container_lives.container_metrics(
+            observations.samplers,
+            observations.containers,
             measurements,
-            seen.removed,
-            seen.has_hollow_workers,
-            seen.hosts,
-            seen.generator,
-            seen.workers,
+            observations.removed,
+            observations.has_hollow_workers,
+            observations.hosts,
+            observations.generator,
+            observations.workers,
         ),
         "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result},
     }
     measurements |= {name: value for name, value in found.items() if value}
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
     audits = {
-        "managers": process_figures.disturbance(seen.resources),
+        "managers": process_figures.disturbance(observations.resources),
         "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
     }
-    clocks = seen.clocks
-    waits = cpu_waits.of_managers(seen.resources, clocks)
-    measurements = cpu_waits.annotated(measurements, waits, busy=bool(audits["managers"]))
-    measurements = cpu_shortage.marked(measurements, seen.resources, clocks)
+    clocks = observations.clocks
+    waits = cpu_waits.manager_waits(observations.resources, clocks)
+    measurements = cpu_waits.with_starved_fractions(measurements, waits, busy=bool(audits["managers"]))
+    measurements = cpu_shortage.mark_cpu_shortages(measurements, observations.resources, clocks)
     problems = [text for result in results.values() for text in result.get("problems") or []]
     return {
         "measurements": measurements,
@@ -136,7 +143,7 @@ def _cost(run: Folding) -> Measurements:
     calls = [found for name, phase in PHASES.items() for one in run.of_phase(name) if (found := phase.timed_calls(one))]
     # Also count the managers that preflight found, because the inventory may list only one API address.
     expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
-    return cost.measured(
+    return cost.cost_per_call(
         calls, rows_at(seen.resources, "managers"), expected, seen.clocks | {seen.generator: (0.0, 0.0)}
     )
 
@@ -150,7 +157,7 @@ def _rows(
         results.setdefault(step["id"], []).append(records.get(step["key"], {}))
     results["cleanup"] = [records.get("cleanup", {})]
     results["resources"] = [{"measurements": {}}] if "resources" in measurements else []
-    passed = set(itertools.takewhile(lambda name: name not in broken, BEFORE))
+    passed = set(itertools.takewhile(lambda name: name not in broken, STAGES_BEFORE_STEPS))
     rows = []
     for name in [*(name for name in broken if name not in results), *results]:
         rounds = [one for one in results.get(name, []) if "measurements" in one]

@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from .host import Host, required
+from .host import Host, require_success
 from .run import Run
 
 
@@ -14,8 +14,8 @@ def prepare_generator(run: Run, host: Host) -> None:
 
     That includes the lease file of any load engine that is still running here, so the engine stops.
     """
-    required(host.call("state_folder", {"path": run.settings["shares_dir"], "state": "absent"}))
-    required(host.call("state_folder", {"path": run.settings["dir"]}))
+    require_success(host.call("state_folder", {"path": run.settings["shares_dir"], "state": "absent"}))
+    require_success(host.call("state_folder", {"path": run.settings["dir"]}))
     run.state.generators[run.host] = ""
 
 
@@ -30,7 +30,7 @@ def share(run: Run, host: Host) -> None:
         host.call("state_folder", {"path": run.settings["shares_dir"], "state": "absent"})
 
 
-def refusal(run: Run) -> str:
+def refusal_reason(run: Run) -> str:
     """Return why the calls cannot be split among the load generators, or "" if they can."""
     for name in run.generators[1:]:
         if error := run.state.generators[name]:

@@ -48,7 +48,7 @@ class Host(t.Protocol):
         """Sleep for ``seconds``. Never returns if the ansible-playbook process has been killed."""
 
 
-def required(result: Result, phase: str = "") -> Result:
+def require_success(result: Result, phase: str = "") -> Result:
     """Return a module's result unchanged if the module succeeded. Otherwise raise StageError."""
     if result.get("failed"):
         raise StageError(str(result.get("msg") or "unknown"), result, phase)

@@ -8,7 +8,7 @@ from __future__ import annotations
 from .run import Run
 
 
-def resumed(run: Run) -> list[str]:
+def resume_notes(run: Run) -> list[str]:
     """Return a note saying that the run was killed and resumed, and after which step. Return [] if it was not."""
     finished = [step["key"] for step in run.scenario["steps"] if step["key"] in run.state.resumed]
     if not finished:
@@ -19,7 +19,7 @@ def resumed(run: Run) -> list[str]:
     ]
 
 
-def after_fault(killed: list[str], role: str, restored: bool, error: str, ours: bool) -> list[str]:
+def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours: bool) -> list[str]:
     """Return a note on whether the processes that a fault killed were restored. ``error`` is why that failed, if so."""
     names, one = " and ".join(killed), len(killed) == 1
     if not killed:

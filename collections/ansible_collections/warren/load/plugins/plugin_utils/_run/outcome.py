@@ -62,7 +62,7 @@ class Outcome:
         The file is ignored until the samplers have started, because until then it belongs to an earlier run.
         """
         if collected := [stats for result in self.stopped_samplers for stats in result.get("hollow") or []]:
-            return fleets.merged(collected)
+            return fleets.merge_stats(collected)
         path = Path(self.hollow_file)
         ours = (
             self._run.generator_has_fleet and self._run.settings["local"] and self.started_samplers and path.is_file()
@@ -150,14 +150,14 @@ class Outcome:
         if not run.fault:
             return []
         restored = self._state.restores
-        return notes.after_fault(
+        return notes.restore_notes(
             faults.killed(run), run.fault["role"], restored, self.restore_error, run.settings["ours"]
         )
 
     @overridable("load_findings")
     def findings(self) -> list[str]:
         found = [
-            *notes.resumed(self._run),
+            *notes.resume_notes(self._run),
             *self._state.preflight.get("findings", []),
             self.variables.get("load_lock", {}).get("note"),
             *self.folded["problems"],

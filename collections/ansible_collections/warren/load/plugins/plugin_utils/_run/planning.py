@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, PlanData
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow, short_plan
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow_warnings, short_plan
 
 from . import unfinished
 from .host import StageError
@@ -44,14 +44,16 @@ def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode
     """
     data = plan.data()
     now = datetime.datetime.now(datetime.UTC)
-    if too_long := expiry.refusal(variables.context[0], data["seconds"]["total"][1], now):
+    if too_long := expiry.expiry_error(variables.context[0], data["seconds"]["total"][1], now):
         if not check_mode:
             raise StageError(too_long)
         data["notes"].append(f"A run would be refused now: {too_long}")
     facts, title = plan.facts(data), f"Plan of run {identity['run_id']}, scale {identity['scale']}"
     data["facts"] = [{"label": label, "text": text} for label, text in facts]
     lines = plan_lines(facts, data["notes"], plan.schedule.run["marks"], title)
-    show(lines if check_mode or verbose() else short_plan(facts, plan.warnings, title) + overflow(plan.warnings))
+    show(
+        lines if check_mode or verbose() else short_plan(facts, plan.warnings, title) + overflow_warnings(plan.warnings)
+    )
     return data, lines
 
 

@@ -18,8 +18,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import P
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 
 from . import faults, generators, notes, planning
-from .host import Host, StageError, required
-from .run import Run, merged
+from .host import Host, StageError, require_success
+from .run import Run, merge_objectives
 from .state import Identity, Lifetime
 
 
@@ -32,13 +32,13 @@ def prepare(run: Run, host: Host) -> None:
         run.fail("bring-up", error)
         return
     with run.phase("preflight"):
-        if refusal := faults.refusal(run) or generators.refusal(run):
+        if refusal := faults.refusal_reason(run) or generators.refusal_reason(run):
             raise StageError(refusal)
         # Check mode starts no cluster, so it can check only a cluster that these playbooks do not manage.
         if not run.check_mode or (run.has_libraries and not run.settings["ours"]):
             state.preflight = host.call("preflight", _preflight_arguments(run))
         if not run.check_mode:  # in check mode, a failed preflight is shown in the plan instead of raised
-            required(state.preflight)
+            require_success(state.preflight)
         _check_resumed_services(run)
     with run.phase("plan"):
         try:
@@ -105,7 +105,7 @@ def _plan(run: Run) -> None:
     settings, preflight, identity = run.settings, run.state.preflight, identity_of(run)
     samplers = (one for watched in run.state.watched.values() for one in watched["samplers"])
     pulled = [one["image_at_hand"] for one in samplers if one.get("image_at_hand") is not None]
-    objectives = run.state.objectives = merged(run.objectives, run.objective_changes)
+    objectives = run.state.objectives = merge_objectives(run.objectives, run.objective_changes)
     known = {
         "objectives": objectives,
         "memory": preflight.get("memory") or {},
@@ -147,7 +147,7 @@ def _profiling(run: Run) -> Profiling:
 
 def _notes(run: Run) -> list[str]:
     settings, preflight = run.settings, run.state.preflight
-    found = [*settings.get("_notes", []), *notes.resumed(run), *preflight.get("findings", [])]
+    found = [*settings.get("_notes", []), *notes.resume_notes(run), *preflight.get("findings", [])]
     if settings["profile"] and settings["profile_note"]:
         found.append(settings["profile_note"])
     if "msg" in preflight:

@@ -17,7 +17,7 @@ from pathlib import Path
 from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
-from ansible_collections.warren.load.plugins.module_utils.untrusted import address
+from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
@@ -39,7 +39,7 @@ PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file"
 PER_NODE = OF_NODES | {"binary"}
 
 
-def of_run(
+def settings_and_digests(
     variables: Variables, templar: Templar, loader: DataLoader, cluster: Mapping[str, object]
 ) -> dict[str, t.Any]:
     """Return the settings and the file checksums to record in a run's results, as ``{settings, digests}``.
@@ -52,7 +52,7 @@ def of_run(
     from_file = not templar.template(variables.get("load_scenario", files.DEFAULT))
     read = paths | ({"scenario_file": scenario.path} if from_file else {})
     built_in = public.get("scenario_file") in files.built_in_names()  # record a built-in scenario by name, not by path
-    found = changed(public, _vaulted(variables), paths if built_in else read)
+    found = changed_settings(public, _vaulted(variables), paths if built_in else read)
     digests = digests_of({name: read[name] for name in DIGESTED if name in read})
     if "scenario_file" in digests and (tasks := digests_of({one.tasks: one.tasks for one in scenario.each_step()})):
         joined = " ".join([digests["scenario_file"], *tasks.values()])
@@ -61,17 +61,17 @@ def of_run(
     def own(host: str) -> dict[str, object]:
         raw, template = ansible_compat.raw_host_vars(magic(variables)["hostvars"], host)
         values = {PREFIX + name: value for name, value in host_settings(raw, template).items()}
-        return given(Public(values), _vaulted(raw))
+        return given_settings(Public(values), _vaulted(raw))
 
     common = own(str(cluster["generator"]))
     for host in dict.fromkeys(
         host for group in ("managers", "workers") for host in magic(variables)["groups"].get(group, ())
     ):
-        found |= of_node(host, own(host), common)
+        found |= node_overrides(host, own(host), common)
     return {"settings": found, "digests": digests}
 
 
-def given(public: Public, vaulted: Collection[str] = ()) -> dict[str, object]:
+def given_settings(public: Public, vaulted: Collection[str] = ()) -> dict[str, object]:
     """Return the parsed value of each setting that is set, with secrets removed."""
     return {
         name: REMOVED if name in vaulted or is_secret(name) else _without_credentials(public.get(name))
@@ -80,15 +80,17 @@ def given(public: Public, vaulted: Collection[str] = ()) -> dict[str, object]:
     }
 
 
-def changed(public: Public, vaulted: Collection[str] = (), paths: Mapping[str, str] | None = None) -> dict[str, object]:
+def changed_settings(
+    public: Public, vaulted: Collection[str] = (), paths: Mapping[str, str] | None = None
+) -> dict[str, object]:
     """Return the settings that differ from their default. ``paths`` has the absolute paths of file settings."""
-    found = {name: value for name, value in given(public, vaulted).items() if value != _default(name)}
+    found = {name: value for name, value in given_settings(public, vaulted).items() if value != _default(name)}
     return found | {
         name: _without_credentials(path) for name, path in (paths or {}).items() if found.get(name, REMOVED) != REMOVED
     }
 
 
-def of_node(host: str, own: Variables, common: Variables) -> dict[str, object]:
+def node_overrides(host: str, own: Variables, common: Variables) -> dict[str, object]:
     """Return the per-node settings in which ``host`` differs from the load generator, as ``{"name@host": value}``.
 
     ``own`` holds the host's settings, and ``common`` holds the generator's.
@@ -126,4 +128,4 @@ def _vaulted(raw: Variables) -> set[str]:
 
 
 def _without_credentials(value: object) -> object:
-    return address(value) if isinstance(value, str) and "://" in value else value
+    return displayable_url(value) if isinstance(value, str) and "://" in value else value

@@ -28,9 +28,11 @@ from .lanes import Lanes
 Data = dict[str, t.Any]
 
 CLOCK_READINGS = 5
-NOTICE = 2.5  # seconds allowed for every generator to learn the common start time, which takes two polls
+START_LEAD_TIME = 2.5  # seconds allowed for every generator to learn the common start time, which takes two polls
 ROUND_TRIPS = 3  # delay the generators' common start by this many round trips to the slowest host
-PATIENCE = 120.0  # seconds that the first generator waits for the others, before the calls and again after them
+GENERATOR_TIMEOUT = (
+    120.0  # seconds that the first generator waits for the others, before the calls and again after them
+)
 # The CA and the pinned certificate are public, so they are copied from the first generator. Client keys are not.
 TRUST = ("ca_file", "pin_file")
 # The module arguments that the other generators copy from the first generator.
@@ -69,7 +71,7 @@ class Clock(t.NamedTuple):
     def ahead(self) -> float:
         return (self.low + self.high) / 2
 
-    def against(self, base: Clock) -> Data:
+    def offset_from(self, base: Clock) -> Data:
         """Return how far this clock is ahead of ``base``, as a measurement with bounds."""
         low, high = self.low - base.high, self.high - base.low
         ends = {"value": (low + high) / 2, "low": low, "high": high}
@@ -89,7 +91,7 @@ def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = t
     return t.cast("Clock", found)
 
 
-def reason(error: object) -> str:
+def error_text(error: object) -> str:
     """Return an error's text on one line, without a final period."""
     return untrusted.line(" ".join(str(error).split())).rstrip(".")
 
@@ -118,7 +120,7 @@ class _Relay:
                 return
 
 
-class First(_Relay):
+class FirstGeneratorRelay(_Relay):
     """The first generator's side of a step that several generators share. It coordinates the other generators.
 
     ``arguments`` are the arguments of the step's module.
@@ -136,7 +138,7 @@ class First(_Relay):
         stage = str(asks.get("stage"))
         if stage in self._answered:
             return
-        overdue = time.monotonic() - self._since.setdefault(stage, time.monotonic()) > PATIENCE
+        overdue = time.monotonic() - self._since.setdefault(stage, time.monotonic()) > GENERATOR_TIMEOUT
         if stage == shares.READY:
             self._begin(asks.get("plan") or {}, overdue=overdue)
         elif stage == shares.SENT:
@@ -163,7 +165,7 @@ class First(_Relay):
                 return
             self._started = {place: Clock(**clock) for place, clock in ready.items() if clock}
             trip = max(clock.trip for clock in (self._clock, *self._started.values()))
-            delay = NOTICE + ROUND_TRIPS * trip + float(self._arguments.get("warm_up") or 0)
+            delay = START_LEAD_TIME + ROUND_TRIPS * trip + float(self._arguments.get("warm_up") or 0)
             start = {"time": time.time() + delay, "places": list(self._started)}
             self._lanes.post(self._event("start"), start)
         self._start(start["time"], self._clock)
@@ -176,22 +178,26 @@ class First(_Relay):
             return
         outcome: Data = {}
         for place, name in self._others.items():
-            late = f"it {'had no result' if place in self._started else 'was not ready'} within {PATIENCE:.0f} s"
+            late = (
+                f"it {'had no result' if place in self._started else 'was not ready'} within {GENERATOR_TIMEOUT:.0f} s"
+            )
             outcome[name] = self._ended(place) or {"lost": late}
             if place in self._started and self._clock:
-                outcome[name]["clock_offset"] = self._started[place].against(self._clock)
+                outcome[name]["clock_offset"] = self._started[place].offset_from(self._clock)
             if not outcome[name]["lost"]:
                 part = self._lanes.file(self._event("part", place))
                 try:
                     self._host.put(part, f"{self._work_dir}/{shares.part_file(place)}")
                 except (AnsibleError, OSError) as error:
-                    outcome[name]["lost"] = f"its samples could not be copied to the first generator ({reason(error)})"
+                    outcome[name]["lost"] = (
+                        f"its samples could not be copied to the first generator ({error_text(error)})"
+                    )
         self._keep_samples(0)
         self._host.write(f"{self._work_dir}/{shares.OUTCOME}", json.dumps(outcome))
         self._answered.add(shares.SENT)
 
 
-class Other(_Relay):
+class OtherGeneratorRelay(_Relay):
     """An additional generator's side of a step that several generators share.
 
     ``place`` is the generator's index in the list of generators.
@@ -242,7 +248,7 @@ class Other(_Relay):
             try:
                 self._host.get(part, self._lanes.file(self._event("part", self._place)))
             except (AnsibleError, OSError) as error:
-                lost = f"its samples could not be fetched ({reason(error)})"
+                lost = f"its samples could not be fetched ({error_text(error)})"
         self._lanes.post(self._event("ended", self._place), {"lost": lost})
         self._keep_samples(self._place)
         return lost

@@ -33,8 +33,8 @@ from .state import Error, Result, State
 from .variables import Variables, overridable
 
 MARGIN = 600.0  # seconds added to the cluster lock's lifetime, to cover the work outside the steps
-SHARING = 300.0  # extra seconds allowed for the load generators to wait for each other in a shared step
-MOST_SAMPLES = 7200  # the maximum number of samples per process while a load is held
+SHARED_STEP_MARGIN = 300.0  # extra seconds allowed for the load generators to wait for each other in a shared step
+MAX_SAMPLES = 7200  # the maximum number of samples per process while a load is held
 COMPANIONS, SHARERS, BYSTANDERS = "warren_load_companions", "warren_load_sharers", "warren_load_bystanders"
 
 cached = functools.cached_property
@@ -141,7 +141,7 @@ class Run:
         """The scenario as it was when the run began."""
         return checked["scenario"] if (checked := self.state.checked) else self.read_scenario()
 
-    def with_values(self, steps: list[Step]) -> list[Step]:
+    def restore_step_values(self, steps: list[Step]) -> list[Step]:
         """Return the steps with the values of their `with:` options restored from the scenario file.
 
         The run's state stores only the options' names, because the values may come from a vault.
@@ -161,7 +161,7 @@ class Run:
         rows = self._built_in_objectives
         if self.settings["all_targets"]:
             rows = [{key: value for key, value in row.items() if key != "advisory"} for row in rows]
-        return merged(rows, self.scenario["objectives"])
+        return merge_objectives(rows, self.scenario["objectives"])
 
     @overridable("load_objectives_file")
     def objectives_file(self) -> str:
@@ -180,8 +180,8 @@ class Run:
             "objectives": self.objectives,
             "changes": self.objective_changes,
             "scenario": self.scenario["judge_as"],
-            "steps": self.schedule.judged_apart,
-            "absent": self.schedule.absent,
+            "steps": self.schedule.separately_judged_steps,
+            "absent": self.schedule.absent_measurements,
         }
 
     # Steps
@@ -223,7 +223,7 @@ class Run:
         seconds, variable = self.schedule.deadline(step), f"load_{step['phase']}_deadline"
         if not step["settings"] and step["rounds"] == 1 and self.variables.is_overridden(variable):
             seconds = float(self.variables.get(variable))
-        return seconds + (SHARING if self.is_shared(step) else 0.0)
+        return seconds + (SHARED_STEP_MARGIN if self.is_shared(step) else 0.0)
 
     def is_shared(self, step: Step) -> bool:
         return len(self.generators) > 1 and step["key"] in self.schedule.shared
@@ -271,7 +271,7 @@ class Run:
         return float(self.variables.get("load_pull_patience")) * pulls
 
     @overridable("load_lock_silence")
-    def lock_silence(self) -> float:
+    def lock_stale_after(self) -> float:
         """The seconds that a run may go without renewing its lease before its lock counts as stale.
 
         Only the collection's modules renew the lease, so this time has to cover image pulls and the user's task files.
@@ -281,11 +281,11 @@ class Run:
 
     @overridable("load_lock_expiry")
     def lock_expiry(self) -> float:
-        return self.schedule.longest + float(self.cleanup_deadline) + self.pull_seconds + MARGIN
+        return self.schedule.max_seconds + float(self.cleanup_deadline) + self.pull_seconds + MARGIN
 
     @overridable("load_sample_interval")
     def sample_interval(self) -> float:
-        return max(1, round(self.sizes["hold"] / MOST_SAMPLES, 1))
+        return max(1, round(self.sizes["hold"] / MAX_SAMPLES, 1))
 
     @overridable("load_profile_interval")
     def profile_interval(self) -> float:
@@ -392,7 +392,7 @@ class Run:
         return f"{self.hollow_dir}/pid.json" if self.generator_has_fleet else None
 
 
-def merged(rows: list[Result], changes: object) -> list[Result]:
+def merge_objectives(rows: list[Result], changes: object) -> list[Result]:
     """Return the objectives in ``rows`` with ``changes`` applied. Raises ObjectiveError."""
     return t.cast(list[Result], merge(rows, changes))
 

@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 # Startup is retried because Warren occasionally exits when it creates its join tokens before it has become leader.
-ATTEMPTS = 3
+START_ATTEMPTS = 3
 READY_TIMEOUT = 60.0
 
 
@@ -32,11 +32,11 @@ def start_manager(settings: Settings) -> None:
     state_folder.make(settings["dir"])
     state_folder.write(settings["simulator"], simulator_archive.build())
     program = _manager(settings)
-    for attempt in range(1, ATTEMPTS + 1):
+    for attempt in range(1, START_ATTEMPTS + 1):
         try:
             supervision.start(program)
         except supervision.SupervisionError as error:
-            if error.returncode is None or attempt == ATTEMPTS:
+            if error.returncode is None or attempt == START_ATTEMPTS:
                 raise
         else:
             return

@@ -15,7 +15,7 @@ from .host import Host
 from .run import Run
 from .state import Result
 
-START_SLACK = 10.0  # margin in seconds, added to a task's timeout when looking for its leftover processes
+PROCESS_AGE_MARGIN = 10.0  # margin in seconds, added to a task's timeout when looking for its leftover processes
 
 
 def record_error(run: Run, _host: Host) -> Result | None:
@@ -33,7 +33,7 @@ def record_error(run: Run, _host: Host) -> Result | None:
             step["id"], f'Step {step["id"]} failed in task "{name}": {message}' if step["phase"] == TASKS else message
         )
         run.state.records.setdefault(step["key"], {})
-        return _timed_out(run, step, result, task) if step["phase"] == TASKS else None
+        return _leftover_process_search(run, step, result, task) if step["phase"] == TASKS else None
     if run.host in run.state.generators_to_prepare:
         run.state.generators[run.host] = message
     else:
@@ -41,7 +41,7 @@ def record_error(run: Run, _host: Host) -> Result | None:
     return None
 
 
-def _timed_out(run: Run, step: Step, result: Result, task: Result) -> Result | None:
+def _leftover_process_search(run: Run, step: Step, result: Result, task: Result) -> Result | None:
     """Return where and how to search for the leftover processes of a user's task, or None if it did not time out.
 
     The result has the hosts to search, the maximum process age in seconds, and the task's ``become`` flag.
@@ -56,14 +56,14 @@ def _timed_out(run: Run, step: Step, result: Result, task: Result) -> Result | N
         "timed_out_on": list(dict.fromkeys(host for host in named if isinstance(host, str) and host in known)),
         # In a looped task, the `timeout` keyword may still be an unresolved template.
         "seconds": len(items) * (task["timeout"] if isinstance(task["timeout"], int) else step["timeout"])
-        + START_SLACK,
+        + PROCESS_AGE_MARGIN,
         "become": task["become"] is True,
     }
 
 
 def inspect(run: Run, host: Host) -> None:
     watch.inspect(run, host)
-    faults.ask(run, host)
+    faults.query_targets(run, host)
 
 
 def end_steps(run: Run, host: Host) -> Result:
@@ -71,18 +71,18 @@ def end_steps(run: Run, host: Host) -> Result:
     return cleanup.clean_up(run, host, may_capture=True)
 
 
-OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
+RUN_STAGES: dict[str, Callable[[Run, Host], Result | None]] = {
     "check": check.check,
     "begin": check.begin,
     "prepare_generator": generators.prepare_generator,
     "inspect": inspect,
-    "ask_about_fault": faults.ask,
+    "ask_about_fault": faults.query_targets,
     "prepare": prepare.prepare,
     "check_pulls": prepare.check_pulls,
     "share": generators.share,
     "inject_fault": faults.inject,
     "announce_fault": faults.announce,
-    "keep_fault": faults.keep,
+    "keep_fault": faults.hold_fault,
     "close_lane": steps.close_lane,
     "wait_for_lanes": steps.wait_for_lanes,
     "record_dropped_hosts": steps.record_dropped_hosts,
@@ -96,7 +96,7 @@ OF_RUN: dict[str, Callable[[Run, Host], Result | None]] = {
     "run_side": side.run_side,
 }
 # These stage functions take the current step (the variable load_step) as their third argument.
-OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
+STEP_STAGES: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "start_step": steps.start,
     "choose_fault_target": faults.choose_target,
     "finish_faults": faults.finish,
@@ -104,7 +104,7 @@ OF_STEP: dict[str, Callable[[Run, Host, Step], Result | None]] = {
     "join_step": steps.join,
 }
 # These stage functions take the name of the task's delegate_to host as their third argument.
-OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
+HOST_STAGES: dict[str, Callable[[Run, Host, str], None]] = {
     "watch": watch.watch,
     "ask_worker": steps.ask_worker,
     "request_capture": captures.request_capture,
@@ -113,11 +113,11 @@ OF_HOST: dict[str, Callable[[Run, Host, str], None]] = {
 }
 
 
-def perform(stage: str, run: Run, host: Host, name: str = "") -> Result:
+def run_stage(stage: str, run: Run, host: Host, name: str = "") -> Result:
     """Run the named stage, and return the result for its Ansible task. Raises StageError."""
-    if stage in OF_HOST:
-        OF_HOST[stage](run, host, name)
+    if stage in HOST_STAGES:
+        HOST_STAGES[stage](run, host, name)
         return {}
-    if stage in OF_STEP:
-        return OF_STEP[stage](run, host, run.schedule.step(run.variables.get("load_step")["key"])) or {}
-    return OF_RUN[stage](run, host) or {}
+    if stage in STEP_STAGES:
+        return STEP_STAGES[stage](run, host, run.schedule.step(run.variables.get("load_step")["key"])) or {}
+    return RUN_STAGES[stage](run, host) or {}

@@ -43,7 +43,7 @@ class PhaseLog(t.TypedDict):
     error: str | None
 
 
-class Checked(t.TypedDict):
+class CheckedInputs(t.TypedDict):
     """The scenario, the settings and the checksums of the input files, as they were when the run began."""
 
     scenario: PreparedScenario
@@ -60,7 +60,7 @@ class Identity(t.TypedDict):
     results_path: str
 
 
-class Watch(t.TypedDict):
+class MonitoringResults(t.TypedDict):
     """The results of the image pulls, samplers and profilers that were started on a host before the load.
 
     In each result, the key "item" identifies the image, sampler or profiler.
@@ -72,7 +72,7 @@ class Watch(t.TypedDict):
     profilers: list[Result]
 
 
-class Collection(t.TypedDict):
+class CollectionResults(t.TypedDict):
     """The results of removing a host's leftover containers and stopping its samplers and profilers."""
 
     removals: list[Result]
@@ -97,7 +97,7 @@ class Job(t.TypedDict):
     capture: Result | None
 
 
-class Folder(MutableMapping[str, T]):
+class FileMapping(MutableMapping[str, T]):
     """A mapping with one file for each key, so that processes can write different keys at the same time."""
 
     def __init__(self, path: Path) -> None:
@@ -139,7 +139,7 @@ class Lifetime:
     PLAYBOOK, CHECK, RUN, LOAD = "playbook", "check", "run", "load"
 
 
-class Value(t.Generic[T]):
+class StoredValue(t.Generic[T]):
     """A descriptor that stores one attribute of State in its own file."""
 
     def __init__(self, lifetime: str, default: T) -> None:
@@ -149,64 +149,66 @@ class Value(t.Generic[T]):
         self._name = name
 
     def __get__(self, state: State, _owner: type) -> T:
-        return Folder[T](state.folder / self._lifetime).get(self._name, self._default)
+        return FileMapping[T](state.folder / self._lifetime).get(self._name, self._default)
 
     def __set__(self, state: State, value: T) -> None:
-        Folder[T](state.folder / self._lifetime)[self._name] = value
+        FileMapping[T](state.folder / self._lifetime)[self._name] = value
 
 
 class State:
     """The state of the playbook's current run. Every access reads or writes the files."""
 
-    checked = Value[Checked | None](Lifetime.CHECK, None)
+    checked = StoredValue[CheckedInputs | None](Lifetime.CHECK, None)
 
-    id = Value(Lifetime.RUN, "")
-    resumed = Value[dict[str, Result]](Lifetime.RUN, {})  # the records of the steps that a killed run had finished
-    hosts_to_watch = Value[list[str]](Lifetime.RUN, [])
-    generators_to_prepare = Value[list[str]](Lifetime.RUN, [])
+    id = StoredValue(Lifetime.RUN, "")
+    resumed = StoredValue[dict[str, Result]](
+        Lifetime.RUN, {}
+    )  # the records of the steps that a killed run had finished
+    hosts_to_watch = StoredValue[list[str]](Lifetime.RUN, [])
+    generators_to_prepare = StoredValue[list[str]](Lifetime.RUN, [])
 
-    started = Value(Lifetime.LOAD, "")  # when the run started, in ISO 8601
-    preflight = Value[Result](Lifetime.LOAD, {})
-    plan = Value[PlanData | None](Lifetime.LOAD, None)
-    plan_lines = Value[list[str]](Lifetime.LOAD, [])
-    objectives = Value[list[Result]](Lifetime.LOAD, [])  # the objectives, with the user's changes applied
-    identity = Value[Identity | None](Lifetime.LOAD, None)
-    dropped = Value[list[str]](Lifetime.LOAD, [])  # hosts that Ansible removed from the play during the steps
-    cleanup = Value[Result](Lifetime.LOAD, {})
+    started = StoredValue(Lifetime.LOAD, "")  # when the run started, in ISO 8601
+    preflight = StoredValue[Result](Lifetime.LOAD, {})
+    plan = StoredValue[PlanData | None](Lifetime.LOAD, None)
+    plan_lines = StoredValue[list[str]](Lifetime.LOAD, [])
+    objectives = StoredValue[list[Result]](Lifetime.LOAD, [])  # the objectives, with the user's changes applied
+    identity = StoredValue[Identity | None](Lifetime.LOAD, None)
+    dropped = StoredValue[list[str]](Lifetime.LOAD, [])  # hosts that Ansible removed from the play during the steps
+    cleanup = StoredValue[Result](Lifetime.LOAD, {})
     # The result of the separate module call that unlocks the cluster when the cleanup has not done so.
-    release = Value[Result](Lifetime.LOAD, {})
-    restores = Value(Lifetime.LOAD, False)  # whether the nodes stopped by a fault will be restarted
-    steady = Value(Lifetime.LOAD, False)  # whether the profilers have been told that the load is steady
-    profiles = Value[Result](Lifetime.LOAD, {})
-    judgement = Value[Result](Lifetime.LOAD, {})
-    report = Value[Result](Lifetime.LOAD, {})
+    release = StoredValue[Result](Lifetime.LOAD, {})
+    restores = StoredValue(Lifetime.LOAD, False)  # whether the nodes stopped by a fault will be restarted
+    steady = StoredValue(Lifetime.LOAD, False)  # whether the profilers have been told that the load is steady
+    profiles = StoredValue[Result](Lifetime.LOAD, {})
+    judgement = StoredValue[Result](Lifetime.LOAD, {})
+    report = StoredValue[Result](Lifetime.LOAD, {})
 
     def __init__(self, folder: Path | None = None) -> None:
         self.folder = folder or Path(constants.DEFAULT_LOCAL_TMP, "warren-load-run")
         # all_errors also keeps the errors of the playbook's earlier runs.
-        self.all_errors = Folder[Error](self.folder / Lifetime.PLAYBOOK / "errors")
-        self.all_ids = Folder[bool](self.folder / Lifetime.PLAYBOOK / "ids")
-        self.phases = Folder[PhaseLog](self.folder / Lifetime.CHECK / "phases")
+        self.all_errors = FileMapping[Error](self.folder / Lifetime.PLAYBOOK / "errors")
+        self.all_ids = FileMapping[bool](self.folder / Lifetime.PLAYBOOK / "ids")
+        self.phases = FileMapping[PhaseLog](self.folder / Lifetime.CHECK / "phases")
 
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
         # Inspection results are kept for the whole playbook, because hosts may be inspected before a run starts.
-        self.inspected = Folder[Result](self.folder / Lifetime.PLAYBOOK / "inspected")
+        self.inspected = FileMapping[Result](self.folder / Lifetime.PLAYBOOK / "inspected")
         # For each host, whether each of its nodes can be the target of the fault.
-        self.fault_support = Folder[dict[str, Result]](self.folder / Lifetime.PLAYBOOK / "fault-support")
+        self.fault_support = FileMapping[dict[str, Result]](self.folder / Lifetime.PLAYBOOK / "fault-support")
         run = self.folder / Lifetime.RUN
-        self.generators = Folder[str](run / "generators")  # error message (or "") by additional generator host
-        self.watched = Folder[Watch](run / "watched")
-        self.collected = Folder[Collection](run / "collected")
+        self.generators = FileMapping[str](run / "generators")  # error message (or "") by additional generator host
+        self.watched = FileMapping[MonitoringResults](run / "watched")
+        self.collected = FileMapping[CollectionResults](run / "collected")
 
         # The folders `began`, `jobs` and `records` have one entry for each step.
         load = self.folder / Lifetime.LOAD
-        self.began = Folder[float](load / "began")  # start times, by the controller's monotonic clock
-        self.jobs = Folder[Job](load / "jobs")  # background jobs of the modules that are still running
-        self.records = Folder[Result](load / "records")
+        self.began = FileMapping[float](load / "began")  # start times, by the controller's monotonic clock
+        self.jobs = FileMapping[Job](load / "jobs")  # background jobs of the modules that are still running
+        self.records = FileMapping[Result](load / "records")
 
-        self.faults = Folder[Fault](load / "faults")
-        self.errors = Folder[Error](load / "errors")
-        self.capture_errors = Folder[str](load / "capture-errors")  # errors from forwarding profiling requests
+        self.faults = FileMapping[Fault](load / "faults")
+        self.errors = FileMapping[Error](load / "errors")
+        self.capture_errors = FileMapping[str](load / "capture-errors")  # errors from forwarding profiling requests
 
     def reset(self, *lifetimes: str) -> None:
         for lifetime in lifetimes:

@@ -26,9 +26,9 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
 from . import captures
-from .host import Host, StageError, required
+from .host import Host, StageError, require_success
 from .lanes import MAIN, Lanes
-from .relay import First
+from .relay import FirstGeneratorRelay
 from .run import BYSTANDERS, COMPANIONS, SHARERS, Run
 from .state import Lifetime, Result
 
@@ -43,13 +43,13 @@ def lanes_of(run: Run, sleep: Callable[[float], None]) -> Lanes:
     return Lanes(folder, MAIN if run.host == run.settings["generator"] else run.host, sleep)
 
 
-def lane(run: Run) -> list[Step]:
+def steps_for_host(run: Run) -> list[Step]:
     """Return the steps that this host has to run, in order."""
     own = run.host if run.host in run.variables.group(COMPANIONS) else ""
     if run.check_mode or (not own and run.errors):
         return []
     steps = [step for step in run.scenario["steps"] if step["host"] == own and step["key"] not in run.state.resumed]
-    return run.with_values(steps)
+    return run.restore_step_values(steps)
 
 
 def companions(run: Run) -> dict[str, str]:
@@ -57,7 +57,7 @@ def companions(run: Run) -> dict[str, str]:
     return {} if run.check_mode or run.errors else run.schedule.companions
 
 
-def helpers(run: Run) -> list[dict[str, str]]:
+def helper_hosts(run: Run) -> list[dict[str, str]]:
     """Return the hosts to add to the play that runs the steps: any additional generators, and an idle local host.
 
     The idle host is called the bystander. If Ansible removes the generator from the play during the user's tasks, the
@@ -91,12 +91,12 @@ def start(run: Run, host: Host, step: Step) -> Result:
     If the result has the key "next", its value is the task file that the role must include next.
     """
     job = run.state.jobs.pop(step["key"], None)
-    if not job and (request := captures.before_steady_load(run, step)):
+    if not job and (request := captures.steady_load_request(run, step)):
         return request
     if not (job or _begin(run, host, step)):
         return {"skipped": True}
     if step["tasks"]:
-        _journal(run, host, step, event=BEGINS)
+        _write_journal_event(run, host, step, event=BEGINS)
         return {"next": "run/task_file.yml"}
     with run.phase(step["id"]):
         result = _follow(run, host, step, {**arguments(run, step), **(job or {})})
@@ -106,7 +106,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
                 return captures.relay(run, result["capture"])
             return dict(captures.ask("ask_worker", captures.first_workers(run)))
         result = run.state.records[step["key"]] = result | {"step": step["id"]}
-        required(result)
+        require_success(result)
         reason = phase_of(step).reason_to_give_up(result.get("measurements", {}))
         if reason and run.settings["give_up"]:
             raise StageError(f"{reason}, so the remaining steps were skipped (warren_load_give_up=false runs them).")
@@ -143,7 +143,9 @@ def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Resul
         with contextlib.suppress(AnsibleError, OSError):  # the next poll tries again
             relay.polled(status.get("asks") or {})
 
-    with contextlib.closing(First(host.files(), lanes_of(run, host.sleep), given, run.samples_dir)) as relay:
+    with contextlib.closing(
+        FirstGeneratorRelay(host.files(), lanes_of(run, host.sleep), given, run.samples_dir)
+    ) as relay:
         return host.run_phase(phase_of(step).module, given, step["id"], relay_status)
 
 
@@ -162,14 +164,14 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
     given = run.variables.get("load_step_measurements")
     if step["phase"] != TASKS:
         run.state.records.setdefault(step["key"], {"measurements": given})
-        _journal(run, host, step, event=ENDED, result={})
+        _write_journal_event(run, host, step, event=ENDED, result={})
         return
     try:
         duration = round(time.monotonic() - run.state.began[step["key"]], 3)
-        record = run.state.records[step["key"]] = {"measurements": {"duration": duration, **_numbers(given)}}
+        record = run.state.records[step["key"]] = {"measurements": {"duration": duration, **_parse_measurements(given)}}
     except ValueError as error:
         raise StageError(f"{step['tasks']}: load_step_measurements {error}") from error
-    _journal(run, host, step, event=ENDED, result=record)
+    _write_journal_event(run, host, step, event=ENDED, result=record)
 
 
 def join(run: Run, host: Host, step: Step) -> None:
@@ -204,13 +206,13 @@ def find_lost_step(run: Run, _host: Host) -> None:
         run.fail(lost["id"], f"Step {lost['id']} did not finish: {reason}.")
 
 
-def _journal(run: Run, host: Host, step: Step, **event: object) -> None:
+def _write_journal_event(run: Run, host: Host, step: Step, **event: object) -> None:
     """Write a journal event for a step that runs a task file. Modules write their own events."""
     line = json.dumps({"t": round(time.time(), 6), "phase": step["phase"], "step": step["key"], **event})
     host.append(f"{run.work_dir}/journal.jsonl", f"{line}\n")
 
 
-def _numbers(given: object) -> dict[str, object]:
+def _parse_measurements(given: object) -> dict[str, object]:
     """Validate the measurements that a user's task file returned, and convert them to numbers.
 
     Raises ValueError. The message has no subject, because the caller prepends "load_step_measurements".

@@ -43,14 +43,14 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
         ]
         intervals += [_interval(zero, "leader", "acknowledges writes", one["leader"], one) for one in polls["terms"]]
     if recovery := t.cast(Recovery | None, measured.get("recovery")):
-        intervals += [_interval(zero, "node", "down", name, row) for name, row in _down(recovery["changes"])]
+        intervals += [_interval(zero, "node", "down", name, row) for name, row in _down_periods(recovery["changes"])]
         if faults and recovery["touched"]:
             row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}
             intervals.append(_interval(zero, "replicas", "not all run", None, row))
     return {"zero": round(zero, 4), "intervals": sorted(intervals, key=lambda one: (one["start"], one["kind"]))}
 
 
-def _down(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
+def _down_periods(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:
     """Yield (node name, period) for each time a node was down, in order of recovery.
 
     A period's ``end`` is None if the node never recovered.

@@ -38,7 +38,7 @@ from .assembly import ReportOptions
 from .fold import fold
 
 BEGUN = "begun.json"
-STATUS = "status.json"  # the last progress report of the killed engine
+STATUS_FILE = "status.json"  # the last progress report of the killed engine
 
 Document = dict[str, object]
 
@@ -51,7 +51,7 @@ class Owner(t.TypedDict):
     start: str
 
 
-class Begun(t.TypedDict):
+class BegunFile(t.TypedDict):
     """The content of begun.json. Files from older releases have no ``steps``."""
 
     run: Document
@@ -69,7 +69,7 @@ def begin(folder: Path, told: t.Mapping[str, object]) -> None:
     ``steps`` and ``work_dir``.
     """
     pid = playbook_pid()
-    owner = {"machine": process_table.machine(), "pid": pid, "start": process_table.start_time(pid)}
+    owner = {"machine": process_table.machine_id(), "pid": pid, "start": process_table.start_time(pid)}
     prepare(folder)
     write(folder / BEGUN, encode({**told, "owner": owner}))
 
@@ -102,18 +102,18 @@ def find(home: Path, wanted: str) -> Path | None:
     return folder.resolve()
 
 
-def told(folder: Path) -> Begun:
+def read_begun(folder: Path) -> BegunFile:
     """Read a run's begun.json. Raises ResultsError."""
     path = folder / BEGUN
     try:
         found = untrusted.clean(untrusted.load_json(untrusted.read_file(path), str(path)))
-        return t.cast("Begun", {**found, "run": dict(found["run"]), "work_dir": str(found["work_dir"])})
+        return t.cast("BegunFile", {**found, "run": dict(found["run"]), "work_dir": str(found["work_dir"])})
     except (OSError, ValueError, TypeError, KeyError) as error:
         raise ResultsError(f"{path} is damaged ({error}): no further data on this run is available.") from error
 
 
 def _is_running(folder: Path) -> bool:
-    owner = told(folder).get("owner")
+    owner = read_begun(folder).get("owner")
     if not owner or "machine" not in owner:
         return False
     return bool(process_table.owner_alive(owner["machine"], int(owner["pid"]), owner["start"]))
@@ -121,20 +121,20 @@ def _is_running(folder: Path) -> bool:
 
 def options(folder: Path) -> ReportOptions:
     """Return the ``report`` module's arguments for a killed run whose journal and samples are in ``folder``/samples."""
-    known = told(folder)
+    known = read_begun(folder)
     run = known["run"]
     events = list(read(folder / "samples/journal.jsonl"))
     steps, records, began = _replay(known, events)
     fault_over = _read_and_delete(folder / "samples" / FAULT_OVER)
     ended = {key for key, result in records.items() if not result.get("stopped")}
     ended |= {one["key"] for one in steps if fault_over and phase_of(one).injects_fault}
-    step = _interrupted(steps, began, ended)
+    step = _interrupted_step(steps, began, ended)
     for one in (one for one in steps if one["key"] in began and one["key"] not in records):
         if phase_of(one).merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
             one["merged"] = not any(other["phase"] == one["phase"] and other["key"] in records for other in steps)
         if part := phase_of(one).salvage(Interrupted(one["key"], events[began[one["key"]] :], folder / "samples")):
             records[one["key"]] = {"measurements": part}
-    status = _read_and_delete(folder / "samples" / STATUS)
+    status = _read_and_delete(folder / "samples" / STATUS_FILE)
     last = max(filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None)
     killed = f"the run was killed in phase {step['id']}"
     if status.get("phase") == step["phase"] and step["key"] in began:
@@ -154,7 +154,9 @@ def options(folder: Path) -> ReportOptions:
     }
 
 
-def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
+def _replay(
+    known: BegunFile, events: t.Sequence[Document]
+) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
     """Replay the journal. Return (steps, last record by step, journal index of the last start by step)."""
     marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
     # Older releases journaled only phase names, not steps. For their runs, count each create phase as a new round.
@@ -176,16 +178,16 @@ def _replay(known: Begun, events: t.Sequence[Document]) -> tuple[list[StepOutlin
     return [step.copy() for step in steps], records, began
 
 
-def _interrupted(steps: t.Sequence[StepOutline], began: t.Container[str], ended: t.Container[str]) -> StepOutline:
+def _interrupted_step(steps: t.Sequence[StepOutline], began: t.Container[str], ended: t.Container[str]) -> StepOutline:
     """Return the step that was running when the run was killed. ``began`` and ``ended`` contain step keys."""
     if "cleanup" in began:
-        return _stage("judge" if "cleanup" in ended else "cleanup")
+        return _placeholder_step("judge" if "cleanup" in ended else "cleanup")
     last = max((place for place, step in enumerate(steps) if step["key"] in began and not step["beside"]), default=0)
     left = (step for step in steps[last:] if step["key"] not in ended and not phase_of(step).until)
-    return next(left, _stage("judge"))
+    return next(left, _placeholder_step("judge"))
 
 
-def _stage(name: str) -> StepOutline:
+def _placeholder_step(name: str) -> StepOutline:
     """Return a placeholder step for work that follows the scenario's last step, such as the cleanup."""
     return {"key": name, "id": name, "phase": name, "beside": "", "merged": False, "separate": False}
 
@@ -198,3 +200,7 @@ def _read_and_delete(path: Path) -> Document:
     except (OSError, ValueError):
         return {}
     return found if isinstance(found, dict) else {}
+
+
+# Deprecated aliases
+told = read_begun

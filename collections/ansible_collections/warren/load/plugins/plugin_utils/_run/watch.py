@@ -14,9 +14,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from . import captures
 from .host import Host
 from .run import Run
-from .state import Collection, Result, Watch
+from .state import CollectionResults, MonitoringResults, Result
 
-MOST_SIGNALLED = 10  # above this many profiled hosts, only managers get the load-start signal
+MAX_SIGNALLED_HOSTS = 10  # above this many profiled hosts, only managers get the load-start signal
 
 
 def inspect(run: Run, host: Host) -> None:
@@ -32,7 +32,7 @@ def watch(run: Run, host: Host, name: str) -> None:
     """Pull the images on host ``name``, and start its sampler and profiler, which run until the run's lock expires."""
     settings = run.settings
     images = settings["images"] if name in settings["container_hosts"] else []
-    found = Watch(by=run.host, pulls=[], samplers=[], profilers=[])
+    found = MonitoringResults(by=run.host, pulls=[], samplers=[], profilers=[])
     with run.phase("resources"):
         for image in images if settings["pull_before"] else ():
             arguments = {"pull": image, "patience": run.variables.get("load_pull_patience")}
@@ -85,17 +85,17 @@ def profilers_to_signal(run: Run) -> list[Profiler]:
     if run.check_mode or run.errors or not run.settings["profile"]:
         return []
     profilers = sorted(run.settings["profilers"], key=lambda one: one["managers"])
-    return [one for one in profilers if one["managers"] or len(profilers) <= MOST_SIGNALLED]
+    return [one for one in profilers if one["managers"] or len(profilers) <= MAX_SIGNALLED_HOSTS]
 
 
-def uncollected(run: Run) -> dict[str, str]:
+def uncollected_hosts(run: Run) -> dict[str, str]:
     """Map each host whose data has not been collected yet to the host whose task started its sampler."""
     return {name: run.state.watched[name]["by"] for name in run.state.watched if name not in run.state.collected}
 
 
 def collect(run: Run, host: Host, name: str) -> None:
     """Remove the containers that Warren left on host ``name``, then stop the host's sampler and profiler."""
-    watched, found = run.state.watched[name], Collection(removals=[], samplers=[], profilers=[])
+    watched, found = run.state.watched[name], CollectionResults(removals=[], samplers=[], profilers=[])
     planned = run.state.plan is not None  # a run that was rejected has no plan, and its data is not fetched
     with run.phase("resources"):
         for item in (one["item"] for one in watched["samplers"] if "pid" in one):
@@ -104,7 +104,7 @@ def collect(run: Run, host: Host, name: str) -> None:
                 "state": "stopped",
                 "dir": item["dir"],
                 "label": name,
-                "steady_from": steady_from(run),
+                "steady_from": steady_load_start(run),
                 "steady_to": run.state.cleanup.get("measurements", {}).get("first_delete"),
                 "shortest": run.variables.get("load_shortest_trend"),
                 **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
@@ -133,7 +133,7 @@ def _remove_containers(run: Run, host: Host, name: str) -> Result:
     return host.call("containers", arguments, check_mode=run.settings["keep_left"])
 
 
-def steady_from(run: Run) -> float | None:
+def steady_load_start(run: Run) -> float | None:
     """Return the Unix time at which the load became steady, or None if it is unknown."""
     changing = [step for step in run.schedule.steps if phase_of(step).changes_load]
     if not changing:

@@ -19,10 +19,12 @@ if t.TYPE_CHECKING:
     from ansible.plugins.action import ActionBase
 
 MARK = "--warren.load--"
-LARGEST = 256 * untrusted.MEGABYTE  # default maximum file size in bytes
+DEFAULT_MAX_BYTES = 256 * untrusted.MEGABYTE  # default maximum file size in bytes
 
 
-def fetch(action: ActionBase, source: str, dest: Path, limit: int = LARGEST, task_vars: object = None) -> None:
+def fetch(
+    action: ActionBase, source: str, dest: Path, limit: int = DEFAULT_MAX_BYTES, task_vars: object = None
+) -> None:
     """Copy a file of at most ``limit`` bytes from the host to ``dest``. Raises AnsibleError or OSError.
 
     Ansible's own transfer reads as the login user, who may be unable to read a file that a task wrote as root.
@@ -30,7 +32,7 @@ def fetch(action: ActionBase, source: str, dest: Path, limit: int = LARGEST, tas
     ``task_vars`` is deprecated and ignored. If an older caller passes it in the position of ``limit``, the default
     limit applies.
     """
-    limit = limit if isinstance(limit, int) else LARGEST
+    limit = limit if isinstance(limit, int) else DEFAULT_MAX_BYTES
     connection = action._connection
     too_large = AnsibleError(f"{source} has more than {untrusted.megabytes(limit)}")
     if connection.become:
@@ -60,3 +62,7 @@ def _pipe_through(action: ActionBase, source: str, max_bytes: int, command: str)
         reason = untrusted.line(" ".join(f"{parts[-1]} {result.get('stderr') or ''}".split())[-200:])
         raise AnsibleError(f"{source} cannot be read ({reason or 'no reason was given'})")
     return "".join(parts[1].split())
+
+
+# Deprecated aliases
+LARGEST = DEFAULT_MAX_BYTES

@@ -23,9 +23,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator, Mapping
 
 MARK = "\0row\0"
-NAME = 10  # width of the step name, in columns
-BAR = (8, 24)  # minimum and maximum width of the progress bar
-TEXT = 56  # columns reserved for the text, so that the bar keeps its length as the numbers change
+NAME_WIDTH = 10  # width of the step name, in columns
+BAR_WIDTH_RANGE = (8, 24)  # minimum and maximum width of the progress bar
+TEXT_WIDTH = 56  # columns reserved for the text, so that the bar keeps its length as the numbers change
 ERASE = "\r\x1b[J"
 
 
@@ -40,13 +40,13 @@ class Row(t.NamedTuple):
     def encode(self) -> str:
         return MARK + "\0".join((self.step, self.text, "" if self.percent is None else str(self.percent), self.time))
 
-    def fit(self, columns: int, blocks: str = "█░") -> str:
+    def render(self, columns: int, blocks: str = "█░") -> str:
         """Render the row in at most ``columns`` columns. If the text is too long, drop other parts before latencies."""
-        head = f"{self.step:<{NAME}} "
+        head = f"{self.step:<{NAME_WIDTH}} "
         room = columns - width(head) - len(self.time) - 2
         gauge = ""
-        if self.percent is not None and room >= 6 * BAR[0]:
-            size = max(BAR[0], min(BAR[1], room - TEXT))
+        if self.percent is not None and room >= 6 * BAR_WIDTH_RANGE[0]:
+            size = max(BAR_WIDTH_RANGE[0], min(BAR_WIDTH_RANGE[1], room - TEXT_WIDTH))
             full = size * self.percent // 100
             gauge = f"{blocks[0] * full}{blocks[1] * (size - full)} "
         text, room = self.text, room - len(gauge)
@@ -59,7 +59,7 @@ class Row(t.NamedTuple):
         return clip(f"{head}{gauge}{self.time}  {text}", columns)
 
 
-def redraws(stream: t.TextIO, environ: Mapping[str, str] | None = None) -> bool:
+def is_interactive(stream: t.TextIO, environ: Mapping[str, str] | None = None) -> bool:
     """Return whether ``stream`` is an interactive terminal.
 
     ansible-runner and some CI systems provide a pty but record it as a log, so they do not count.
@@ -91,7 +91,7 @@ class Board:
     @classmethod
     def open(cls, stream: t.TextIO) -> Board | None:
         """Return the active board, creating it if ``stream`` is an interactive terminal."""
-        if cls.active is None and redraws(stream):
+        if cls.active is None and is_interactive(stream):
             cls.active = cls(stream.fileno(), stream.encoding)
             atexit.register(cls.active.clear)
         return cls.active
@@ -111,7 +111,7 @@ class Board:
         return True
 
     @contextlib.contextmanager
-    def above(self, text: str) -> Iterator[None]:
+    def print_above(self, text: str) -> Iterator[None]:
         """Erase the progress rows, let the caller's block write and flush ``text``, then redraw the rows below it."""
         if os.getpid() != self._pid:  # a forked child must not take the lock, which may have been held at the fork
             yield
@@ -148,7 +148,7 @@ class Board:
         except OSError:
             return
         rows = list(self._rows.values())[: max(1, (height or 24) - 1)]
-        lines = [row.fit(max(2, (columns or 80) - 1), "█░" if self._unicode else "#-") for row in rows]
+        lines = [row.render(max(2, (columns or 80) - 1), "█░" if self._unicode else "#-") for row in rows]
         up = f"\x1b[{len(lines) - 1}A" if len(lines) > 1 else ""
         self._drawn = True
         # Disable autowrap while drawing, in case the terminal has just become narrower.

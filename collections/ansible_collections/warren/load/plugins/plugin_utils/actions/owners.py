@@ -40,7 +40,7 @@ def owner(pid: int) -> Owner:
     """Return the Owner record that identifies the ansible-playbook process ``pid`` to other users of the cluster."""
     return {
         "owner": owner_name(pid),
-        "machine": process_table.machine(),
+        "machine": process_table.machine_id(),
         "pid": pid,
         "start": process_table.start_time(pid) or "",
     }
@@ -73,7 +73,7 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
 
 def _expired_claims(claims: list[_ClaimFields], now: float) -> list[_ClaimFields]:
     """Return the claims that have expired at the leader's time ``now``."""
-    machine = process_table.machine()
+    machine = process_table.machine_id()
     return [claim for claim in claims if Claim(**claim).expired(now, machine)]
 
 

@@ -33,7 +33,7 @@ def playbook_pid() -> int:
 
 
 @contextlib.contextmanager
-def signals_raise() -> Iterator[None]:
+def raise_on_signals() -> Iterator[None]:
     """Within this context, raise Ended on SIGINT and SIGTERM, which Ansible forwards to its workers.
 
     Ctrl-C results in both signals, so further signals are ignored while an Ended exception is being handled.
@@ -52,3 +52,7 @@ def signals_raise() -> Iterator[None]:
     finally:
         for number, handler in before.items():
             signal.signal(number, handler)
+
+
+# Deprecated aliases
+signals_raise = raise_on_signals

@@ -42,7 +42,7 @@ def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, 
     return (
         f"touch {quote(work_dir + '/lease')} 2>/dev/null; "
         f"head -c {STATUS} {quote(work_dir + '/status.json')} 2>/dev/null; "
-        f"echo; echo {MARK}; head -c {untrusted.REPLY} {quote(results_file)} 2>/dev/null; echo; echo {MARK}; {alive}"
+        f"echo; echo {MARK}; head -c {untrusted.MAX_REPLY_BYTES} {quote(results_file)} 2>/dev/null; echo; echo {MARK}; {alive}"
     )
 
 

@@ -27,7 +27,9 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import (
     Ended,
     playbook_pid,
-    signals_raise,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import (
+    raise_on_signals as signals_raise,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.actions.polling import (
     FIRST_POLL,
@@ -48,7 +50,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_displ
     StepProgress,
 )
 
-from .unreachable_hosts import ReachingAction, unreached
+from .unreachable_hosts import ReachingAction
+from .unreachable_hosts import unreachable_reason as unreached
 
 # Re-export the names that earlier releases defined in this file, so that old imports keep working.
 __all__ = [
@@ -73,12 +76,12 @@ __all__ = [
 ]
 
 SHARE, STILL = 1 / 15, 30.0  # deprecated and ignored
-LONELY = 60.0  # seconds to wait for an unresponsive host before the task fails
-GONE = 5.0  # seconds to wait for a result after the engine's process has exited
+UNRESPONSIVE_TIMEOUT = 60.0  # seconds to wait for an unresponsive host before the task fails
+RESULT_TIMEOUT = 5.0  # seconds to wait for a result after the engine's process has exited
 START = 60.0  # seconds to wait for a job's first status or result
 GRACE = 60.0  # seconds past its deadline after which a module is killed
 DEADLINE = 3600.0  # the deadline in seconds for a module that was given none
-LONGEST = 86400.0  # async timeout in seconds for a module whose deadline resets on progress
+MAX_ASYNC_TIMEOUT = 86400.0  # async timeout in seconds for a module whose deadline resets on progress
 
 JOBS = "~/.ansible_async"  # where Ansible keeps the results of asynchronous modules
 
@@ -117,7 +120,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             with signals_raise():
                 return self._follow(work_dir, task_vars)
         except Ended:
-            self._let_go(work_dir)
+            self._revoke_lease(work_dir)
             raise
         except AnsibleConnectionFailure as error:
             return self._failure(unreached(error))
@@ -128,7 +131,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     def _follow(self, work_dir: str, task_vars: dict[str, object]) -> dict[str, object]:
         limit = _deadline_seconds(self._arguments.get("deadline")) + GRACE
         if job := self._arguments.get("job"):
-            return self._end(work_dir, str(job), limit, playbook_pid())
+            return self._wait_for_result(work_dir, str(job), limit, playbook_pid())
         quote = self._connection._shell.quote
         # Remove the previous phase's status, and create the lease that the engine requires.
         status, lease = quote(work_dir + "/status.json"), quote(work_dir + "/lease")
@@ -151,7 +154,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             )
         if MARK not in str(prepared.get("stdout")):  # Ansible's async folder is not writable (e.g. a read-only home)
             self._connection._shell.set_option("async_dir", work_dir)
-        self._task.async_val = int(LONGEST if self.deadline_moves else limit)
+        self._task.async_val = int(MAX_ASYNC_TIMEOUT if self.deadline_moves else limit)
         try:
             started = self._execute_module(self._module, dict(self._arguments), task_vars=task_vars, wrap_async=True)
         finally:
@@ -159,9 +162,9 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         results_file = started.get("results_file")
         if started.get("failed") or not results_file:
             return dict(started)
-        return self._end(work_dir, str(results_file), limit, playbook)
+        return self._wait_for_result(work_dir, str(results_file), limit, playbook)
 
-    def _end(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, object]:
+    def _wait_for_result(self, work_dir: str, results_file: str, limit: float, playbook: int) -> dict[str, object]:
         """Wait for a running module and return its result.
 
         If the module keeps running in the background, the result contains its job id under "job".
@@ -195,9 +198,9 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             poll = self._look(poll_command(shell.quote, work_dir, results_file, pid))
             now = time.monotonic()
             if poll is None:
-                if now - answered > LONELY:
+                if now - answered > UNRESPONSIVE_TIMEOUT:
                     return self._failure(
-                        f"the host has not answered for {LONELY:.0f} s; the load engine on that host stops by itself "
+                        f"the host has not answered for {UNRESPONSIVE_TIMEOUT:.0f} s; the load engine on that host stops by itself "
                         "within 30 s"
                     )
                 continue
@@ -220,7 +223,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             if ask_after and poll.status.get("done") == 0 and now - begun >= float(ask_after):
                 return {"changed": False, "job": results_file}
             gone_since = (gone_since or now) if poll.alive is False else None
-            if gone_since is not None and now - gone_since > GONE:
+            if gone_since is not None and now - gone_since > RESULT_TIMEOUT:
                 return self._failure(f"its process ({pid}) is gone and left no result")
             if not poll.raw and not poll.status and now - begun > START:
                 return self._failure(
@@ -231,7 +234,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                 since = "its last progress" if moved > begun else "its start"
                 return self._failure(f"there is no result {limit + GRACE:.0f} s after {since}")
 
-    def _let_go(self, work_dir: str) -> None:
+    def _revoke_lease(self, work_dir: str) -> None:
         """Tell the load engine to stop, by replacing its lease file with a dangling symlink, as lock.py does.
 
         Deleting the file would not be enough, because a later ``touch`` would recreate it. The symlink also stops an
@@ -289,3 +292,9 @@ def _deadline_seconds(value: object) -> float:
     except ValueError:
         return DEADLINE
     return seconds if 0 < seconds < 7 * 86400 else DEADLINE
+
+
+# Deprecated aliases
+LONELY = UNRESPONSIVE_TIMEOUT
+GONE = RESULT_TIMEOUT
+LONGEST = MAX_ASYNC_TIMEOUT

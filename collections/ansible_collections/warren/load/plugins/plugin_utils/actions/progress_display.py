@@ -11,14 +11,14 @@ import typing as t
 
 from ansible.utils.display import Display
 
-from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME, Board, Row
+from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME_WIDTH, Board, Row
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 
 FIRST_LINE = 1.0  # seconds before the first progress line, so that a quick step prints only its final line
-STEADY = ("s", "calls")  # units that advance at a steady pace, so that the time left can be estimated
+STEADY_UNITS = ("s", "calls")  # units that advance at a steady pace, so that the time left can be estimated
 LINE = 15.0  # seconds between two progress lines in a log
 
 
@@ -54,7 +54,7 @@ class Lines:
             line = f"{text}, {left}" if left else text
         if not (last and line == self._shown):
             self._shown, self._shown_at = line, now
-            self._show(f"{self._phase:<{NAME}} {line}")
+            self._show(f"{self._phase:<{NAME_WIDTH}} {line}")
 
 
 class StepProgress:
@@ -101,7 +101,7 @@ class StepProgress:
         if (unit, total) != self._counted_work or not done or done < self._start[1]:
             self._counted_work, self._start = (unit, total), (now, done)
         since, first = self._start
-        if done >= total or unit not in STEADY:
+        if done >= total or unit not in STEADY_UNITS:
             return None
         if unit == "s":
             return total - done

@@ -14,7 +14,7 @@ from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import ActionBase
 
 
-def unreached(error: AnsibleConnectionFailure) -> str:
+def unreachable_reason(error: AnsibleConnectionFailure) -> str:
     """Return why a host is unreachable, as a clause for an error message."""
     if "Failed to create temporary directory" in str(error):  # Ansible reports this as unreachable
         return "Ansible cannot create its temporary folder there (set ansible_remote_tmp to a writable folder)"
@@ -40,9 +40,13 @@ class ReachingAction(ActionBase):
             return {
                 "failed": True,
                 "unreached": True,
-                "msg": f"{host}: {unreached(error)}. Run cleanup.yml later if the run left anything.",
+                "msg": f"{host}: {unreachable_reason(error)}. Run cleanup.yml later if the run left anything.",
             }
 
     def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         """Run the module."""
         return dict(self._execute_module(task_vars=task_vars))
+
+
+# Deprecated aliases
+unreached = unreachable_reason

@@ -11,7 +11,7 @@ import gzip
 import typing as t
 import zlib
 
-from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import WRONG_REPLY_PREFIX
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
@@ -34,7 +34,7 @@ def answered_calls(folder: Path, measurements: Measurements) -> dict[str, list[f
         except (OSError, EOFError, zlib.error, csv.Error, ValueError, TypeError) as error:
             raise ValueError(f"samples/{path.name} is damaged") from error
     for step in measurements.values():
-        for method, time in _warm_up(step):
+        for method, time in _warm_up_calls(step):
             times.setdefault(method, []).append(time)
     return times
 
@@ -47,11 +47,11 @@ def _sampled(path: Path) -> Iterator[tuple[str, float]]:
         if {"origin_unix_s", "done_s"} <= columns:
             for row in rows:
                 method = row.get("method") or implied
-                if method and row["done_s"] and (row.get("error") or WRONG).startswith(WRONG):
+                if method and row["done_s"] and (row.get("error") or WRONG_REPLY_PREFIX).startswith(WRONG_REPLY_PREFIX):
                     yield method, float(row["origin_unix_s"]) + float(row["done_s"])
 
 
-def _warm_up(step: object) -> Iterator[tuple[str, float]]:
+def _warm_up_calls(step: object) -> Iterator[tuple[str, float]]:
     """Yield (method, estimated Unix time) for each warm-up call of a step.
 
     Warm-up calls are not sampled. They are assumed to be evenly spaced just before the step, with the same mix of

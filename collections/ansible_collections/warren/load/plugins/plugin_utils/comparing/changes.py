@@ -15,9 +15,9 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, mean, student_reach, welch
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, mean, student_critical_value, welch
 
-from .measures import GAUGE
+from .measures import SEND_LAG
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Mapping, Sequence
@@ -25,11 +25,11 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
-FALSE_ALARMS = 0.04  # false alarm rate across all measurements combined
-PRIMARY_SHARE = 0.75  # the fraction of FALSE_ALARMS that is allotted to the primary measures
-LEAST_SPREAD = 0.002  # minimum spread between runs, because rounded values can be equal by chance
-FEWEST = 2  # minimum runs per side
-MOST = 200  # the maximum number of runs per side that a report recommends
+FALSE_ALARM_RATE = 0.04  # false alarm rate across all measurements combined
+PRIMARY_SHARE = 0.75  # the fraction of FALSE_ALARM_RATE that is allotted to the primary measures
+MIN_SPREAD = 0.002  # minimum spread between runs, because rounded values can be equal by chance
+MIN_RUNS = 2  # minimum runs per side
+MAX_SUGGESTED_RUNS = 200  # the maximum number of runs per side that a report recommends
 
 
 @dataclasses.dataclass(frozen=True)
@@ -83,8 +83,8 @@ def changes(
 
     ``paired`` lists the measures whose base and new values are paired by round, in the same order.
     """
-    measures = [one for one in {**base, **new} if one != GAUGE]
-    testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= FEWEST]
+    measures = [one for one in {**base, **new} if one != SEND_LAG]
+    testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= MIN_RUNS]
     alphas = _alphas(testable)
     return [
         _test_change(one, base[one], new[one], alphas[one], threshold, paired=one in paired)
@@ -99,10 +99,10 @@ def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
     primary = sum(one.primary for one in measures)
     others = len(measures) - primary
     share = PRIMARY_SHARE if primary and others else float(bool(primary))
-    return {one: FALSE_ALARMS * (share / primary if one.primary else (1 - share) / others) for one in measures}
+    return {one: FALSE_ALARM_RATE * (share / primary if one.primary else (1 - share) / others) for one in measures}
 
 
-def has_ratios(measure: Measure, *sides: Sequence[float]) -> bool:
+def is_ratio_comparable(measure: Measure, *sides: Sequence[float]) -> bool:
     """Return whether the values can be compared as ratios: the measure is unsigned, and all values are positive."""
     return not measure.signed and all(value > 0 for side in sides for value in side)
 
@@ -111,13 +111,13 @@ def _test_change(
     measure: Measure, base: Sequence[float], new: Sequence[float], alpha: float, threshold: float, *, paired: bool
 ) -> Change:
     scale = None
-    if not has_ratios(measure, base, new):
+    if not is_ratio_comparable(measure, base, new):
         before, after = (abs(statistics.fmean(side)) for side in (base, new))
         scale = max(before, measure.limit * measure.signed) or after or 1.0
     if paired:
-        shift = mean(differences(base, new, scale), math.sqrt(2) * LEAST_SPREAD)
+        shift = mean(paired_differences(base, new, scale), math.sqrt(2) * MIN_SPREAD)
     else:
-        shift = welch(on_scale(base, scale), on_scale(new, scale), LEAST_SPREAD)
+        shift = welch(to_test_scale(base, scale), to_test_scale(new, scale), MIN_SPREAD)
     low, high = shift.interval(alpha)
     estimate, least, most = (100 * one if scale else percent(one) for one in (shift.estimate, low, high))
     change = Change(measure, base, new, UNKNOWN, estimate, least, most, scale=scale, paired=paired)
@@ -125,32 +125,32 @@ def _test_change(
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
     if change.bound <= 2 * threshold:
         return dataclasses.replace(change, verdict=NO_CHANGE)
-    more_runs = _more_runs(shift, min(len(base), len(new)), alpha, threshold, paired=paired)
+    more_runs = _extra_runs_needed(shift, min(len(base), len(new)), alpha, threshold, paired=paired)
     return dataclasses.replace(change, more_runs=more_runs)
 
 
-def on_scale(values: Sequence[float], scale: float | None) -> list[float]:
+def to_test_scale(values: Sequence[float], scale: float | None) -> list[float]:
     """Transform values for the significance test: divide them by ``scale`` if it is set, or else take logarithms."""
     return [value / scale if scale else math.log(value) for value in values]
 
 
-def differences(base: Sequence[float], new: Sequence[float], scale: float | None) -> list[float]:
-    """Return new minus base for each round, after transforming the values with on_scale()."""
-    return [after - before for before, after in zip(on_scale(base, scale), on_scale(new, scale), strict=True)]
+def paired_differences(base: Sequence[float], new: Sequence[float], scale: float | None) -> list[float]:
+    """Return new minus base for each round, after transforming the values with to_test_scale()."""
+    return [after - before for before, after in zip(to_test_scale(base, scale), to_test_scale(new, scale), strict=True)]
 
 
-def _more_runs(shift: Shift, have: int, alpha: float, threshold: float, *, paired: bool) -> int | None:
+def _extra_runs_needed(shift: Shift, current_runs: int, alpha: float, threshold: float, *, paired: bool) -> int | None:
     """Estimate how many more runs per side are needed for a verdict, assuming that the measured change is real.
 
-    The estimate includes a safety margin. Return None if the total would exceed MOST.
+    The estimate includes a safety margin. Return None if the total would exceed MAX_SUGGESTED_RUNS.
     """
     size = abs(shift.estimate)
     wanted = 0.8 * max(size, math.log1p(threshold / 50) - size)
-    variance = shift.error**2 * have
+    variance = shift.error**2 * current_runs
     normal = statistics.NormalDist().inv_cdf(1 - alpha / 2)
-    for runs in range(max(have + 1, math.ceil(variance * (normal / wanted) ** 2)), MOST + 1):
-        if student_reach(alpha, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= wanted:
-            return runs - have
+    for runs in range(max(current_runs + 1, math.ceil(variance * (normal / wanted) ** 2)), MAX_SUGGESTED_RUNS + 1):
+        if student_critical_value(alpha, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= wanted:
+            return runs - current_runs
     return None
 
 

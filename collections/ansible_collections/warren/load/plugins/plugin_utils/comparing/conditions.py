@@ -85,7 +85,7 @@ def differences(base: Results, new: Results) -> list[str]:
     ]
 
 
-def edited(documents: t.Sequence[Results]) -> str:
+def changed_settings_error(documents: t.Sequence[Results]) -> str:
     """Return an error message if the runs of a series differ in their settings or input files, else ""."""
     if any(any(_setting_differences(documents[0], other, ())) for other in documents[1:]):
         return "A setting or an input file changed between the runs: start a new series."
@@ -94,15 +94,15 @@ def edited(documents: t.Sequence[Results]) -> str:
 
 def _recorded(document: Results) -> dict[str, str]:
     run, measured = document["run"], document["measurements"]
-    found = {name: _scalar(lookup(document, path)) for name, path, _setting in _RECORDED}
+    found = {name: _format_value(lookup(document, path)) for name, path, _setting in _RECORDED}
     for name in (name for name in PHASES if name in measured):
         found |= PHASES[name].conditions(tree_at(measured, name))
-    found[_METHOD] = _scalar(run.get("method", 1))
+    found[_METHOD] = _format_value(run.get("method", 1))
     found["profiles"] = "on" if run.get("profiling") else "off"
     if (cold := lookup(measured, "containers.cold")) is not None:
         found["image pull"] = "on" if cold else "off"
-    found[_MANAGERS] = _scalar(len(list_at(document, "environment.managers")) or None)
-    found["number of generators"] = _scalar(len(document["environment"].get("generators") or ()) or 1)
+    found[_MANAGERS] = _format_value(len(list_at(document, "environment.managers")) or None)
+    found["number of generators"] = _format_value(len(document["environment"].get("generators") or ()) or 1)
     return {name: text for name, text in found.items() if text is not None}
 
 
@@ -119,7 +119,9 @@ def _settings(document: Results) -> dict[str, str]:
     """Return the settings that differ from their defaults. Paths of files that have a digest are omitted."""
     given = (document["run"].get("settings") or {}).items()
     skipped = _IGNORED | _digests(document).keys()
-    return {name: _scalar(value) or json.dumps(value, sort_keys=True) for name, value in given if name not in skipped}
+    return {
+        name: _format_value(value) or json.dumps(value, sort_keys=True) for name, value in given if name not in skipped
+    }
 
 
 def _digests(document: Results) -> dict[str, str]:
@@ -167,7 +169,7 @@ class Machine(t.NamedTuple):
     memory: float
     text: str
 
-    def like(self, other: Machine) -> bool:
+    def is_equivalent(self, other: Machine) -> bool:
         """Return whether two hosts are equivalent. Memory may differ by 5 %, as it varies within a machine type."""
         return self.kind == other.kind and math.isclose(self.memory, other.memory, rel_tol=0.05)
 
@@ -196,7 +198,7 @@ def _host_differences(base: Results, new: Results) -> Iterator[str]:
         yield f"Not the same number of hosts: {len(before)}, now {len(after)}."
     gone, added = [], list(after)
     for host in before:
-        if match := next(filter(host.like, added), None):
+        if match := next(filter(host.is_equivalent, added), None):
             added.remove(match)
         else:
             gone.append(host)
@@ -204,7 +206,7 @@ def _host_differences(base: Results, new: Results) -> Iterator[str]:
         yield f"Not the same hosts: {gone[0].text}; now {added[0].text}."
 
 
-def _scalar(value: object) -> str | None:
+def _format_value(value: object) -> str | None:
     """Format a condition's value for comparison and display. Numbers are rounded to remove floating-point noise."""
     found = value_of(value)
     if found is not None:

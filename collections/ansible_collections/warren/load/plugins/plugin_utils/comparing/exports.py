@@ -54,7 +54,7 @@ def go_benchmarks(records: Sequence[Record]) -> Iterator[str]:
     benchstat starts a new table for each value of a configuration key, so the run id is written as a comment.
     """
     measures = measures_of(records)
-    names = _distinct({one: "".join(word.capitalize() for word in _words(one.id)) or "Unnamed" for one in measures})
+    names = _make_unique({one: "".join(word.capitalize() for word in _words(one.id)) or "Unnamed" for one in measures})
     units = {one: _go_unit(one) for one in measures}
     directions = collections.defaultdict(set)
     for measure, (_factor, unit) in units.items():
@@ -82,7 +82,7 @@ def open_metrics(records: Sequence[Record]) -> Iterator[str]:
         points[millisecond] = run
     measures = measures_of(records)
     units = {one: _unit(one, _BASE_UNITS) or (1.0, "_".join(_words(one.unit)).strip("1")) for one in measures}
-    stems = _distinct({one: "_".join(["warren_load", *_words(one.id)]) for one in measures})
+    stems = _make_unique({one: "_".join(["warren_load", *_words(one.id)]) for one in measures})
     for measure in measures:
         factor, unit = units[measure]
         name = f"{stems[measure]}_{unit}" if unit else stems[measure]
@@ -97,7 +97,7 @@ def open_metrics(records: Sequence[Record]) -> Iterator[str]:
     yield "# EOF"
 
 
-def table(records: Sequence[Record]) -> Iterator[str]:
+def csv_lines(records: Sequence[Record]) -> Iterator[str]:
     """Yield CSV lines, with a row for each run and a column for each measure."""
     measures = measures_of(records)
     header = ["run", "started", "scenario", "scale", "group", "verdict", "program", "version", "sha256"]
@@ -108,14 +108,14 @@ def table(records: Sequence[Record]) -> Iterator[str]:
         yield ",".join([*map(cell, texts), *values])
 
 
-FORMATS = {"benchmarks.txt": go_benchmarks, "openmetrics.txt": open_metrics, "runs.csv": table}
+FORMATS = {"benchmarks.txt": go_benchmarks, "openmetrics.txt": open_metrics, "runs.csv": csv_lines}
 
 
 def _words(text: str) -> list[str]:
     return re.findall(r"[a-z0-9]+", text.lower().replace("/", " per "))
 
 
-def _distinct(names: dict[Measure, str]) -> dict[Measure, str]:
+def _make_unique(names: dict[Measure, str]) -> dict[Measure, str]:
     """Make names unique by appending numbers. The ids a-b and a_b, for example, would get the same name."""
     found: dict[Measure, str] = {}
     for measure, name in names.items():

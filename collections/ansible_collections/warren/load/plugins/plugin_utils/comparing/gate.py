@@ -11,12 +11,23 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.shifts import student_reach
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import student_critical_value
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from . import outcomes, rounds
-from .changes import FASTER, FEWEST, LEAST_SPREAD, NO_CHANGE, SLOWER, UNKNOWN, Change, changes, differences, on_scale
+from .changes import (
+    FASTER,
+    MIN_RUNS,
+    MIN_SPREAD,
+    NO_CHANGE,
+    SLOWER,
+    UNKNOWN,
+    Change,
+    changes,
+    paired_differences,
+    to_test_scale,
+)
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -26,11 +37,11 @@ if t.TYPE_CHECKING:
 BROKEN, ERROR = "fails", "error"
 THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
 # An inconclusive primary measurement passes only if a regression above this multiple of the threshold is ruled out.
-_OPEN_LOSS = 4
-# An inconclusive measurement blocks the comparison if it is _HUGE times worse than the base.
-# Being _LARGE times worse is enough if the variation between the base runs does not explain it.
+_MAX_POSSIBLE_LOSS_FACTOR = 4
+# An inconclusive measurement blocks the comparison if it is _HUGE_FACTOR times worse than the base.
+# Being _LARGE_FACTOR times worse is enough if the variation between the base runs does not explain it.
 # Lower factors would cause false alarms, because tail latencies vary by 30 % between runs of the same program.
-_LARGE, _HUGE = 1.5, 2.0
+_LARGE_FACTOR, _HUGE_FACTOR = 1.5, 2.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,7 +56,7 @@ class Gate:
     failures: list[str]
 
 
-def threshold_of(given: object) -> float:
+def parse_threshold(given: object) -> float:
     """Parse a threshold such as ``5`` or ``5%`` as a percentage. Raises ResultsError."""
     if given in (None, ""):
         return THRESHOLD
@@ -61,25 +72,25 @@ def threshold_of(given: object) -> float:
 def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate:
     """Compare two sets of runs. A non-empty ``error`` makes the verdict "error" and becomes its reason."""
     before, after = outcomes.compared_values(base, new)
-    pairs = rounds.rounds_of(base, new)
+    pairs = rounds.pair_rounds(base, new)
     paired = rounds.paired_values(pairs)
     for measure, values in paired.items():
         before[measure], after[measure] = values
     found = changes(before, after, threshold, paired)
-    failures = [*outcomes.failures(base, new), *rounds.failures(pairs)]
+    failures = [*outcomes.failure_messages(base, new), *rounds.stall_failures(pairs)]
     if error:
         verdict, green, sentence = ERROR, False, error
     elif failures:
         verdict, green, sentence = BROKEN, False, " ".join(failures[:3])
     else:
         verdict, green, sentence = conclude(found, threshold)
-        if doubts := " ".join([*outcomes.doubts(base, new), *rounds.doubts(pairs)][:3]):
+        if doubts := " ".join([*outcomes.doubt_messages(base, new), *rounds.round_warnings(pairs)][:3]):
             sentence = doubts if green else f"{sentence} {doubts}"
             verdict, green = UNKNOWN if green else verdict, False
     return Gate(verdict, green, sentence, threshold, found, failures)
 
 
-def fails(change: Change, threshold: float) -> bool:
+def is_failing(change: Change, threshold: float) -> bool:
     """Return whether a change is a statistically significant regression of at least ``threshold`` percent."""
     return change.verdict == SLOWER and change.loss >= threshold
 
@@ -87,14 +98,14 @@ def fails(change: Change, threshold: float) -> bool:
 def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]:
     """Return (verdict, whether the comparison passes, reason) for the given changes."""
     limit = f"the threshold of {number(threshold)} %"
-    if failing := [one for one in found if fails(one, threshold)]:
+    if failing := [one for one in found if is_failing(one, threshold)]:
         return SLOWER, False, f"{_listed(failing)}: beyond {limit}."
     deciding = [one for one in found if one.measure.primary] or found
     unknown = [one for one in deciding if one.verdict == UNKNOWN]
     open_text = _undecided(unknown) if unknown else ""
-    if large := [one for one in found if one.verdict == UNKNOWN and _large_loss(one, threshold)]:
+    if large := [one for one in found if one.verdict == UNKNOWN and _is_large_loss(one, threshold)]:
         return UNKNOWN, False, f"{_listed(large)}: a large loss, but not a certain one. {_undecided(large)}"
-    risky = any(one.loss >= threshold or one.worst_loss > _OPEN_LOSS * threshold for one in unknown)
+    risky = any(one.loss >= threshold or one.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * threshold for one in unknown)
     if risky or len(unknown) == len(deciding):
         return UNKNOWN, False, open_text or "The runs have no measurement to compare."
     if slower := [one for one in found if one.verdict == SLOWER]:
@@ -109,7 +120,7 @@ def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]
     return UNKNOWN if unknown else NO_CHANGE, True, f"{gains}{unchanged}{open_text}".strip()
 
 
-def _large_loss(change: Change, threshold: float) -> bool:
+def _is_large_loss(change: Change, threshold: float) -> bool:
     """Return whether an inconclusive measurement shows a regression large enough to block the comparison.
 
     A regression that affects only some runs, such as a stall, widens the confidence interval and so hides itself. The
@@ -123,10 +134,10 @@ def _large_loss(change: Change, threshold: float) -> bool:
         moved = abs(statistics.fmean(change.new) - statistics.fmean(change.base))
         return moved >= change.measure.limit * threshold / 100 and _doubled_in_rounds(change)
     factor = 100 / max(100 - change.loss, 1) if change.measure.higher_is_better else 1 + change.loss / 100
-    base, new = (on_scale(side, change.scale) for side in (change.base, change.new))
-    error = max(statistics.stdev(base), LEAST_SPREAD) * math.sqrt(1 / len(base) + 1 / len(new))
-    unusual = abs(statistics.fmean(new) - statistics.fmean(base)) > student_reach(0.1, len(base) - 1) * error
-    return factor >= (_LARGE if unusual else _HUGE)
+    base, new = (to_test_scale(side, change.scale) for side in (change.base, change.new))
+    error = max(statistics.stdev(base), MIN_SPREAD) * math.sqrt(1 / len(base) + 1 / len(new))
+    unusual = abs(statistics.fmean(new) - statistics.fmean(base)) > student_critical_value(0.1, len(base) - 1) * error
+    return factor >= (_LARGE_FACTOR if unusual else _HUGE_FACTOR)
 
 
 def _doubled_in_rounds(change: Change) -> bool:
@@ -137,8 +148,10 @@ def _doubled_in_rounds(change: Change) -> bool:
     round. Occasional stalls are checked separately, in rounds.py.
     """
     sign = -1 if change.measure.higher_is_better else 1
-    losses = sorted(sign * one for one in differences(change.base, change.new, change.scale))
-    return losses[0] > 0 and losses[min(1, len(losses) - 2)] >= (_HUGE - 1 if change.scale else math.log(_HUGE))
+    losses = sorted(sign * one for one in paired_differences(change.base, change.new, change.scale))
+    return losses[0] > 0 and losses[min(1, len(losses) - 2)] >= (
+        _HUGE_FACTOR - 1 if change.scale else math.log(_HUGE_FACTOR)
+    )
 
 
 def size_text(change: Change) -> str:
@@ -168,6 +181,6 @@ def _listed(found: Sequence[Change]) -> str:
 def _undecided(unknown: Sequence[Change]) -> str:
     more = [one.more_runs for one in unknown if one.more_runs]
     needed = f": about {max(more)} more per side are needed" if more else ""
-    if all(max(len(one.base), len(one.new)) < FEWEST for one in unknown):
-        needed = f": a verdict needs at least {FEWEST} runs on each side"
+    if all(max(len(one.base), len(one.new)) < MIN_RUNS for one in unknown):
+        needed = f": a verdict needs at least {MIN_RUNS} runs on each side"
     return f"Not enough runs for {all_of([one.measure.label for one in unknown])}{needed}."

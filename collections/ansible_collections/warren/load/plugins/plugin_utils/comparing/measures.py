@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 
 
 # The generator's send lag shows how busy the host was. It appears in histories and exports, but not in comparisons.
-GAUGE = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
+SEND_LAG = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
 # The measures that belong to no particular phase.
 _COMMON_MEASURES = (
     Measure("delete-p50", "Delete p50", "ms", paths=("settle.delete_time.p50", "cleanup.delete_time.p50"), row=70),
@@ -38,7 +38,7 @@ _COMMON_MEASURES = (
     Measure("worker-memory", "Worker memory", "MB", paths=("resources.worker_rss_max",), row=120),
 )
 _PHASE_MEASURES = [measure for phase in PHASES.values() for measure in phase.comparable]
-CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, GAUGE), key=lambda one: one.row)}
+CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, SEND_LAG), key=lambda one: one.row)}
 
 
 # Built-in objectives whose verdicts are compared, but not their values.
@@ -66,7 +66,7 @@ def readings(document: Results) -> dict[Measure, float]:
     return found
 
 
-def misses(document: Results) -> Iterator[tuple[Measure, float]]:
+def target_deviations(document: Results) -> Iterator[tuple[Measure, float]]:
     """Yield (measure, absolute deviation from the target) for each objective that requires an exact value.
 
     An example is the objective of zero wrong replies.

@@ -16,9 +16,9 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case, objective_case
 
-from .changes import has_ratios
-from .conditions import edited
-from .set_report import GATE, SetReport, programs, remarks, set_report, unlike
+from .changes import is_ratio_comparable
+from .conditions import changed_settings_error
+from .set_report import GATE, SetReport, build_set_report, condition_differences, programs, remarks
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -49,7 +49,7 @@ class _Row(t.TypedDict):
 
 def report(runs: RunSet, *, error: str = "") -> SetReport:
     """Return the report on repeated runs. Its verdict is that of the worst run."""
-    error = error or edited(runs.documents)
+    error = error or changed_settings_error(runs.documents)
     if not error and len(programs(runs)) > 1:
         error = "The program changed between the runs: start a new series."
     judgements = [document["judgement"] for document in runs.documents]
@@ -68,12 +68,12 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
         numeric=(1, 2, 3),
         plots=[{"run": row["values"]} for row in rows],
     )
-    return set_report(
+    return build_set_report(
         "Warren Load Test, Repeated",
         (verdict, green, sentence),
         {"run": runs},
         [Section("measurements", "Measurements", tables=[table], footnote=METHOD)] if rows else [],
-        notes=[*unlike(runs.documents), *remarks({"": runs})],
+        notes=[*condition_differences(runs.documents), *remarks({"": runs})],
         cases=[*_objective_cases(runs), Case(GATE, "Every run passes", state, kind=verdict, message=sentence)],
         data={"measurements": rows},
     )
@@ -81,7 +81,7 @@ def report(runs: RunSet, *, error: str = "") -> SetReport:
 
 def _row(measure: Measure, values: Sequence[float]) -> _Row:
     low = high = spread = None
-    ratios = has_ratios(measure, values)
+    ratios = is_ratio_comparable(measure, values)
     if len(values) > 1 and ratios:
         low, high = map(math.exp, mean([math.log(value) for value in values]).interval(0.05))
         spread = 100 * statistics.stdev(values) / statistics.fmean(values)

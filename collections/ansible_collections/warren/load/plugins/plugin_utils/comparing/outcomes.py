@@ -17,8 +17,8 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fi
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
-from .changes import FEWEST
-from .measures import GAUGE, derives_from, misses
+from .changes import MIN_RUNS
+from .measures import SEND_LAG, derives_from, target_deviations
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 
 # With three runs per side, this p-value is reached only if all new runs fail and no base run does.
 _SIGNIFICANCE = 0.05
-_SUSPICION = 0.1  # p-value that casts doubt on the new program, e.g. 3 of 8 new runs fail and 0 of 8 base runs
+_DOUBT_P_VALUE = 0.1  # p-value that casts doubt on the new program, e.g. 3 of 8 new runs fail and 0 of 8 base runs
 # Crashes and lost writes fail a comparison even if the base has them too.
 _NEVER_ACCEPTED = ("process-stability", "writes-applied", "lost-writes")
 
@@ -40,7 +40,7 @@ class Objective(t.NamedTuple):
     exact: bool
 
 
-def failures(base: RunSet, new: RunSet) -> Iterator[str]:
+def failure_messages(base: RunSet, new: RunSet) -> Iterator[str]:
     """Yield a message for each error or failed objective that makes the new program fail the comparison."""
     if new.errors and fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _SIGNIFICANCE:
         yield _errors_text(base, new)
@@ -52,7 +52,7 @@ def failures(base: RunSet, new: RunSet) -> Iterator[str]:
             yield _how_often(f"{one.label} failed", before[one], count, new)
 
 
-def doubts(base: RunSet, new: RunSet) -> Iterator[str]:
+def doubt_messages(base: RunSet, new: RunSet) -> Iterator[str]:
     """Yield a message for each problem that prevents a pass, but does not prove that the new program is worse."""
     if new.errors:
         yield _errors_text(base, new)
@@ -63,7 +63,7 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[str]:
     before = failed_objectives(base)
     for one, count in failed_objectives(new).items():
         chance = fisher(before[one], _judged(base), count, _judged(new))
-        if chance <= _SUSPICION or (one.exact and more_often(before[one], count)):
+        if chance <= _DOUBT_P_VALUE or (one.exact and more_often(before[one], count)):
             yield _how_often(f"{one.label} failed", before[one], count, new)
     before = _count(base, _lacks_evidence)
     for one, count in _count(new, _lacks_evidence).items():
@@ -79,10 +79,10 @@ def doubts(base: RunSet, new: RunSet) -> Iterator[str]:
 def missing_measures(base: RunSet, new: RunSet) -> Iterator[Measure]:
     """Yield the measures that are missing significantly more often from the new runs than from the base runs."""
     after, runs = new.values(), (len(base.documents), len(new.documents))
-    for measure, values in base.values().items() if min(runs) >= FEWEST else ():
+    for measure, values in base.values().items() if min(runs) >= MIN_RUNS else ():
         have = len(after.get(measure, ()))
         chance = fisher(runs[0] - len(values), runs[0], runs[1] - have, runs[1])
-        if measure != GAUGE and (chance <= _SUSPICION or (have < FEWEST and len(values) == runs[0])):
+        if measure != SEND_LAG and (chance <= _DOUBT_P_VALUE or (have < MIN_RUNS and len(values) == runs[0])):
             yield measure
 
 
@@ -93,7 +93,7 @@ def compared_values(base: RunSet, new: RunSet) -> list[dict[Measure, list[float]
     """
     sides: list[dict[Measure, list[float]]] = [collections.defaultdict(list), collections.defaultdict(list)]
     for side, runs in zip(sides, (base, new), strict=True):
-        for measure, value in (pair for document in runs.documents for pair in misses(document)):
+        for measure, value in (pair for document in runs.documents for pair in target_deviations(document)):
             side[measure].append(value)
     missed = [measure for measure, values in sides[0].items() if any(values)]
     return [runs.values() | {one: side[one] for one in missed} for side, runs in zip(sides, (base, new), strict=True)]

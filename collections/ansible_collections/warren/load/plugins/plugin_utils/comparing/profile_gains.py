@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Sh
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, some
 
 from .profile_owners import functions
-from .profile_shares import Part, Share, Shares, rates
+from .profile_shares import FunctionUsage, RunUsage, UsageBreakdown, rates
 from .profile_usage import ALLOCATIONS, CPU, Usage, read_usage
 
 if t.TYPE_CHECKING:
@@ -33,10 +33,10 @@ if t.TYPE_CHECKING:
     from .profile_owners import Owner
 
 ALPHA = 0.05  # two-sided significance level; only increases are reported, so at most half of this are false alarms
-LEAST_RISE = 0.05  # minimum increase to report, as a fraction of the function's usage in the base runs
-LEAST_SHARE = 0.01  # minimum increase to report, as a fraction of the processes' total usage
+MIN_RELATIVE_INCREASE = 0.05  # minimum increase to report, as a fraction of the function's usage in the base runs
+MIN_SHARE_OF_TOTAL = 0.01  # minimum increase to report, as a fraction of the processes' total usage
 FEW_RUNS = 4
-CALL_SITE = 0.2  # a line counts as a call site if it has at least this fraction of the callee's usage
+MIN_CALL_SITE_SHARE = 0.2  # a line counts as a call site if it has at least this fraction of the callee's usage
 VALUES = {CPU: ValueType("CPU", "nanoseconds"), ALLOCATIONS: ValueType("allocated", "bytes")}
 
 Subject = tuple[str, str]  # (kind of profile, kind of process), such as ("CPU", "managers")
@@ -79,15 +79,15 @@ class Gains:
 
 class _Candidate(t.NamedTuple):
     subject: Subject
-    share: Share
+    share: FunctionUsage
     total: float
     replaced: float  # base usage rate of the removed Warren functions that this new function may have replaced
 
 
-def profile_gains(base: Sequence[Path], new: Sequence[Path], risen: Collection[str] = ()) -> Gains:
+def profile_gains(base: Sequence[Path], new: Sequence[Path], regressed_kinds: Collection[str] = ()) -> Gains:
     """Compare the profiles in two sets of run folders. Each unusable profile is reported in a note.
 
-    ``risen`` lists the profile kinds (CPU, allocations) for which side-by-side runs have
+    ``regressed_kinds`` lists the profile kinds (CPU, allocations) for which side-by-side runs have
     already shown a higher cost per call.
     """
     notes: list[str] = []
@@ -97,14 +97,14 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], risen: Collection[s
     pages: dict[str, str] = {}
     candidates: list[_Candidate] = []
     for subject in sorted(old.keys() | now.keys()):
-        sides = _comparable(subject, old.get(subject, []), now.get(subject, []), notes)
+        sides = _comparable_runs(subject, old.get(subject, []), now.get(subject, []), notes)
         if all(sides):
-            shares = Shares(*sides, shared)
+            shares = UsageBreakdown(*sides, shared)
             pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, shares)
             candidates += _candidates(subject, shares, seen[1], notes)
     gains = [gain for each in candidates if (gain := _gain(each, ALPHA / len(candidates)))]
-    for kind in set(risen) - {gain.kind for gain in gains if gain.function}:
-        gains += _likeliest([each for each in candidates if each.subject[0] == kind and each.share.method])
+    for kind in set(regressed_kinds) - {gain.kind for gain in gains if gain.function}:
+        gains += _likeliest_increase([each for each in candidates if each.subject[0] == kind and each.share.method])
     named: dict[tuple[str, str, str], Gain] = {}
     for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
         if gain.function:
@@ -131,7 +131,7 @@ def _read(folders: Sequence[Path], side: str, notes: list[str]) -> dict[Subject,
     return usages
 
 
-def _comparable(
+def _comparable_runs(
     subject: Subject, base: list[Usage], new: list[Usage], notes: list[str]
 ) -> tuple[list[Usage], list[Usage]]:
     """Return (base runs, new runs), keeping only the runs in which all processes were profiled.
@@ -161,7 +161,7 @@ def _comparable(
     return base, new
 
 
-def _page(subject: Subject, shares: Shares) -> str:
+def _page(subject: Subject, shares: UsageBreakdown) -> str:
     kind, process = subject
     base, new = shares.by_stack()
     period = max(run.period for side in shares.sides for run in side)
@@ -169,7 +169,7 @@ def _page(subject: Subject, shares: Shares) -> str:
     return runs_flame_graph(base, new, VALUES[kind], period, title)
 
 
-def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[str]) -> Iterator[_Candidate]:
+def _candidates(subject: Subject, shares: UsageBreakdown, in_new: set[str], notes: list[str]) -> Iterator[_Candidate]:
     """Yield the functions whose usage is large enough to test for an increase.
 
     The usage is averaged over both the base and the new runs, to avoid selection bias.
@@ -180,7 +180,7 @@ def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[
     gone = [share for share in found if share.function and share.function not in in_new and share.base]
     for share in found:
         parts = [*share.base, *share.new]
-        if not parts or statistics.fmean(part.amount for part in parts) <= total * LEAST_SHARE / 2:
+        if not parts or statistics.fmean(part.amount for part in parts) <= total * MIN_SHARE_OF_TOTAL / 2:
             continue
         if min(len(share.base), len(share.new)) < 2:
             notes.append(
@@ -192,11 +192,13 @@ def _candidates(subject: Subject, shares: Shares, in_new: set[str], notes: list[
         yield _Candidate(subject, share, total, 0.0 if _rate(share.base) else replaced)
 
 
-def _rate(parts: Sequence[Part]) -> float:
+def _rate(parts: Sequence[RunUsage]) -> float:
     return statistics.fmean(part.amount / part.work for part in parts)
 
 
-def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0, *, pooled: bool = False) -> Shift:
+def _test_usage_change(
+    share: FunctionUsage, work: Callable[[RunUsage], float], offset: float = 0.0, *, pooled: bool = False
+) -> Shift:
     """Run Welch's t-test on a function's usage rates, with the profiler's sampling error as the minimum spread.
 
     If ``pooled`` is true, the sampling error is the only noise assumed. That suits side-by-side runs, where changes in
@@ -209,7 +211,7 @@ def _shift(share: Share, work: Callable[[Part], float], offset: float = 0.0, *, 
     return shift._replace(error=sampling * math.sqrt(1 / len(base) + 1 / len(new))) if pooled else shift
 
 
-def _likeliest(candidates: Sequence[_Candidate]) -> list[Gain]:
+def _likeliest_increase(candidates: Sequence[_Candidate]) -> list[Gain]:
     """Return the largest increase that exceeds the sampling error, as a list of at most one item.
 
     No correction for multiple comparisons is needed: the calls are already known to cost more, and this only picks the
@@ -224,20 +226,20 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
     (kind, process), share, total, replaced = candidate
     base, new = _rate(share.base) + replaced, _rate(share.new)
     work = statistics.fmean(part.work for part in (*share.base, *share.new))
-    shift = _shift(share, lambda part: part.work, replaced, pooled=pooled)
-    if shift.estimate < max(LEAST_RISE * base, LEAST_SHARE * total / work):
+    shift = _test_usage_change(share, lambda part: part.work, replaced, pooled=pooled)
+    if shift.estimate < max(MIN_RELATIVE_INCREASE * base, MIN_SHARE_OF_TOTAL * total / work):
         return None
     callee = _main_contributor(share, lambda owner: owner.callee)
-    if shift.p > alpha and not (pooled and _callee_gained(share, callee, alpha)):
+    if shift.p > alpha and not (pooled and _callee_usage_increased(share, callee, alpha)):
         return None
     if not share.method:
         # A shorter run with the same work has a higher usage per second, so require the total to have risen too.
-        whole = _shift(share, lambda _part: 1.0)
-        if whole.estimate < LEAST_SHARE * total or whole.p > ALPHA:
+        whole = _test_usage_change(share, lambda _part: 1.0)
+        if whole.estimate < MIN_SHARE_OF_TOTAL * total or whole.p > ALPHA:
             return None
     per = f"{share.method} call" if share.method else "second"
     low, high = shift.interval(alpha)
-    lines = _lines(share.new, callee)
+    lines = _usage_by_line(share.new, callee)
     return Gain(
         kind=kind,
         process=process,
@@ -254,17 +256,17 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
     )
 
 
-def _callee_gained(share: Share, callee: str, alpha: float) -> bool:
+def _callee_usage_increased(share: FunctionUsage, callee: str, alpha: float) -> bool:
     """Return whether a function's usage in ``callee`` increased significantly.
 
     Testing the callee separately excludes the sampling noise of the rest of the function.
     """
     base, new = ([part.spent_in(callee) for part in side] for side in (share.base, share.new))
-    shift = _shift(share._replace(base=base, new=new), lambda part: part.work, pooled=True)
+    shift = _test_usage_change(share._replace(base=base, new=new), lambda part: part.work, pooled=True)
     return shift.estimate > 0 and shift.p <= alpha / len(rates(share.new, lambda owner: owner.callee))
 
 
-def _main_contributor(share: Share, key: Callable[[Owner], str]) -> str:
+def _main_contributor(share: FunctionUsage, key: Callable[[Owner], str]) -> str:
     """Return the caller or callee that accounts for more than half of the increase, or "" if there is none."""
     base, new = rates(share.base, key), rates(share.new, key)
     gained = {name: rate - base.get(name, 0) for name, rate in new.items()}
@@ -272,19 +274,19 @@ def _main_contributor(share: Share, key: Callable[[Owner], str]) -> str:
     return name if gained[name] > (_rate(share.new) - _rate(share.base)) / 2 else ""
 
 
-def _lines(parts: Sequence[Part], callee: str) -> dict[str, float]:
+def _usage_by_line(parts: Sequence[RunUsage], callee: str) -> dict[str, float]:
     """Return a function's usage by source location (file:line). If ``callee`` is set, include only calls to it."""
     lines = rates(parts, lambda owner: owner.location if callee in ("", owner.callee) else "")
     return {location: rate for location, rate in lines.items() if location}
 
 
-def _call_sites(parts: Sequence[Part], callee: str) -> list[int]:
-    lines = _lines(parts, callee)
-    least = CALL_SITE * sum(lines.values())
+def _call_sites(parts: Sequence[RunUsage], callee: str) -> list[int]:
+    lines = _usage_by_line(parts, callee)
+    least = MIN_CALL_SITE_SHARE * sum(lines.values())
     return sorted(int(location.rpartition(":")[2]) for location, rate in lines.items() if rate >= least)
 
 
-def _sentence(kind: str, share: Share, base: float, new: float, callee: str) -> str:
+def _sentence(kind: str, share: FunctionUsage, base: float, new: float, callee: str) -> str:
     amount = VALUES[kind].text(new - base)
     text = (
         _display_name(share.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"

@@ -17,13 +17,13 @@ if t.TYPE_CHECKING:
 
     from .profile_usage import Stack, Usage
 
-FEWEST_CALLS = 10
+MIN_CALLS = 10
 # Use a profile for an API method only if it has at least this fraction of the highest call count of any profile.
 # A profile that covers fewer calls must have been taken during another part of the load.
-LEAST_COVERAGE = 0.25
+MIN_COVERAGE = 0.25
 
 
-class Part(t.NamedTuple):
+class RunUsage(t.NamedTuple):
     """One function's usage in one run. ``work`` is the number of calls or seconds that the usage covers."""
 
     amounts: dict[Owner, float]
@@ -35,12 +35,12 @@ class Part(t.NamedTuple):
         """The total usage in nanoseconds or bytes."""
         return sum(self.amounts.values())
 
-    def spent_in(self, callee: str) -> Part:
+    def spent_in(self, callee: str) -> RunUsage:
         """Return a copy with only the usage in ``callee``. An empty ``callee`` selects the function's own code."""
         return self._replace(amounts={each: amount for each, amount in self.amounts.items() if each.callee == callee})
 
 
-class Share(t.NamedTuple):
+class FunctionUsage(t.NamedTuple):
     """One function's usage in each of the base runs and new runs.
 
     The usage is measured per call of the API method ``method``, or per second if ``method`` is empty.
@@ -48,11 +48,11 @@ class Share(t.NamedTuple):
 
     function: str
     method: str
-    base: list[Part]
-    new: list[Part]
+    base: list[RunUsage]
+    new: list[RunUsage]
 
 
-class Shares:
+class UsageBreakdown:
     """Splits the CPU or allocation profiles of the base and new runs by function or by stack.
 
     ``shared`` lists the functions that exist in both builds.
@@ -66,7 +66,7 @@ class Shares:
             for method, calls in run.calls.items():
                 most[method] = max(calls, most.get(method, 0))
         self._needed = {
-            method: max(FEWEST_CALLS, LEAST_COVERAGE * calls) for method, calls in most.items() if calls >= FEWEST_CALLS
+            method: max(MIN_CALLS, MIN_COVERAGE * calls) for method, calls in most.items() if calls >= MIN_CALLS
         }
         self._busiest = max(self._needed, key=self._needed.__getitem__, default="")
         self._owners: dict[Stack, Owner] = {}
@@ -80,7 +80,7 @@ class Shares:
         """Return the mean total usage of a run."""
         return statistics.fmean(sum(run.stacks.values()) for run in self._runs)
 
-    def by_function(self) -> list[Share]:
+    def by_function(self) -> list[FunctionUsage]:
         """Return a Share for each combination of function and API method.
 
         A run is omitted from a Share if its profile covers too few calls of that method.
@@ -90,13 +90,13 @@ class Shares:
         for key in sorted({key for side in split for _run, amounts in side for key in amounts}):
             base, new = (
                 [
-                    Part(amounts.get(key, {}), work, run.period)
+                    RunUsage(amounts.get(key, {}), work, run.period)
                     for run, amounts in side
                     if (work := self._work(run, key[1]))
                 ]
                 for side in split
             )
-            shares.append(Share(*key, base, new))
+            shares.append(FunctionUsage(*key, base, new))
         return shares
 
     def by_stack(self) -> list[list[dict[tuple[str, ...], float]]]:
@@ -134,7 +134,7 @@ class Shares:
         return scaled
 
 
-def rates(parts: Sequence[Part], key: Callable[[Owner], str]) -> dict[str, float]:
+def rates(parts: Sequence[RunUsage], key: Callable[[Owner], str]) -> dict[str, float]:
     """Return the mean usage per call or second, grouped by ``key``."""
     found: dict[str, float] = collections.defaultdict(float)
     for part in parts:

@@ -34,7 +34,7 @@ if t.TYPE_CHECKING:
 
 CPU, ALLOCATIONS = "CPU", "allocations"
 PROCESSES = {"manager": "managers", "worker": "workers"}
-ENOUGH_SECONDS = 10.0  # required overlap of a CPU profile with the latency step; at most half of the step
+MIN_OVERLAP_SECONDS = 10.0  # required overlap of a CPU profile with the latency step; at most half of the step
 
 Stack = tuple["Frame", ...]  # the outermost call first
 
@@ -165,5 +165,5 @@ def _combine(captures: Sequence[_ProcessUsage], times: Mapping[str, list[float]]
         calls={method: sum(began <= time <= ended for time in each) for method, each in times.items()},
         misses_latency=first is not None
         and last is not None
-        and min(ended, last) - max(began, first) < min(ENOUGH_SECONDS, (last - first) / 2),
+        and min(ended, last) - max(began, first) < min(MIN_OVERLAP_SECONDS, (last - first) / 2),
     )

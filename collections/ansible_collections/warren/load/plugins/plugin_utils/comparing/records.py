@@ -20,11 +20,11 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results, RunInfo
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import moment, plain
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import parse_timestamp, plain
 
 from .conditions import Machine, conditions, machines
 from .measures import readings
-from .sets import broke_off, why_broken
+from .sets import abort_reason, was_aborted
 
 _MAX_VALUE = 1e30  # larger values are rejected: they are implausible, and a unit conversion could overflow
 
@@ -67,7 +67,7 @@ class Record:
 def record(document: Results) -> Record:
     """Return the summary record of a run, with secrets masked.
 
-    Call this inside errors.whole(), which turns the exceptions from a damaged document into a ResultsError.
+    Call this inside errors.reporting_damaged_results(), which turns the exceptions from a damaged document into a ResultsError.
     """
     run, environment = document["run"], document["environment"]
     program = tree_at(environment, "program") or {"name": environment.get("program")}
@@ -84,7 +84,7 @@ def record(document: Results) -> Record:
         program=Program(*(_text(program.get(name), name) for name in Program._fields)),
         group=_digest(found),
         green=bool(document["judgement"].get("green")),
-        summary=_text(why_broken(document) if broke_off(document) else document["judgement"].get("summary")),
+        summary=_text(abort_reason(document) if was_aborted(document) else document["judgement"].get("summary")),
         hosts=machines(document),
         conditions=found,
         readings={
@@ -94,7 +94,7 @@ def record(document: Results) -> Record:
     )
 
 
-def on_like_hosts(records: t.Iterable[Record]) -> t.Iterator[Record]:
+def merge_equivalent_hosts(records: t.Iterable[Record]) -> t.Iterator[Record]:
     """Yield the records, adjusted so that runs on equivalent hosts fall into the same group.
 
     Each record takes its "hosts" condition from the first run that had equivalent hosts.
@@ -102,7 +102,9 @@ def on_like_hosts(records: t.Iterable[Record]) -> t.Iterator[Record]:
     firsts: list[Record] = []
     for one in records:
         alike = (
-            old for old in firsts if len(old.hosts) == len(one.hosts) and all(map(Machine.like, old.hosts, one.hosts))
+            old
+            for old in firsts
+            if len(old.hosts) == len(one.hosts) and all(map(Machine.is_equivalent, old.hosts, one.hosts))
         )
         if one.hosts and (first := next(alike, None)):
             found = one.conditions | {"hosts": first.conditions["hosts"]}
@@ -122,7 +124,7 @@ def measures_of(records: t.Iterable[Record]) -> list[Measure]:
 
 
 def _started(run: RunInfo) -> datetime.datetime:
-    found = moment(run.get("started")) or moment(str(run["id"])[:15].replace("-", "T"))
+    found = parse_timestamp(run.get("started")) or parse_timestamp(str(run["id"])[:15].replace("-", "T"))
     if found is None:
         raise ValueError("the run has no start time")
     return found.astimezone(datetime.UTC)

@@ -22,11 +22,11 @@ if t.TYPE_CHECKING:
 
     from .sets import RunSet
 
-# A stall is a call that takes at least STALL, and STALL_FACTOR times the other side's slowest call.
-STALL_FACTOR, STALL = 5, 100.0
-LONG_STALL = 500.0  # minimum duration in ms at which even a single stall is reported
+# A stall is a call that takes at least MIN_STALL_MS, and STALL_FACTOR times the other side's slowest call.
+STALL_FACTOR, MIN_STALL_MS = 5, 100.0
+LONG_STALL_MS = 500.0  # minimum duration in ms at which even a single stall is reported
 # Maximum percentage of calls that may overlap the other side's turn; more would distort the median.
-MOST_OVERLAP = 100 / 3
+MAX_OVERLAP_PERCENT = 100 / 3
 
 
 class Round(t.NamedTuple):
@@ -34,7 +34,7 @@ class Round(t.NamedTuple):
     new: Results
 
 
-def rounds_of(base: RunSet, new: RunSet) -> list[Round]:
+def pair_rounds(base: RunSet, new: RunSet) -> list[Round]:
     """Pair the base and new runs by round, omitting the rounds in which either run did not finish.
 
     Return [] if the two sets were not run side by side with each other.
@@ -58,18 +58,18 @@ def paired_values(rounds: Sequence[Round]) -> dict[Measure, tuple[list[float], l
     return found
 
 
-def failures(rounds: Sequence[Round]) -> Iterator[str]:
+def stall_failures(rounds: Sequence[Round]) -> Iterator[str]:
     """Yield a failure message if the new program stalled in several rounds, and more often than the base."""
     if len(stalls := _extra_stalls(rounds)) > 1:
         yield _stall_text(stalls, rounds)
 
 
-def doubts(rounds: Sequence[Round]) -> Iterator[str]:
+def round_warnings(rounds: Sequence[Round]) -> Iterator[str]:
     """Yield warnings if the new program had a single long stall, or if the two sides may have slowed each other."""
-    if len(stalls := _extra_stalls(rounds)) == 1 and stalls[0] >= LONG_STALL:
+    if len(stalls := _extra_stalls(rounds)) == 1 and stalls[0] >= LONG_STALL_MS:
         yield _stall_text(stalls, rounds)
     overlaps = [max(value_at(side, "measurements.latency.turns.overlap") or 0 for side in one) for one in rounds]
-    if overlaps and (usual := statistics.median(overlaps)) > MOST_OVERLAP:
+    if overlaps and (usual := statistics.median(overlaps)) > MAX_OVERLAP_PERCENT:
         yield (
             f"The sides may have slowed each other, because {number(round(usual))} % of one side's calls outlasted "
             "their turn: lower warren_load_latency_rate."
@@ -78,19 +78,19 @@ def doubts(rounds: Sequence[Round]) -> Iterator[str]:
 
 def _extra_stalls(rounds: Sequence[Round]) -> list[float]:
     """Return the durations in ms of the new program's stalls, or [] unless it stalled more often than the base."""
-    before = [pause for base, new in rounds if (pause := _stall(base, new))]
-    after = [pause for base, new in rounds if (pause := _stall(new, base))]
+    before = [pause for base, new in rounds if (pause := _stall_ms(base, new))]
+    after = [pause for base, new in rounds if (pause := _stall_ms(new, base))]
     return after if len(after) > len(before) else []
 
 
-def _stall(suspect: Results, witness: Results) -> float:
+def _stall_ms(suspect: Results, other_side: Results) -> float:
     """Return the duration in ms of a stall in the run ``suspect``, or 0 if there was none.
 
-    A delay that also affected the other side's run, ``witness``, is attributed to the machine and does not count.
+    A delay that also affected the other side's run, ``other_side``, is attributed to the machine and does not count.
     """
     pause = value_at(suspect, "measurements.latency.server_time.max") or 0.0
-    other = value_at(witness, "measurements.latency.response_time.max")
-    return pause if other is not None and pause >= max(STALL, STALL_FACTOR * other) else 0.0
+    other = value_at(other_side, "measurements.latency.response_time.max")
+    return pause if other is not None and pause >= max(MIN_STALL_MS, STALL_FACTOR * other) else 0.0
 
 
 def _stall_text(stalls: Sequence[float], rounds: Sequence[Round]) -> str:

@@ -42,7 +42,7 @@ class SetReport(Report):
     """Differential flame graphs by file name."""
 
 
-def set_report(
+def build_set_report(
     title: str,
     outcome: tuple[str, bool, str],
     sides: Mapping[str, RunSet],
@@ -118,7 +118,7 @@ def _describe(runs: RunSet) -> str:
     return "; ".join([*programs(runs), many(runs.attempts, "run") + (f": {verdicts}" if verdicts else "")])
 
 
-def unlike(documents: Sequence[Results]) -> list[str]:
+def condition_differences(documents: Sequence[Results]) -> list[str]:
     """Return a message for each test condition in which any run differs from the first run."""
     return list(dict.fromkeys(text for other in documents[1:] for text in differences(documents[0], other)))
 

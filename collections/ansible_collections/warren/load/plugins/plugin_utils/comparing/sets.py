@@ -19,9 +19,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     ResultsError,
     find_run,
     load,
+    reporting_damaged_results,
     run_folder,
     runs_in,
-    whole,
 )
 
 from .measures import readings
@@ -29,7 +29,7 @@ from .measures import readings
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-_LONGEST_ERROR = 600  # maximum length of a phase's error message, in characters
+_MAX_ERROR_LENGTH = 600  # maximum length of a phase's error message, in characters
 
 
 @dataclasses.dataclass
@@ -80,24 +80,24 @@ def _runs(results_dir: str, name: str) -> list[Path]:
     return [find_run(results_dir, name)]
 
 
-def broke_off(document: Results) -> bool:
+def was_aborted(document: Results) -> bool:
     """Return whether a run ended before finishing its steps. Its verdict may be "fail" rather than "error"."""
     run = document["run"]
     failed = any(phase["status"] == "failed" for phase in run.get("phases") or ())
     return failed or bool(run.get("incomplete")) or document["judgement"]["verdict"] == "error"
 
 
-def why_broken(document: Results) -> str:
+def abort_reason(document: Results) -> str:
     """Return why a run was aborted: the error of its first failed phase, and any objectives that failed."""
     run, judgement = document["run"], document["judgement"]
     failed = next((phase for phase in run.get("phases") or () if phase["status"] == "failed"), None)
     if not (failed and failed.get("error")):
         return str(run.get("incomplete") or judgement["summary"])
-    cause = f"the phase {failed['name']} failed: {' '.join(str(failed['error']).split())[:_LONGEST_ERROR]}"
+    cause = f"the phase {failed['name']} failed: {' '.join(str(failed['error']).split())[:_MAX_ERROR_LENGTH]}"
     return f"{judgement['summary']}; {cause}" if judgement["verdict"] == "fail" else cause
 
 
-def with_broken(runs: RunSet, folders: Iterable[Path]) -> RunSet:
+def with_aborted_runs(runs: RunSet, folders: Iterable[Path]) -> RunSet:
     """Return a copy of the set that includes the results of the aborted runs in ``folders``."""
     broken: list[Results] = []
     for folder in folders:
@@ -111,9 +111,9 @@ def read_set(paths: Iterable[Path]) -> RunSet:
     found = RunSet()
     for path in paths:
         document = load(path)
-        with whole(path):
-            if broke_off(document):
-                found.errors.append(f"{document['run']['id']}: {why_broken(document)}")
+        with reporting_damaged_results(path):
+            if was_aborted(document):
+                found.errors.append(f"{document['run']['id']}: {abort_reason(document)}")
                 found.broken.append(document)
             else:
                 found.documents.append(document)

@@ -40,7 +40,7 @@ CHANCE = (
 )
 UNLIKE = "These runs had different test conditions, so their values cannot be compared"
 LEGEND = ", ".join(f"{SIGNS[verdict]} {verdict}" for verdict in VERDICTS)
-_ABSENT = "·"  # the symbol shown for an objective that one of the runs does not have
+_ABSENT_SYMBOL = "·"  # the symbol shown for an objective that one of the runs does not have
 
 # Extra rows after the objectives, as (label, path in the measurements).
 _FIGURES = (
@@ -85,7 +85,7 @@ class Comparison:
 
 def compare(base: Results, new: Results) -> Comparison:
     """Compare two results documents."""
-    return Comparison(base, new, [*_objectives(base, new), *_figures(base, new)], _program(base, new), [
+    return Comparison(base, new, [*_objectives(base, new), *_figures(base, new)], _program_message(base, new), [
         *differences(base, new), *_audits(base, new)
     ], list(_remarks(base, new)))  # fmt: skip
 
@@ -120,12 +120,12 @@ def _objectives(base: Results, new: Results) -> Iterator[Row]:
     for name in dict.fromkeys((*after, *before)):
         pair = (before.get(name), after.get(name))
         shown = after.get(name) or before[name]
-        verdicts = [entry["verdict"] if entry else _ABSENT for entry in pair]
+        verdicts = [entry["verdict"] if entry else _ABSENT_SYMBOL for entry in pair]
         style = ""
         if verdicts[0] != verdicts[1] and "fail" in verdicts:
             style = "fail" if verdicts[1] == "fail" else "pass"
         old, now = (_value(entry, str(shown["unit"])) for entry in pair)
-        signs = " → ".join(SIGNS.get(verdict, _ABSENT) for verdict in verdicts)
+        signs = " → ".join(SIGNS.get(verdict, _ABSENT_SYMBOL) for verdict in verdicts)
         texts = [
             value_text(shown | {"value": value, "at_least": bool(entry and entry.get("at_least"))})
             for entry, value in zip(pair, (old, now), strict=True)
@@ -180,7 +180,7 @@ def _percent(base: float | None, new: float | None) -> str:
     return f"{'+' if new > base else ''}{number((new - base) / abs(base) * 100)} %"
 
 
-def _program(base: Results, new: Results) -> str:
+def _program_message(base: Results, new: Results) -> str:
     """Return a message that says whether both runs tested the same program."""
     programs = [document["environment"].get("program") for document in (base, new)]
     hashes = [program.get("sha256") if isinstance(program, dict) else None for program in programs]

@@ -15,12 +15,12 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
-from .changes import FASTER, FEWEST, MOST, NO_CHANGE, SLOWER, UNKNOWN, Change, has_ratios
-from .conditions import edited
-from .gate import Gate, bound_text, decide, fails, percent_text, size_text
+from .changes import FASTER, MAX_SUGGESTED_RUNS, MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_ratio_comparable
+from .conditions import changed_settings_error
+from .gate import Gate, bound_text, decide, is_failing, percent_text, size_text
 from .profile_gains import Gains, profile_gains
 from .profile_usage import ALLOCATIONS, CPU
-from .set_report import GATE, SetReport, programs, remarks, set_report, unlike
+from .set_report import GATE, SetReport, build_set_report, condition_differences, programs, remarks
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -65,14 +65,14 @@ def report(
     ``method`` describes how and why the programs were run that way, for display in the report.
     """
     documents = [*base.documents, *new.documents]
-    differing = unlike(documents)
+    differing = condition_differences(documents)
     sides = {"base": base, "new": new}
     differing += [
         f"The {side} runs tested several programs." for side, runs in sides.items() if len(programs(runs)) > 1
     ]
     if differing and not (same_settings or error):
         error = "These runs had different test conditions, so their values cannot be compared."
-    error = error or (edited(documents) if same_settings else "")
+    error = error or (changed_settings_error(documents) if same_settings else "")
     gate = decide(base, new, threshold, error)
     paired = any(change.paired for change in gate.changes)
     notes = [*([f"The programs ran {method}."] if method else []), *[PAIRED] * paired, *differing, *remarks(sides)]
@@ -97,7 +97,7 @@ def report(
         notes.append(f"To add runs, repeat the command with -e resume={series} and a higher -e runs.")
     cases = [*(_case(change, threshold) for change in gate.changes), _gate_case(gate)]
     outcome = gate.verdict, gate.green, gate.sentence + f" {HOLLOW}" * (hollow and gate.green)
-    return set_report(
+    return build_set_report(
         "Warren A/B Comparison", outcome, sides, sections, notes=notes, cases=cases, data=data, pages=pages
     )
 
@@ -128,9 +128,9 @@ def verdict_text(change: Change) -> str:
         return f"no change beyond {bound_text(change)}"
     if change.verdict != UNKNOWN:
         return change.verdict
-    if min(len(change.base), len(change.new)) < FEWEST:
+    if min(len(change.base), len(change.new)) < MIN_RUNS:
         return UNKNOWN if change.base and change.new else f"only in {'base' if change.base else 'new'} runs"
-    return f"{UNKNOWN} ({f'+{change.more_runs}' if change.more_runs else f'>{MOST}'})"
+    return f"{UNKNOWN} ({f'+{change.more_runs}' if change.more_runs else f'>{MAX_SUGGESTED_RUNS}'})"
 
 
 def _overlap_in_time(base: RunSet, new: RunSet) -> bool:
@@ -139,7 +139,9 @@ def _overlap_in_time(base: RunSet, new: RunSet) -> bool:
 
 
 def _mean_text(change: Change, values: Sequence[float]) -> str:
-    mean = statistics.geometric_mean if has_ratios(change.measure, change.base, change.new) else statistics.fmean
+    mean = (
+        statistics.geometric_mean if is_ratio_comparable(change.measure, change.base, change.new) else statistics.fmean
+    )
     return quantity(mean(values), change.measure.unit) if values else "–"
 
 
@@ -155,7 +157,7 @@ def _row(change: Change, threshold: float) -> tuple[str | Note, ...]:
     measure = change.measure
     style = {SLOWER: "inconclusive", FASTER: "pass", NO_CHANGE: "", UNKNOWN: "not judged"}[change.verdict]
     means = (_mean_text(change, values) for values in (change.base, change.new))
-    verdict = Note(verdict_text(change), "fail" if fails(change, threshold) else style)
+    verdict = Note(verdict_text(change), "fail" if is_failing(change, threshold) else style)
     return measure.label, *means, _change_text(change), verdict
 
 
@@ -163,7 +165,7 @@ def _case(change: Change, threshold: float) -> Case:
     label, base, new, moved, verdict = _row(change, threshold)
     moved = moved and (f", {moved}" if change.scale else f", change in % {moved}")
     text = f"{label}: {base}, now {new}{moved}: {verdict}"
-    state = "failure" if fails(change, threshold) else "skipped" if change.verdict == UNKNOWN else "passed"
+    state = "failure" if is_failing(change, threshold) else "skipped" if change.verdict == UNKNOWN else "passed"
     name = f"{change.measure.id}: not worse than the base"
     return Case(CHANGES, name, state, kind=change.verdict, message=text, output=text)
 

@@ -23,13 +23,13 @@ from ansible.module_utils.urls import open_url
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, architecture, dialect_in, sha256
+from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, architecture, detect_dialect, sha256
 
 ARCHITECTURES = ("amd64", "arm64")
 PLACE = "{arch}"
-LARGEST = 1024 * untrusted.MEGABYTE  # maximum bytes of a release; Warren's is about 100 MB
+MAX_RELEASE_BYTES = 1024 * untrusted.MEGABYTE  # maximum bytes of a release; Warren's is about 100 MB
 DOWNLOAD_TIMEOUT = 60  # seconds
-FILES = 1000  # maximum number of files in a release archive
+MAX_ARCHIVE_FILES = 1000  # maximum number of files in a release archive
 RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
 DIGEST = re.compile(r"[0-9a-f]{64}")
 
@@ -73,7 +73,7 @@ def find(
         found[built if name == ANY else name] = {"path": str(path), "sha256": digest}
     if not found:
         raise SourceError(
-            f"warren_load_binary is {untrusted.address(source)!r}, which is not a file on the controller: give the "
+            f"warren_load_binary is {untrusted.displayable_url(source)!r}, which is not a file on the controller: give the "
             "path of a Warren program on this machine, or a URL with warren_load_binary_sha256."
         )
     return found
@@ -102,7 +102,7 @@ def dialect_of(source: str, digests: object = None, folder: Path | None = None) 
 
 @functools.cache
 def _cached_dialect(path: Path, _modified: int) -> str:
-    return dialect_in(str(path))
+    return detect_dialect(str(path))
 
 
 def _local_path(source: str, name: str) -> Path:
@@ -156,7 +156,7 @@ def _download_all(
         raise SourceError(str(error)) from error
     for name, wanted in digests.items():
         url = source.replace(PLACE, name)
-        shown = untrusted.address(url)  # hide the query, which may hold a signature that grants access
+        shown = untrusted.displayable_url(url)  # hide the query, which may hold a signature that grants access
         path = _download_path(folder, wanted)
         if not (folder_exists and path.is_file()):
             if only_look:
@@ -210,13 +210,13 @@ def _download(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> 
 
 
 def _copy_limited(source: t.IO[bytes], target: t.IO[bytes], what: str) -> None:
-    """Copy ``source`` to ``target``. Raises SourceError if there are more than LARGEST bytes."""
-    remaining = LARGEST
+    """Copy ``source`` to ``target``. Raises SourceError if there are more than MAX_RELEASE_BYTES bytes."""
+    remaining = MAX_RELEASE_BYTES
     while part := source.read(untrusted.MEGABYTE):
         remaining -= len(part)
         if remaining < 0:
             raise SourceError(
-                f"warren_load_binary: {what} has more than {untrusted.megabytes(LARGEST)}, which is too large for "
+                f"warren_load_binary: {what} has more than {untrusted.megabytes(MAX_RELEASE_BYTES)}, which is too large for "
                 "Warren: check that the setting names the program or its release archive."
             )
         target.write(part)
@@ -228,9 +228,9 @@ def _unpack(archive: Path, target: Path, what: str) -> None:
         members, total = [], 0
         for number, each in enumerate(stream):
             total += each.size
-            if number >= FILES or total > LARGEST:
+            if number >= MAX_ARCHIVE_FILES or total > MAX_RELEASE_BYTES:
                 raise SourceError(
-                    f"warren_load_binary: {what} unpacks to more than {untrusted.megabytes(LARGEST)} or {FILES} "
+                    f"warren_load_binary: {what} unpacks to more than {untrusted.megabytes(MAX_RELEASE_BYTES)} or {MAX_ARCHIVE_FILES} "
                     "files: check that it is a Warren release."
                 )
             if each.isfile() and Path(each.name).name.startswith("warren"):

@@ -14,7 +14,7 @@ COLLECTION = Path(__file__).resolve().parents[3]
 PACKAGE = "warren_simulator"
 UTILS = "ansible_collections/warren/load/plugins/module_utils"
 API = f"{UTILS}/api"
-BESIDE = ("untrusted.py", "files.py")  # the module_utils files that the simulator and the API client import
+SHARED_MODULES = ("untrusted.py", "files.py")  # the module_utils files that the simulator and the API client import
 START = f"import sys\n\nfrom {PACKAGE}.cli import main\n\nsys.exit(main(sys.argv[1:]))\n"
 DATE = (2026, 1, 1, 0, 0, 0)
 
@@ -32,7 +32,7 @@ def files(collection: Path = COLLECTION) -> dict[str, bytes]:
     for name, folder in sources.items():
         for path in sorted(folder.rglob("*.py")):
             found[f"{name}/{path.relative_to(folder).as_posix()}"] = path.read_bytes()
-    for file in BESIDE:
+    for file in SHARED_MODULES:
         found[f"{UTILS}/{file}"] = (collection / "plugins" / "module_utils" / file).read_bytes()
     return found
 
@@ -47,3 +47,7 @@ def build(collection: Path = COLLECTION) -> bytes:
             entry.external_attr = 0o644 << 16
             archive.writestr(entry, content)
     return out.getvalue()
+
+
+# Deprecated aliases
+BESIDE = SHARED_MODULES

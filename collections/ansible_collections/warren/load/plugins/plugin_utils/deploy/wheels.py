@@ -33,8 +33,8 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import programs, state_folder
 
 TARGET = re.compile(r"(3\.\d{1,2}) (\w{1,20}) (glibc|musl|macos) ?(\d{0,3})(?:\.(\d{1,3}))?[\d.]*", re.ASCII)
-GLIBC = (28, 17)  # glibc minor versions that wheels target; a host's version is rounded down to one of these
-PATIENCE = 900  # timeout in seconds for downloading all wheels
+GLIBC_MINORS = (28, 17)  # glibc minor versions that wheels target; a host's version is rounded down to one of these
+DOWNLOAD_TIMEOUT = 900  # timeout in seconds for downloading all wheels
 # Overrides the pip settings that conflict with `--target`.
 UNSET = {"PIP_USER": "0", "PIP_REQUIRE_VIRTUALENV": "0"}
 DATE = (2026, 1, 1, 0, 0, 0)
@@ -74,13 +74,13 @@ def _installed_version(name: str) -> str:
         return ""
 
 
-def installed(requirements: t.Iterable[str]) -> bool:
+def are_installed(requirements: t.Iterable[str]) -> bool:
     """Return whether the running Python has all of ``requirements`` installed, in recent enough versions."""
     return _meets_requirements(_installed_version, requirements)
 
 
 @dataclass(frozen=True)
-class Kind:
+class Platform:
     """A host's platform: its Python version, its `uname` machine name, and its C library or macOS release."""
 
     python: str
@@ -89,7 +89,7 @@ class Kind:
     release: int
 
     @classmethod
-    def of(cls, target: str) -> Kind:
+    def of(cls, target: str) -> Platform:
         """Parse the platform string that a host reports (see node/pythons.py).
 
         glibc versions that use the same wheels map to the same platform.
@@ -100,13 +100,13 @@ class Kind:
         python, machine, system, major, minor = found.groups()
         release = int(major or 0)
         if system == "glibc":
-            release = next((each for each in GLIBC if int(minor or 0) >= each), GLIBC[-1])
+            release = next((each for each in GLIBC_MINORS if int(minor or 0) >= each), GLIBC_MINORS[-1])
         return cls(python, machine, system, release)
 
     def __str__(self) -> str:
         return f"Python {self.python} on {self.machine} with {self.system}"
 
-    def pip(self) -> list[str]:
+    def pip_options(self) -> list[str]:
         """Return the pip options for this platform. Older platform tags are listed too, as pip does not imply them."""
         if self.system == "glibc":
             names = [f"manylinux_2_{minor}" for minor in range(self.release, 4, -1)] + ["manylinux2014", "linux"]
@@ -116,7 +116,7 @@ class Kind:
             names = [f"macosx_{self.release}_0"]
         return ["--implementation", "cp", *(f"--platform={name}_{self.machine}" for name in names)]
 
-    def uv(self) -> list[str]:
+    def uv_options(self) -> list[str]:
         """Return the uv options for this platform."""
         if self.system == "glibc":
             return [f"--python-platform={self.machine}-manylinux_2_{self.release}"]
@@ -145,12 +145,12 @@ class Source:
         asked = [sorted(self.requirements), sorted(files), "" if self.wheels else programs.sha256(str(self.tested))]
         return hashlib.sha256(json.dumps(asked).encode()).hexdigest()[:16]
 
-    def packed(self, target: str) -> tuple[Path, str]:
+    def get_archive(self, target: str) -> tuple[Path, str]:
         """Return the library archive for the platform ``target`` and its SHA-256, building the archive if needed.
 
         Raises WheelsError or StateFolderError.
         """
-        kind = Kind.of(target)
+        kind = Platform.of(target)
         name = f"{self.digest}-{kind.python}-{kind.machine}-{kind.system}-{kind.release}"
         path = self.cache / f"{name}.zip"
         try:
@@ -168,7 +168,7 @@ class Source:
                 "there, or set warren_load_state_dir to another folder."
             ) from error
 
-    def _fetch(self, kind: Kind, folder: Path) -> None:
+    def _fetch(self, kind: Platform, folder: Path) -> None:
         """Resolve the wheels with pip or uv, and install them into ``folder``."""
         attempts = [self.requirements]
         if self.wheels:
@@ -193,9 +193,9 @@ class Source:
         versions = dict(PINNED.findall(self.tested.read_text(encoding="utf-8")))
         return _meets_requirements(lambda name: versions.get(name, ""), self.requirements)
 
-    def _install(self, kind: Kind, folder: Path, arguments: list[str]) -> str:
+    def _install(self, kind: Platform, folder: Path, arguments: list[str]) -> str:
         """Run pip or uv. Return its output if it fails, or "" on success."""
-        words = [*installer(kind), "--quiet", "--target", str(folder), "--python-version", kind.python]
+        words = [*install_command(kind), "--quiet", "--target", str(folder), "--python-version", kind.python]
         try:
             process = subprocess.run(
                 [*words, "--only-binary", ":all:", *arguments],
@@ -205,14 +205,14 @@ class Source:
                 env=os.environ | UNSET,
                 text=True,
                 errors="replace",
-                timeout=PATIENCE,
+                timeout=DOWNLOAD_TIMEOUT,
                 check=False,
             )
         except subprocess.TimeoutExpired as error:
             raise WheelsError(_unreachable_message()) from error
         return (process.stdout or "no reason was given") if process.returncode else ""
 
-    def _error_message(self, output: str, kind: Kind) -> str:
+    def _error_message(self, output: str, kind: Platform) -> str:
         """Turn the output of a failed pip or uv run into a one-sentence error message."""
         if SILENT.search(output):
             return _unreachable_message()
@@ -247,18 +247,18 @@ def _unreachable_message() -> str:
     )
 
 
-def installer(kind: Kind) -> list[str]:
+def install_command(kind: Platform) -> list[str]:
     """Return the command that installs wheels for the platform ``kind``: the controller's pip, or else uv."""
     if importlib.util.find_spec("pip"):
         pip = [sys.executable, "-m", "pip", "install", "--disable-pip-version-check", "--no-compile"]
         # Conflicts with the controller's packages do not affect hosts, so skip that slow check.
-        return [*pip, "--no-warn-conflicts", *kind.pip()]
+        return [*pip, "--no-warn-conflicts", *kind.pip_options()]
     uv = [sys.executable, "-m", "uv"] if importlib.util.find_spec("uv") else [shutil.which("uv") or ""]
     if not uv[0]:
         raise WheelsError(
             f"The load engine's libraries cannot be fetched without pip or uv: install pip for {sys.executable}, or uv."
         )
-    return [*uv, "pip", "install", "--link-mode", "copy", "--python", sys.executable, *kind.uv()]
+    return [*uv, "pip", "install", "--link-mode", "copy", "--python", sys.executable, *kind.uv_options()]
 
 
 def pack(folder: Path, path: Path) -> None:

@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 
-from .evidence import Evidence, Finding, listed
+from .evidence import Evidence, Finding, format_counts
 
 TIMERS = (
     (WORKER_POLL, "the workers' poll"),
@@ -74,7 +74,7 @@ def audit_void(evidence: Evidence) -> Iterator[Finding]:
 def latency(evidence: Evidence) -> Iterator[Finding]:
     calls = evidence.read("latency.calls")
     if errors := evidence.count("latency.error_count"):
-        causes = listed(evidence.counts("latency.errors"))
+        causes = format_counts(evidence.counts("latency.errors"))
         yield Finding("latency-errors", "problem", f"{errors} of {calls} measured calls failed{causes}")
     withheld = evidence.count("latency.withheld")
     if silent := evidence.count("latency.unsent") - withheld:
@@ -111,7 +111,7 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "wrong-replies",
             "problem",
-            f"{wrong} of {evidence.counted('replies.checked', 'checked reply', 'checked replies')} "
+            f"{wrong} of {evidence.format_count('replies.checked', 'checked reply', 'checked replies')} "
             f"{'was' if wrong == 1 else 'were'} wrong",
             " ".join(f"{str(example).rstrip('.')}." for example in evidence.rows("replies.examples")[:3]),
         )
@@ -123,11 +123,11 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
     for phase in (name for name in evidence.measurements if name != "steps" and evidence.get(f"{name}.reads")):
         verb = "deleted" if "services_left" in tree_at(evidence.measurements, phase) else "created"
         calls, median = (
-            evidence.counted(f"{phase}.reads.calls", "list"),
+            evidence.format_count(f"{phase}.reads.calls", "list"),
             evidence.value(f"{phase}.reads.response_time.p50"),
         )
         if errors := evidence.count(f"{phase}.reads.error_count"):
-            causes = listed(evidence.counts(f"{phase}.reads.errors"))
+            causes = format_counts(evidence.counts(f"{phase}.reads.errors"))
             sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
             yield Finding(f"reads-failed-{phase}", "note" if evidence.get("faults.faults") else "problem", sentence)
         elif median and median > max(SLOW_READ, TIMES_SLOWER * (idle or 0.0)):
@@ -140,7 +140,7 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
             )
 
 
-def floor(evidence: Evidence) -> Iterator[Finding]:
+def generator_overhead(evidence: Evidence) -> Iterator[Finding]:
     """Warn if most of the measured latency is overhead on the load generator's host rather than time in Warren."""
     for name in (tail_of(evidence.get("latency.response_time")), "p50"):
         alone = evidence.value(f"latency.calibration.response_time.{name}")
@@ -195,7 +195,7 @@ def _matching_timers(evidence: Evidence, period: float) -> str:
 def throughput(evidence: Evidence) -> Iterator[Finding]:
     for part, what in (("ab", "sent concurrently"), ("parallel", "by parallel clients")):
         if errors := evidence.count(f"throughput.{part}.error_count"):
-            causes = listed(evidence.counts(f"throughput.{part}.errors"))
+            causes = format_counts(evidence.counts(f"throughput.{part}.errors"))
             calls = evidence.read(f"throughput.{part}.calls")
             yield Finding(f"throughput-errors-{part}", "problem", f"{errors} of {calls} calls {what} failed{causes}")
     if evidence.value("throughput.highest_rate"):
@@ -223,7 +223,7 @@ def retried(evidence: Evidence) -> Iterator[Finding]:
         "retries",
         "note" if evidence.get("faults.faults") else "warning",
         f"{many(total, 'call')} failed and {'was' if total == 1 else 'were'} repeated: {where}"
-        f"{listed(dict(texts.most_common()))}",
+        f"{format_counts(dict(texts.most_common()))}",
     )
 
 
@@ -235,3 +235,7 @@ def generator(evidence: Evidence) -> Iterator[Finding]:
     if shared:
         names = shared[0] if len(shared) == 1 else f"{', '.join(shared[:3])}{' and more' if len(shared) > 3 else ''}"
         yield Finding("shared-host", "warning", f"The generator shared the CPU of its host with {names}")
+
+
+# Deprecated aliases
+floor = generator_overhead

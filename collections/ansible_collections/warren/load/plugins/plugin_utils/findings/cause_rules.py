@@ -27,11 +27,11 @@ SLOW_SYNC = 10.0  # the longest acceptable disk sync in ms; the limit is from et
 SLOW_APPLY = 30.0  # ms; the longest acceptable time to apply a Raft entry, which takes two disk syncs
 # The longest acceptable round trip between managers, in ms; each Raft commit needs one, and commits are serial.
 SLOW_ROUND_TRIP = 10.0
-FULL = 64.0  # a disk with fewer free MB than this is reported as nearly full
-BUSY = 0.5  # a process that uses less CPU than this, in cores, is not blamed for a missed objective
-OUTLIER = 4  # a wait for the scheduler is an outlier if it is this many times the median
-MOST_CAUSES = 3  # the maximum number of causes to report for each family of related objectives
-WEAK = 0.4  # omit a possible cause if its score is below this fraction of the best cause's score
+MIN_FREE_DISK_MB = 64.0  # a disk with fewer free MB than this is reported as nearly full
+MIN_BUSY_CORES = 0.5  # a process that uses less CPU than this, in cores, is not blamed for a missed objective
+OUTLIER_FACTOR = 4  # a wait for the scheduler is an outlier if it is this many times the median
+MAX_CAUSES = 3  # the maximum number of causes to report for each family of related objectives
+MIN_SCORE_FRACTION = 0.4  # omit a possible cause if its score is below this fraction of the best cause's score
 _STATES = {
     "running": "running",
     "sleeping": "sleeping",
@@ -55,7 +55,7 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         elif apply and apply > SLOW_APPLY and share >= 50:
             measured = f"Warren was syncing in {share:.0f} % of the samples"
             slow.append((apply / 2, f"The disk of {name} was slow under load: {measured}{_commit_time(row)}"))
-        if (free := value_at(row, "disk.free")) is not None and free < FULL:
+        if (free := value_at(row, "disk.free")) is not None and free < MIN_FREE_DISK_MB:
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
             yield Finding("disk-full", "warning", sentence, "Free space in the manager's data directory.")
     if slow:
@@ -78,7 +78,7 @@ def _commit_time(manager: Measurements) -> str:
     return f", and a Raft commit took {quantity(commit, 'ms')} on average" if commit else ""
 
 
-def sites(evidence: Evidence) -> Iterator[Finding]:
+def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
     """Report the functions in Warren's code that explain a failed objective, strongest evidence first.
 
     A finding's id is ``cause-<families>-<kind>-<state>``, where ``families`` are the affected groups of objectives,
@@ -88,7 +88,7 @@ def sites(evidence: Evidence) -> Iterator[Finding]:
     missed = {causes.family({"id": name}) for name in evidence.missed}
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
     for site in evidence.table("sites"):
-        weights = {family: _weight(site, family, evidence) for family in texts_at(site, "families")}
+        weights = {family: _cause_score(site, family, evidence) for family in texts_at(site, "families")}
         if families := {family for family, weight in weights.items() if weight}:
             key = (site["kind"], site["function"], site.get("rpc"))
             known = best.get(key, (0.0, site, set()))
@@ -98,43 +98,45 @@ def sites(evidence: Evidence) -> Iterator[Finding]:
     ranked = sorted(best.values(), key=lambda one: -one[0])
     for place, (weight, site, families) in enumerate(ranked):
         rivals = [[other[0] for other in ranked[:place] if family in other[2]] for family in families]
-        if all(len(better) >= MOST_CAUSES or weight < WEAK * max(better, default=0) for better in rivals):
+        if all(len(better) >= MAX_CAUSES or weight < MIN_SCORE_FRACTION * max(better, default=0) for better in rivals):
             continue
         if site.get("state") == "running" and ("cpu", site["function"], None) in best:
             continue
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
         state = text_at(site, "holder.state") or text_at(site, "state")
         name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
-        yield Finding(name, severity, _sentence(site), _command(site))
-    for error in texts_at(evidence.measurements, "capture_errors")[:MOST_CAUSES] if missed else ():
+        yield Finding(name, severity, _sentence(site), _profile_view_advice(site))
+    for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed else ():
         yield Finding("capture-failed", "note", error)
 
 
 def scheduler_stalls(evidence: Evidence) -> Iterator[Finding]:
-    if "scheduler-latency" in evidence.missed and (waits := _rare_waits(evidence)):
+    if "scheduler-latency" in evidence.missed and (waits := _scheduling_outlier(evidence)):
         median, longest = (quantity(seconds, "s") for seconds in waits)
         measured = f"half of the probe services were placed within {median}, but the slowest took {longest}"
         yield Finding("scheduler-stalls", "warning", f"The scheduler stalls at times: {measured}")
 
 
-def _rare_waits(evidence: Evidence) -> tuple[float, float] | None:
+def _scheduling_outlier(evidence: Evidence) -> tuple[float, float] | None:
     """Return the (median, maximum) scheduling latency if the maximum is an outlier, or else None.
 
     A periodic scheduler alone causes no outlier, because its maximum latency is only about twice the median.
     """
     median, longest = (evidence.value(f"latency.probes.scheduling_latency.{name}") for name in ("p50", "max"))
-    return (median, longest) if median is not None and longest is not None and longest > OUTLIER * median else None
+    return (
+        (median, longest) if median is not None and longest is not None and longest > OUTLIER_FACTOR * median else None
+    )
 
 
 def _amount(site: Measurements) -> float:
     return (value_at(site, "share") or 0.0) / 100 * (value_at(site, "total") or 0.0)
 
 
-def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
+def _cause_score(site: Measurements, family: str, evidence: Evidence) -> float:
     """Score how well a function in a profile explains why a family of objectives was missed, from 0 to about 1."""
     share, total = (value_at(site, "share") or 0.0) / 100, value_at(site, "total") or 0.0
     kind, state = site["kind"], site.get("state")
-    if family == "memory" and (manager := evidence.mostly_mapped()) and manager["name"] == site["process"]:
+    if family == "memory" and (manager := evidence.manager_with_mapped_peak()) and manager["name"] == site["process"]:
         # Memory-mapped files grow with Raft commits, so blame the heap only if a memory growth objective failed too.
         if kind != "heap":
             return share * min(1.0, total) if state == "raft" else 0.0
@@ -143,11 +145,11 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
     if kind in ("heap", "goroutines"):
         return share
     if kind == "cpu":
-        return share * min(1.0, total) if total >= BUSY else 0.0
+        return share * min(1.0, total) if total >= MIN_BUSY_CORES else 0.0
     if kind == "scheduler" and family == "containers":
         # A mostly idle scheduler can explain only a high scheduling latency, which then comes from its slow timer.
         idle = 0.3 * share if "scheduler-latency" in evidence.missed and share > 0.8 else 0.0
-        if len(texts_at(site, "frames")) == 1 and _rare_waits(evidence):  # a slow timer would delay every probe
+        if len(texts_at(site, "frames")) == 1 and _scheduling_outlier(evidence):  # a slow timer would delay every probe
             idle = 0.0
         return idle if state == "blocked" else share * (0.2 if state == "running" else 1.0)
     if kind == "worker" and family == "containers":
@@ -158,14 +160,14 @@ def _weight(site: Measurements, family: str, evidence: Evidence) -> float:
     # Blame an RPC for containers that start late only if a call of that RPC is almost always in progress.
     if family == "containers":
         constant = total >= 0.8 and site.get("rpc") not in timed and state != "running"
-        return 0.9 * share if constant and _is_held_up(evidence) else 0.0
+        return 0.9 * share if constant and _is_scheduling_blocked(evidence) else 0.0
     if site.get("rpc") not in (timed if family == "calls" else {_RPCS.get(family)}):
         return 0.0
     # Give a low score to RPC calls that were running on a CPU, because a CPU profile explains CPU time better.
     return share * (0.1 if state == "running" else 1.1)
 
 
-def _is_held_up(evidence: Evidence) -> bool:
+def _is_scheduling_blocked(evidence: Evidence) -> bool:
     """Return whether containers did not start, or the scheduler had to wait for commits or locks."""
     states = {site.get("state") for site in evidence.table("sites") if site["kind"] == "scheduler"}
     return "containers-running" in evidence.missed or bool(states & {"raft", "lock"})
@@ -198,7 +200,7 @@ def _where(site: Measurements) -> str:
     return function + "".join(f", {word} {frame}" for word, frame in zip(("called by", "from"), callers, strict=False))
 
 
-def _command(site: Measurements) -> str:
+def _profile_view_advice(site: Measurements) -> str:
     """Return advice with the profile_view command that shows the suspected function's source lines or stacks."""
     frame = (texts_at(site, "holder.frames") or texts_at(site, "frames"))[0]
     function = _pattern(frame.rpartition(" (")[0])

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     require,
 )
 
-from .evidence import MOST_DEATHS, Evidence, Finding, listed, only_scheduler
+from .evidence import MAX_HOSTS_NAMED, Evidence, Finding, format_counts, is_scheduler_test
 
 SLACK = 1.0  # unused; kept because earlier releases exported it
 
@@ -28,10 +28,10 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
     services = evidence.read("create.services")
     failed, ambiguous = evidence.count("create.failed"), evidence.count("create.ambiguous")
     if failed:
-        causes = listed(evidence.counts("create.causes"))
+        causes = format_counts(evidence.counts("create.causes"))
         yield Finding("create-failed", "problem", f"{failed} of {services} creates failed{causes}")
     if probes := evidence.count("create.probes_failed"):
-        causes = listed(evidence.counts("latency.probes.errors") or evidence.counts("await.probes.errors"))
+        causes = format_counts(evidence.counts("latency.probes.errors") or evidence.counts("await.probes.errors"))
         yield Finding("create-probes", "problem", f"{many(probes, 'probe service')} could not be created{causes}")
     if ambiguous:
         yield Finding(
@@ -81,18 +81,18 @@ def running(evidence: Evidence) -> Iterator[Finding]:
     yield Finding(
         "not-running",
         "problem",
-        f"{int(at_end)} of {int(expected)} containers ran{after}{listed(states, 'the others')}",
+        f"{int(at_end)} of {int(expected)} containers ran{after}{format_counts(states, 'the others')}",
         because,
     )
     # Only a worker's log shows why a container does not start.
     complaints = {row.get("name"): lookup(row, "log.first_error") for row in evidence.processes("workers")}
-    for name, line in [(name, line) for name, line in complaints.items() if line][:MOST_DEATHS]:
+    for name, line in [(name, line) for name, line in complaints.items() if line][:MAX_HOSTS_NAMED]:
         yield Finding(f"not-running-{name}", "problem", f"First error logged by {name}: {line}")
 
 
 def containers_died(evidence: Evidence) -> Iterator[Finding]:
     """Report containers that died, and deaths that Warren failed to notice."""
-    for row in evidence.table("containers.deaths")[:MOST_DEATHS]:
+    for row in evidence.table("containers.deaths")[:MAX_HOSTS_NAMED]:
         how = "out of memory" if row["out_of_memory"] else f"with exit code {row['exit_code']}"
         how = "with an unknown exit code" if row["exit_code"] is None else how
         one = row["count"] == 1
@@ -166,12 +166,12 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
 def burst(evidence: Evidence) -> Iterator[Finding]:
     """Report how the scheduler handled a burst of newly created services."""
     rows = evidence.table("await.scheduler.rows")
-    if not only_scheduler(evidence.phases) or not rows:
+    if not is_scheduler_test(evidence.phases) or not rows:
         return
     ticks, largest = evidence.count("await.scheduler.ticks"), evidence.read("await.scheduler.largest")
     expected, unscheduled = evidence.read("await.expected"), evidence.count("await.unscheduled")
     placed = many(int(expected.value) - unscheduled, "container") if expected else "the containers"
-    sentence = f"The scheduler placed {placed} in {evidence.counted('await.scheduler.ticks', 'tick')}"
+    sentence = f"The scheduler placed {placed} in {evidence.format_count('await.scheduler.ticks', 'tick')}"
     if ticks > 1:
         sentence += f", {largest} of them in the busiest tick"
     yield Finding("burst", "note", sentence)
@@ -210,7 +210,9 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
         )
     if errors := evidence.counts("hollow.errors"):
         yield Finding(
-            "worker-errors", "warning", f"Hollow workers reported {many(sum(errors.values()), 'error')}{listed(errors)}"
+            "worker-errors",
+            "warning",
+            f"Hollow workers reported {many(sum(errors.values()), 'error')}{format_counts(errors)}",
         )
 
 

@@ -15,17 +15,17 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.node import journald
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
-from .diagnosis_input import ClusterInfo, HostEvidence, Process, Sign
+from .diagnosis_input import ClusterInfo, HostEvidence, Process, SymptomMatch
 
-BUSY = 90.0  # a manager that uses at least this percentage of a core may be the bottleneck
-DISK_LEFT = 1 << 30  # bytes below which a disk counts as full
-MEMORY = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical memory limits, in bytes
-HEARTBEAT = 30.0  # seconds without a heartbeat after which Warren marks a node down
-SKEW = 5.0  # seconds that a heartbeat's timestamp may lie in the future
-LOOP = 60.0  # containers that end before this age in seconds count towards a crash loop
-MANY_ENDS = 3
-PILE = 10  # report a host with at least this many stopped containers
-FEW = 5  # the maximum number of names in a message
+BUSY_CPU_PERCENT = 90.0  # a manager that uses at least this percentage of a core may be the bottleneck
+MIN_FREE_DISK_BYTES = 1 << 30  # bytes below which a disk counts as full
+MEMORY_LIMITS = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical memory limits, in bytes
+HEARTBEAT_TIMEOUT = 30.0  # seconds without a heartbeat after which Warren marks a node down
+MAX_CLOCK_SKEW = 5.0  # seconds that a heartbeat's timestamp may lie in the future
+CRASH_LOOP_AGE = 60.0  # containers that end before this age in seconds count towards a crash loop
+CRASH_LOOP_COUNT = 3
+MANY_STOPPED_CONTAINERS = 10  # report a host with at least this many stopped containers
+MAX_NAMES = 5  # the maximum number of names in a message
 
 
 @dataclasses.dataclass(frozen=True)
@@ -39,7 +39,7 @@ class Finding:
 
 
 @dataclasses.dataclass(frozen=True)
-class Picture:
+class ClusterSnapshot:
     """The data to diagnose: the ``evidence`` module's result for each host, and the result of ``cluster_info``."""
 
     managers: list[str]
@@ -57,35 +57,35 @@ class Picture:
                 if not kind or row["kind"] == kind:
                     yield host, row
 
-    def signs(self, name: str, kind: str = "") -> list[tuple[str, Sign]]:
+    def signs(self, name: str, kind: str = "") -> list[tuple[str, SymptomMatch]]:
         """Return (process name, matching lines) for each log that shows the named symptom."""
         return [(row["name"], row["signs"][name]) for _host, row in self.rows(kind) if name in row.get("signs", {})]
 
 
-Check = t.Callable[[Picture], t.Iterator[Finding]]
+Check = t.Callable[[ClusterSnapshot], t.Iterator[Finding]]
 
 
 def _names(names: t.Iterable[str]) -> str:
-    return some(list(dict.fromkeys(names)), FEW)
+    return some(list(dict.fromkeys(names)), MAX_NAMES)
 
 
 def _grouped_finding(
-    check: str, known: t.Mapping[str, str], one: str, several: str, remedy: str
+    check: str, evidence_by_name: t.Mapping[str, str], singular: str, plural: str, remedy: str
 ) -> t.Iterator[Finding]:
     """Yield a single finding for all hosts or processes that have the same problem.
 
-    ``known`` maps their names to the evidence.
-    ``one`` and ``several`` are message templates, in which ``{who}`` stands for the names
+    ``evidence_by_name`` maps their names to the evidence.
+    ``singular`` and ``plural`` are message templates, in which ``{who}`` stands for the names
     and ``{count}`` for their number.
     """
-    if not known:
+    if not evidence_by_name:
         return
-    (first, how), *_rest = known.items()
-    sentence = one if len(known) == 1 else several
+    (first, how), *_rest = evidence_by_name.items()
+    sentence = singular if len(evidence_by_name) == 1 else plural
     yield Finding(
         check,
-        sentence.format(who=_names(known), count=len(known)),
-        how if len(known) == 1 else f"{first}: {how}",
+        sentence.format(who=_names(evidence_by_name), count=len(evidence_by_name)),
+        how if len(evidence_by_name) == 1 else f"{first}: {how}",
         remedy,
     )
 
@@ -100,7 +100,7 @@ def _exit_evidence(row: Process) -> str:
     )
 
 
-def _quoted(sign: Sign) -> str:
+def _format_symptom(sign: SymptomMatch) -> str:
     """Format the last log line that shows a symptom, with its age."""
     age = "age unknown" if sign.get("age") is None else f"at least {sign['age']:.0f} s ago"
     return f"{sign['last']} ({age})"
@@ -110,7 +110,7 @@ def _is_are(names: t.Sequence[str]) -> str:
     return "is" if len(set(names)) == 1 else "are"
 
 
-def hosts_answer(picture: Picture) -> t.Iterator[Finding]:
+def check_hosts_reachable(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that all hosts are reachable. Covers "Manager VM not running" in Warren's guide."""
     silent = {host: seen["error"] for host, seen in picture.hosts.items() if seen.get("error")}
     if silent:
@@ -128,7 +128,7 @@ def hosts_answer(picture: Picture) -> t.Iterator[Finding]:
         )
 
 
-def managers_run(picture: Picture) -> t.Iterator[Finding]:
+def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the managers are running, and search their logs for the cause if not.
 
     Covers "Warren manager process not running" in Warren's guide.
@@ -159,7 +159,7 @@ def managers_run(picture: Picture) -> t.Iterator[Finding]:
         yield from _grouped_finding("managers", known, "The manager on {who} is not running.", several, f"{remedy}.")
 
 
-def workers_run(picture: Picture) -> t.Iterator[Finding]:
+def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the workers are running and registered. Covers "No workers registered" in Warren's guide."""
     dead = [host for host in picture.workers for _h, row in picture.rows() if _h == host and not row["pid"]]
     stopped: dict[str, dict[str, str]] = {}
@@ -199,7 +199,7 @@ def workers_run(picture: Picture) -> t.Iterator[Finding]:
         )
 
 
-def leader_there(picture: Picture) -> t.Iterator[Finding]:
+def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the cluster has a stable leader. Covers "hangs during service creation" in Warren's guide."""
     if picture.cluster.get("msg"):
         yield Finding(
@@ -231,9 +231,9 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
     yield from _grouped_finding(
         "leader",
         {
-            name: f"Logged {sign['count']} times: {_quoted(sign)}"
+            name: f"Logged {sign['count']} times: {_format_symptom(sign)}"
             for name, sign in picture.signs("leader_changes", "manager")
-            if sign["count"] > FEW
+            if sign["count"] > MAX_NAMES
         },
         "{who} lost and regained the leadership repeatedly.",
         "{count} managers lost and regained the leadership repeatedly: {who}.",
@@ -242,7 +242,7 @@ def leader_there(picture: Picture) -> t.Iterator[Finding]:
     )
 
 
-def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
+def check_cpu_and_disk(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check the managers' CPU use and the hosts' disk space.
 
     Covers "hangs during service creation" in Warren's guide.
@@ -250,7 +250,11 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
     busy = {row["name"]: share for _host, row in picture.rows("manager") if (share := row.get("cpu_share"))}
     yield from _grouped_finding(
         "load",
-        {name: f"The process is using {used:.0f} % of a core." for name, used in busy.items() if used >= BUSY},
+        {
+            name: f"The process is using {used:.0f} % of a core."
+            for name, used in busy.items()
+            if used >= BUSY_CPU_PERCENT
+        },
         "{who} is short of CPU.",
         "{count} managers are short of CPU: {who}.",
         "Use a smaller load or a faster CPU. The playbook `capture-profiles` shows what uses the CPU.",
@@ -260,7 +264,7 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
         {
             host: f"{free / (1 << 20):.0f} MB are left, and {seen.get('disk_used', 0):g} % are used."
             for host, seen in picture.hosts.items()
-            if (free := seen.get("disk_free")) is not None and free < DISK_LEFT
+            if (free := seen.get("disk_free")) is not None and free < MIN_FREE_DISK_BYTES
         },
         "The disk of {who} is nearly full.",
         "The disks of {count} hosts are nearly full: {who}.",
@@ -268,16 +272,16 @@ def managers_keep_up(picture: Picture) -> t.Iterator[Finding]:
     )
     yield from _grouped_finding(
         "disk",
-        {name: f"Its log: {_quoted(sign)}" for name, sign in picture.signs("disk")},
+        {name: f"Its log: {_format_symptom(sign)}" for name, sign in picture.signs("disk")},
         "The disk of {who} was full.",
         "The disks of {count} processes were full: {who}.",
         "Free some disk space.",
     )
 
 
-def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
+def check_memory(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check each process's memory use against the limits under "High memory usage during test" in Warren's guide."""
-    for kind, limit in MEMORY.items():
+    for kind, limit in MEMORY_LIMITS.items():
         yield from _grouped_finding(
             "memory",
             {
@@ -291,7 +295,7 @@ def memory_in_limits(picture: Picture) -> t.Iterator[Finding]:
         )
 
 
-def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
+def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that containers are scheduled and keep running.
 
     Covers "Services created but tasks not scheduled" in Warren's guide.
@@ -301,18 +305,20 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         return
     ready = cluster.get("workers_ready", [])
     late = [
-        each for each in cluster["node_list"] if (each["heartbeat_age"] or 0) > HEARTBEAT or each["status"] == "down"
+        each
+        for each in cluster["node_list"]
+        if (each["heartbeat_age"] or 0) > HEARTBEAT_TIMEOUT or each["status"] == "down"
     ]
     if late:
         ages = [each["heartbeat_age"] for each in late if each["heartbeat_age"] is not None]
         yield Finding(
             "nodes",
             f"{_names(each['name'] for each in late)} sent no heartbeat for too long.",
-            f"The oldest heartbeat is {max(ages, default=0):.0f} s old; the limit is {HEARTBEAT:.0f} s.",
+            f"The oldest heartbeat is {max(ages, default=0):.0f} s old; the limit is {HEARTBEAT_TIMEOUT:.0f} s.",
             "Look for heartbeat errors in the workers' logs. If the leader has changed, restart the workers "
             "(cluster-down, cluster-up).",
         )
-    ahead = [each["name"] for each in cluster["node_list"] if (each["heartbeat_age"] or 0) < -SKEW]
+    ahead = [each["name"] for each in cluster["node_list"] if (each["heartbeat_age"] or 0) < -MAX_CLOCK_SKEW]
     if ahead:
         yield Finding(
             "clock",
@@ -364,11 +370,11 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
                 f"{name}, for a container created {age:.0f} s ago: {line}",
                 f"{remedy}.",
             )
-    young = [age for age in ended.values() if age < LOOP]
-    if len(young) >= MANY_ENDS and not explained:
+    young = [age for age in ended.values() if age < CRASH_LOOP_AGE]
+    if len(young) >= CRASH_LOOP_COUNT and not explained:
         yield Finding(
             "containers",
-            f"Containers keep ending: {len(young)} containers that were created in the last {LOOP:.0f} s have already "
+            f"Containers keep ending: {len(young)} containers that were created in the last {CRASH_LOOP_AGE:.0f} s have already "
             "ended.",
             f"The latest was created {min(young):.0f} s ago.",
             "Test the image with ctr run: its default command must keep running.",
@@ -379,7 +385,7 @@ def tasks_scheduled(picture: Picture) -> t.Iterator[Finding]:
         yield Finding(
             "workers",
             f"Heartbeats of {_names(name for name, _sign in beats)} failed.",
-            f"{beats[0][0]}, {beats[0][1]['count']} times: {_quoted(beats[0][1])}",
+            f"{beats[0][0]}, {beats[0][1]['count']} times: {_format_symptom(beats[0][1])}",
             "If the leader has changed, restart the workers (cluster-down, cluster-up); otherwise the leader is slow.",
         )
 
@@ -393,7 +399,7 @@ def _many(ended: dict[str, float]) -> str:
     return f"{many(len(ended), 'container')} of existing services"
 
 
-def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
+def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that containerd on each worker host reports the same containers as Warren's records."""
     nodes = {node["name"]: node for node in picture.cluster.get("node_list", [])}
     seen = {host: one["containers"] for host, one in picture.hosts.items() if one.get("containers")}
@@ -414,7 +420,11 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
     observed = {host: one for host, one in seen.items() if "running" in one}
     yield from _grouped_finding(
         "containers",
-        {host: f"containerd has {one['stopped']}." for host, one in observed.items() if one["stopped"] >= PILE},
+        {
+            host: f"containerd has {one['stopped']}."
+            for host, one in observed.items()
+            if one["stopped"] >= MANY_STOPPED_CONTAINERS
+        },
         "Stopped containers pile up on {who}.",
         "Stopped containers pile up on {count} hosts: {who}.",
         "The playbook `cleanup` removes the containers of load tests. "
@@ -454,7 +464,7 @@ def hosts_agree(picture: Picture) -> t.Iterator[Finding]:
     )
 
 
-def pages_there(picture: Picture) -> t.Iterator[Finding]:
+def check_endpoints(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the profiling and metrics ports respond, and that the workers have containerd.
 
     Covers "Failed to capture profiles" in Warren's guide.
@@ -497,24 +507,24 @@ def pages_there(picture: Picture) -> t.Iterator[Finding]:
 
 # Maps each check's title to its function and to the kinds of data that the function needs.
 CHECKS: dict[str, tuple[Check, tuple[str, ...]]] = {
-    "Hosts can be reached": (hosts_answer, ()),
-    "Managers run": (managers_run, ("hosts",)),
-    "Workers run and are registered": (workers_run, ("hosts", "cluster")),
-    "There is a leader": (leader_there, ()),
-    "Managers keep up, and disks have room": (managers_keep_up, ("hosts", "processes")),
-    "Memory is within the guide's limits": (memory_in_limits, ("hosts", "processes")),
-    "Containers are placed and run": (tasks_scheduled, ("cluster",)),
-    "Hosts run what Warren reports": (hosts_agree, ("hosts", "cluster")),
-    "Metrics and profiles are available": (pages_there, ("hosts", "processes")),
+    "Hosts can be reached": (check_hosts_reachable, ()),
+    "Managers run": (check_managers_running, ("hosts",)),
+    "Workers run and are registered": (check_workers_running, ("hosts", "cluster")),
+    "There is a leader": (check_leader, ()),
+    "Managers keep up, and disks have room": (check_cpu_and_disk, ("hosts", "processes")),
+    "Memory is within the guide's limits": (check_memory, ("hosts", "processes")),
+    "Containers are placed and run": (check_scheduling, ("cluster",)),
+    "Hosts run what Warren reports": (check_container_records, ("hosts", "cluster")),
+    "Metrics and profiles are available": (check_endpoints, ("hosts", "processes")),
 }
 
 
-def diagnose(picture: Picture) -> dict[str, list[Finding]]:
+def diagnose(picture: ClusterSnapshot) -> dict[str, list[Finding]]:
     """Run all checks, and return their findings by the check's title."""
     return {name: list(check(picture)) for name, (check, _needs) in CHECKS.items()}
 
 
-def unseen(picture: Picture) -> dict[str, str]:
+def missing_data(picture: ClusterSnapshot) -> dict[str, str]:
     """Map each kind of data that could not be collected ("hosts", "processes" or "cluster") to the reason."""
     silent = [host for host, seen in picture.hosts.items() if seen.get("error")]
     ended = [row["name"] for _host, row in picture.rows() if not row["pid"]]
@@ -526,11 +536,11 @@ def unseen(picture: Picture) -> dict[str, str]:
     return {what: why for what, why in found.items() if why}
 
 
-def text(found: dict[str, list[Finding]], hidden: dict[str, str]) -> str:
-    """Format the diagnosis for the terminal. ``found`` comes from diagnose(), and ``hidden`` from unseen()."""
+def format_diagnosis(found: dict[str, list[Finding]], missing: dict[str, str]) -> str:
+    """Format the diagnosis for the terminal. ``found`` comes from diagnose(), and ``missing`` from missing_data()."""
     lines = []
     for name, findings in found.items():
-        why = [hidden[need] for need in CHECKS[name][1] if need in hidden]
+        why = [missing[need] for need in CHECKS[name][1] if need in missing]
         if why and not findings:
             lines.append(f"? {name}: unknown, because {' and '.join(why)}")
             continue
@@ -540,10 +550,10 @@ def text(found: dict[str, list[Finding]], hidden: dict[str, str]) -> str:
     return "\n".join(lines)
 
 
-def journals(picture: Picture) -> list[str]:
+def journald_notes(picture: ClusterSnapshot) -> list[str]:
     """Return a report line for each systemd service whose log was read from journald."""
     readers: dict[str, list[str]] = {}
     for _host, row in picture.rows():
         if (log_file := row.get("log_file") or "").startswith(journald.PREFIX):
-            readers.setdefault(journald.shown(log_file), []).append(row["name"])
+            readers.setdefault(journald.format_location(log_file), []).append(row["name"])
     return [f"- The log of {_names(names)} came from the journal: {command}" for command, names in readers.items()]

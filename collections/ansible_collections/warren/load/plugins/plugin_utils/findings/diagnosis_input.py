@@ -8,7 +8,7 @@ from __future__ import annotations
 import typing as t
 
 
-class Sign(t.TypedDict):
+class SymptomMatch(t.TypedDict):
     """The lines of a log that match a known symptom."""
 
     count: int
@@ -28,7 +28,7 @@ class Process(t.TypedDict, total=False):
     page: str  # the error, if a request for the process's metrics or profiles failed
     log_file: str | None
     last_words: list[str]  # the last lines of the process's log
-    signs: dict[str, Sign]
+    signs: dict[str, SymptomMatch]
 
 
 class Containers(t.TypedDict, total=False):

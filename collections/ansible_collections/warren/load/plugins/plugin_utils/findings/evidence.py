@@ -26,9 +26,20 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
-__all__ = ["MOST_DEATHS", "Evidence", "Finding", "listed", "lookup", "only_scheduler", "value_of"]
+__all__ = [
+    "MAX_HOSTS_NAMED",
+    "MOST_DEATHS",
+    "Evidence",
+    "Finding",
+    "format_counts",
+    "is_scheduler_test",
+    "listed",
+    "lookup",
+    "only_scheduler",
+    "value_of",
+]
 
-MOST_DEATHS = 5  # the maximum number of hosts that are named in findings of one kind
+MAX_HOSTS_NAMED = 5  # the maximum number of hosts that are named in findings of one kind
 
 
 @dataclasses.dataclass(frozen=True)
@@ -45,7 +56,7 @@ class Finding:
     because: str = ""
 
 
-def only_scheduler(phases: t.Iterable[t.Mapping[str, object]]) -> bool:
+def is_scheduler_test(phases: t.Iterable[t.Mapping[str, object]]) -> bool:
     """Return whether the run's only steps are a create and an await, which makes it a test of the scheduler."""
     names = [str(phase.get("name")) for phase in phases]
     return names[names.index("create") :][:3] == ["create", "await", "cleanup"] if "create" in names else False
@@ -85,7 +96,7 @@ class Evidence:
         """
         return count_at(self.measurements, path) or 0
 
-    def counted(self, path: str, thing: str, things: str = "") -> str:
+    def format_count(self, path: str, thing: str, things: str = "") -> str:
         """Format the count at a path with its noun: ``1 poll``, ``3 polls``, or ``? polls`` if it is missing."""
         count = count_at(self.measurements, path)
         return f"? {things or thing + 's'}" if count is None else many(count, thing, things)
@@ -112,7 +123,7 @@ class Evidence:
         """Return the rows of the sampled processes of the given kinds, or of all kinds."""
         return [row for kind in kinds or ("managers", "workers", "others") for row in self.table(f"resources.{kind}")]
 
-    def mostly_mapped(self) -> Measurements | None:
+    def manager_with_mapped_peak(self) -> Measurements | None:
         """Return the manager that exceeded the memory limit, but only if its peak was mostly memory-mapped files."""
         row = max(self.processes("managers"), key=lambda one: value_at(one, "rss_peak") or 0.0, default={})
         peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
@@ -128,10 +139,16 @@ class Evidence:
         return dict(sorted((pair for pair in pairs if pair[1]), key=lambda pair: (-pair[1], pair[0])))
 
 
-def listed(counts: dict[str, int], what: str = "") -> str:
+def format_counts(counts: dict[str, int], what: str = "") -> str:
     """Format up to three counts as a suffix such as `` (3 x no leader, 1 x timed out)``, or "" if there are none."""
     if not counts:
         return ""
     shown = [f"{count} {name}" if what else f"{count} x {name}" for name, count in list(counts.items())[:3]]
     more = f", {len(counts) - 3} more kinds" if len(counts) > 3 else ""
     return f" ({what + ': ' if what else ''}{', '.join(shown)}{more})"
+
+
+# Deprecated aliases
+MOST_DEATHS = MAX_HOSTS_NAMED
+listed = format_counts
+only_scheduler = is_scheduler_test

@@ -56,7 +56,7 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
-def moved(evidence: Evidence) -> Iterator[Finding]:
+def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
     """Warn about leader changes that the injected fault does not explain."""
     terms = evidence.table("probe.terms")
     was, rows = evidence.get("failover.was"), evidence.table("faults.faults")
@@ -77,9 +77,9 @@ def moved(evidence: Evidence) -> Iterator[Finding]:
             )
 
 
-def lost(evidence: Evidence) -> Iterator[Finding]:
+def lost_workers(evidence: Evidence) -> Iterator[Finding]:
     """Report the workers and containers that a fault took down."""
-    down, workers = evidence.count("loss.down"), evidence.counted("loss.workers", "worker")
+    down, workers = evidence.count("loss.down"), evidence.format_count("loss.workers", "worker")
     detection, restored = evidence.read("loss.detection"), evidence.value("loss.restored")
     hit = evidence.rows("loss.targets")
     names = " and ".join(map(str, hit))
@@ -90,7 +90,7 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
             "workers-lost",
             "problem",
             f"After the loss of {names} all {workers} went down, the first after "
-            f"{detection} s, and none came back: {evidence.counted('loss.missing', 'container')} did "
+            f"{detection} s, and none came back: {evidence.format_count('loss.missing', 'container')} did "
             f"not run again{again}",
             "Known in v1.6.0: docs/known-defects.md#leader-changes." if evidence.get("failover.was") else "",
         )
@@ -113,3 +113,8 @@ def lost(evidence: Evidence) -> Iterator[Finding]:
             f"{many(placed, 'container')} were placed on a worker that had already failed",
             "A worker can receive containers until it is marked down.",
         )
+
+
+# Deprecated aliases
+moved = unexpected_leader_changes
+lost = lost_workers

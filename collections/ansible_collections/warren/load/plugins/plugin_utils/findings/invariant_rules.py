@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import GENERATOR
 
-from .evidence import Evidence, Finding, listed
+from .evidence import Evidence, Finding, format_counts
 
 # The (median, tail) latencies in ms above which an RPC counts as slow. They match the latency objectives' limits.
 SLOW_READ, SLOW_WRITE = (100.0, 1000.0), (500.0, 2000.0)
@@ -46,7 +46,7 @@ def writes(evidence: Evidence) -> Iterator[Finding]:
             yield Finding(f"writes-{key}", "problem", sentence, f"For example, {names[0]} {effect}." if names else "")
 
 
-def rpcs(evidence: Evidence) -> Iterator[Finding]:
+def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
     """Report the RPCs that refused calls or were slow, except those that an objective already covers."""
     judged = evidence.timed_methods()
     overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # slow calls are expected in such runs
@@ -56,16 +56,18 @@ def rpcs(evidence: Evidence) -> Iterator[Finding]:
         calls = many(count_at(row, "calls") or 0, "call") + caller
         unreported = own and row["failed"] and not overloaded and method not in (*judged, "CreateService")
         if row["refused"] or unreported:
-            errors = listed({text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()})
+            errors = format_counts(
+                {text.removeprefix(f"{method}: "): n for text, n in counts_at(row, "errors").items()}
+            )
             sentence = f"{method} failed in {row['failed']} of {calls}{errors}"
             yield Finding(f"rpc-refused-{method}", "problem" if row["refused"] else "note", sentence)
-        if not (own and method in judged) and (slow := _slowness(row, tail=not overloaded)):
+        if not (own and method in judged) and (slow := _describe_slow_latency(row, tail=not overloaded)):
             answered = many((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
             sentence = f"{method} took {slow} of {answered + caller if row['failed'] else calls}"
             yield Finding(f"rpc-slow-{method}", "warning", sentence)
 
 
-def _slowness(row: Measurements, *, tail: bool) -> str:
+def _describe_slow_latency(row: Measurements, *, tail: bool) -> str:
     """Describe the RPC's median or tail latency if it is above the limit for a slow RPC, or else return ""."""
     usual, worst = SLOW_WRITE if row["write"] else SLOW_READ
     median, p99, largest = (value_at(row, name) or 0.0 for name in ("p50", "p99", "max"))

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     tree_at,
 )
 
-from .evidence import MOST_DEATHS, Evidence, Finding
+from .evidence import MAX_HOSTS_NAMED, Evidence, Finding
 
 _LEAKED = {
     "heap": "more on its heap per service created and deleted",
@@ -31,11 +31,11 @@ _WHY_RECORDS = "Known in v1.6.0: docs/known-defects.md#deleted-services."
 _WHY_DATABASE = "Leftover container records may explain the growth."
 
 
-def held(evidence: Evidence) -> Iterator[Finding]:
+def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
     """Report missing containers and churn problems during the hold phase."""
     if short := evidence.count("hold.short_looks"):
         least = evidence.read("hold.running_least")
-        sentence = f"In {short} of {evidence.counted('hold.looks', 'poll')}, some containers were not running"
+        sentence = f"In {short} of {evidence.format_count('hold.looks', 'poll')}, some containers were not running"
         yield Finding("load-short", "problem", f"{sentence}; at worst, only {least} % were running")
     churn = evidence.get("hold.churn")
     if not isinstance(churn, dict):
@@ -51,7 +51,7 @@ def held(evidence: Evidence) -> Iterator[Finding]:
             _WHY_RECORDS,
         )
     if churn["late"]:
-        cycles = evidence.counted("hold.churn.cycles", "churn cycle")
+        cycles = evidence.format_count("hold.churn.cycles", "churn cycle")
         sentence = f"{churn['late']} of {cycles} took longer than the churn interval"
         yield Finding("churn-late", "note", f"{sentence}: raise warren_load_churn_interval")
     if churn["slow"]:
@@ -59,7 +59,7 @@ def held(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("churn-slow", "warning", sentence)
 
 
-def leaked(evidence: Evidence) -> Iterator[Finding]:
+def service_leaks(evidence: Evidence) -> Iterator[Finding]:
     """Report the records and resources that deleted services leaked."""
     churned, each = evidence.count("leaks.churned"), evidence.value("leaks.container_records")
     if not churned:
@@ -116,7 +116,7 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
         yield Finding(
             "image-cold",
             "note",
-            f"The image had not been pulled on {', '.join(cold[:MOST_DEATHS])} before the load began",
+            f"The image had not been pulled on {', '.join(cold[:MAX_HOSTS_NAMED])} before the load began",
             "Start times include the pull, so the next run may be faster.",
         )
 
@@ -127,8 +127,8 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
         lost = evidence.count("invariants.creates_lost") or evidence.count("cleanup.services_vanished")
         stayed = many(services - lost, "service")
         if evidence.get("settle"):  # the settle step has deleted the created services
-            records = evidence.counted("settle.records_left", "container record")
-            stayed = f"{evidence.counted('settle.services_left', 'service')} and {records} of deleted services"
+            records = evidence.format_count("settle.records_left", "container record")
+            stayed = f"{evidence.format_count('settle.services_left', 'service')} and {records} of deleted services"
         yield Finding("kept", "note", f"{stayed} stayed on the cluster because warren_load_keep is set")
         return
     purged, left = evidence.count("cleanup.containers_purged"), evidence.count("cleanup.containers_left")
@@ -166,3 +166,8 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if removed := evidence.count("cleanup.containers_removed_by_warren"):
         sentence = f"Warren itself removed or stopped {many(removed, 'container record')} of the deleted services"
         yield Finding("records-removed", "note", sentence)
+
+
+# Deprecated aliases
+held = hold_phase_problems
+leaked = service_leaks

@@ -92,7 +92,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
 
 def mapped_files(evidence: Evidence) -> Iterator[Finding]:
     """Report a memory peak of a manager that consists mostly of mapped files, which no heap profile shows."""
-    if row := evidence.mostly_mapped():
+    if row := evidence.manager_with_mapped_peak():
         peak, mapped = value_at(row, "rss_peak") or 0.0, value_at(row, "mapped_at_peak") or 0.0
         sentence = f"{number(mapped)} MB of the {number(peak)} MB peak of {row['name']} were mapped files, not heap"
         log, database = value_at(row, "disk.raft_log"), value_at(row, "disk.database")
@@ -102,11 +102,16 @@ def mapped_files(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("memory-mapped", "problem", sentence, because)
 
 
-def measuring(evidence: Evidence) -> Iterator[Finding]:
+def measurement_memory_peak(evidence: Evidence) -> Iterator[Finding]:
     """Warn if the calls sent to measure latency or throughput may have caused the managers' memory peak."""
     phase, most = evidence.get("resources.peaks.manager.phase"), evidence.value("resources.manager_rss_max")
     sends_calls = evidence.get(f"{phase}.method") or evidence.get(f"{phase}.planned")
-    if not sends_calls or "manager-memory" not in evidence.missed or most is None or evidence.mostly_mapped():
+    if (
+        not sends_calls
+        or "manager-memory" not in evidence.missed
+        or most is None
+        or evidence.manager_with_mapped_peak()
+    ):
         return
     rate = evidence.value("latency.rate_planned")
     asked = f", at {number(rate)} calls a second of {evidence.get('latency.method')}" if rate else ""
@@ -119,7 +124,7 @@ def measuring(evidence: Evidence) -> Iterator[Finding]:
     )
 
 
-def sampling(evidence: Evidence) -> Iterator[Finding]:
+def sampler_overhead(evidence: Evidence) -> Iterator[Finding]:
     """Warn if a sampler used more than 1 % of a core. The limit is scaled up on slow hosts."""
     costly: dict[str, float] = {}
     slowness: list[float] = []
@@ -158,3 +163,8 @@ def profiles(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("profile-missing", "warning", sentence)
     if len(missing) > 3:
         yield Finding("profile-missing", "warning", f"{len(missing) - 3} more profiles are missing, see results.json")
+
+
+# Deprecated aliases
+measuring = measurement_memory_peak
+sampling = sampler_overhead

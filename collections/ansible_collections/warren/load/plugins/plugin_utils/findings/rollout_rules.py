@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.rollouts import rollouts
 
-from .evidence import Evidence, Finding, listed
+from .evidence import Evidence, Finding, format_counts
 
 
 def unconverged(evidence: Evidence) -> Iterator[Finding]:
@@ -25,9 +25,7 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
             continue
         because = ""
         if one["refused"]:
-            because = (
-                f"Warren refused {many(int(require(one, 'refused')), 'request')}{listed(counts_at(one, 'causes'))}."
-            )
+            because = f"Warren refused {many(int(require(one, 'refused')), 'request')}{format_counts(counts_at(one, 'causes'))}."
         elif one.get("same_image") and not one["retired"]:
             because = (
                 "The image was the same as before, and this Warren may ignore such an update: set "

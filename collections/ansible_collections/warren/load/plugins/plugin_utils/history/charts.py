@@ -13,8 +13,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts_base import BLUE, GRAY, GREEN, RED, label
 
-from .groups import new_programs
-from .wording import day
+from .groups import program_change_indexes
+from .wording import run_date
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
@@ -26,7 +26,7 @@ LEGEND = (
     "line marks a change point, and the shading shows its uncertainty."
 )
 _TICKS = 4
-_MOST_PROGRAMS = 20  # a chart marks changes of the Warren build only up to this many, to stay readable
+_MAX_MARKED_BUILDS = 20  # a chart marks changes of the Warren build only up to this many, to stay readable
 _LOG_AXIS_RATIO = 20  # use a logarithmic axis if the largest value exceeds the smallest by this factor
 
 
@@ -52,8 +52,8 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, objec
     changes = [change for change in reversed(group.changes) if change.measure == measure]
     edges = [-0.5, *(places[change.run.id] - 0.5 for change in changes), len(runs) - 0.5]
     levels = [changes[0].before, *(one.after for one in changes)] if changes else [statistics.median(values.values())]
-    programs = sorted(new_programs(runs))
-    shapes = [_vertical_line(x - 0.5, GRAY, 1, "dot") for x in programs] if len(programs) <= _MOST_PROGRAMS else []
+    programs = sorted(program_change_indexes(runs))
+    shapes = [_vertical_line(x - 0.5, GRAY, 1, "dot") for x in programs] if len(programs) <= _MAX_MARKED_BUILDS else []
     for change, x in zip(changes, edges[1:], strict=False):
         color = {"fail": RED, "pass": GREEN, "": GRAY}[change.style]
         first, last = (places[change.possible[end].id] - 0.5 for end in (0, -1))
@@ -70,7 +70,7 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, objec
     steps = {"color": GRAY, "width": 2, "shape": "hv"}
     medians = {"mode": "lines", "x": edges, "y": [*levels, levels[-1]], "line": steps, "hoverinfo": "skip"}
     ticks = sorted({int((len(runs) - 1) * (tick + 0.5) / _TICKS + 0.5) for tick in range(_TICKS)})
-    xaxis = {"range": [edges[0], edges[-1]], "tickvals": ticks, "ticktext": [day(runs[x]) for x in ticks]}
+    xaxis = {"range": [edges[0], edges[-1]], "tickvals": ticks, "ticktext": [run_date(runs[x]) for x in ticks]}
     wide = max(values.values()) > _LOG_AXIS_RATIO * min(values.values()) > 0
     yaxis = {"fixedrange": True}
     return {

@@ -16,22 +16,22 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.model import Re
 
 from . import charts, wording
 from .folder import Runs
-from .groups import Change, Group, ranked
+from .groups import Change, Group, sort_groups
 from .newest import state
 
-MOST = 5  # limit on the groups, change points per group, and skipped files in the short report
-MOST_CHARTED = 8  # the maximum number of groups with charts, so that the page loads quickly
-MOST_LISTED = 50  # the maximum number of runs in a group's table
-_MOST_PROGRAMS = 8  # the maximum number of Warren builds to name as possible causes of a change in the results
+MAX_SHORT_REPORT_ITEMS = 5  # limit on the groups, change points per group, and skipped files in the short report
+MAX_CHARTED_GROUPS = 8  # the maximum number of groups with charts, so that the page loads quickly
+MAX_LISTED_RUNS = 50  # the maximum number of runs in a group's table
+_MAX_NAMED_BUILDS = 8  # the maximum number of Warren builds to name as possible causes of a change in the results
 _EXPORTS = {"CSV": "runs.csv", "Go benchmarks": "benchmarks.txt", "OpenMetrics": "openmetrics.txt"}
 
 
 def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
     """Return the report with every group, its charts and its runs."""
-    charted = [group.id for group in ranked(groups) if len(group.runs) > 1][:MOST_CHARTED]
-    sections = [_full_section(group, groups, runs, charted=group.id in charted) for group in ranked(groups)]
+    charted = [group.id for group in sort_groups(groups) if len(group.runs) > 1][:MAX_CHARTED_GROUPS]
+    sections = [_full_section(group, groups, runs, charted=group.id in charted) for group in sort_groups(groups)]
     links = [Note(name, link=file) for name, file in _EXPORTS.items()]
-    unfinished = [f"{wording.left_out(runs)}: {', '.join(runs.unfinished)}."] if runs.unfinished else []
+    unfinished = [f"{wording.describe_unfinished(runs)}: {', '.join(runs.unfinished)}."] if runs.unfinished else []
     if left_out := [*unfinished, *runs.skipped]:
         sections.append(Section("left-out", "Left out", items=[Note(text) for text in left_out]))
         links.append(Note(f"{len(runs.unfinished) + len(runs.skipped)} left out", link="#left-out"))
@@ -48,15 +48,23 @@ def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
 
 def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
     """Return the report with only the first few groups and change points. Groups with changes come first."""
-    omitted = [Fact("Not shown", f"{many(len(groups) - MOST, 'more group')}.")] if groups[MOST:] else []
+    omitted = (
+        [Fact("Not shown", f"{many(len(groups) - MAX_SHORT_REPORT_ITEMS, 'more group')}.")]
+        if groups[MAX_SHORT_REPORT_ITEMS:]
+        else []
+    )
     if runs.unfinished:
-        omitted.append(Fact("Left out", f"{wording.left_out(runs)}."))
-    more = [f"{many(len(runs.skipped) - MOST, 'more file')}."] if runs.skipped[MOST:] else []
-    omitted += [Fact("Skipped", sentence, "warning") for sentence in (*runs.skipped[:MOST], *more)]
-    sections = [_short_section(group, groups) for group in ranked(groups)[:MOST]]
+        omitted.append(Fact("Left out", f"{wording.describe_unfinished(runs)}."))
+    more = (
+        [f"{many(len(runs.skipped) - MAX_SHORT_REPORT_ITEMS, 'more file')}."]
+        if runs.skipped[MAX_SHORT_REPORT_ITEMS:]
+        else []
+    )
+    omitted += [Fact("Skipped", sentence, "warning") for sentence in (*runs.skipped[:MAX_SHORT_REPORT_ITEMS], *more)]
+    sections = [_short_section(group, groups) for group in sort_groups(groups)[:MAX_SHORT_REPORT_ITEMS]]
     return Report(
         title=f"History: {wording.overview(runs, groups)}",
-        sections=[_newest_section(runs, groups, MOST), *sections, Section("left-out", "", omitted)],
+        sections=[_newest_section(runs, groups, MAX_SHORT_REPORT_ITEMS), *sections, Section("left-out", "", omitted)],
     )
 
 
@@ -70,18 +78,21 @@ def _newest_section(runs: Runs, groups: Sequence[Group], most: int | None = None
 
 def _introduction(group: Group, differences: str) -> list[Note]:
     texts = [f"With {differences}"] if differences else []
-    return [Note(text) for text in (texts if group.changes else [*texts, wording.outcome(group)])]
+    return [Note(text) for text in (texts if group.changes else [*texts, wording.no_change_message(group)])]
 
 
 def _short_section(group: Group, groups: Sequence[Group]) -> Section:
     facts = []
     points = [list(same) for _key, same in itertools.groupby(group.changes, lambda one: (one.run.id, one.previous.id))]
-    for changes in points[:MOST]:
-        facts += [Fact(f"From run {changes[0].run.id} on", ""), Fact("  Program", wording.programs(changes[0]))]
+    for changes in points[:MAX_SHORT_REPORT_ITEMS]:
+        facts += [Fact(f"From run {changes[0].run.id} on", ""), Fact("  Program", wording.describe_builds(changes[0]))]
         for change in changes:
-            text, leeway = f"{wording.levels(change)}, {wording.size(change)}", wording.leeway(change)
+            text, leeway = (
+                f"{wording.format_medians(change)}, {wording.format_change_size(change)}",
+                wording.describe_uncertainty(change),
+            )
             facts.append(Fact(f"  {change.measure.label}", f"{text} (or {leeway})" if leeway else text, change.style))
-    if earlier := sum(map(len, points[MOST:])):
+    if earlier := sum(map(len, points[MAX_SHORT_REPORT_ITEMS:])):
         facts.append(Fact("Not shown", f"{many(earlier, 'earlier change point')}."))
     differences = some([clip(text, 60) for text in wording.differences(group, groups)], 2, "; ")
     return Section(f"group-{group.id}", wording.title(group), facts, paragraphs=_introduction(group, differences))
@@ -104,14 +115,14 @@ def _full_section(group: Group, groups: Sequence[Group], runs: Runs, *, charted:
 def _change_row(change: Change, runs: Runs) -> tuple[str | Note, ...]:
     named = (change.previous.program, change.run.program)
     programs = {run.program.identity: run.program for run in change.possible}
-    others = some([str(program) for program in programs.values() if program not in named], _MOST_PROGRAMS)
-    leeway = wording.leeway(change)
+    others = some([str(program) for program in programs.values() if program not in named], _MAX_NAMED_BUILDS)
+    leeway = wording.describe_uncertainty(change)
     return (
         Note(change.run.id, link=runs.folders[change.run.id], detail=leeway and f"or {leeway}"),
         change.measure.label,
-        Note(wording.size(change), change.style),
-        wording.levels(change),
-        Note(wording.programs(change), detail=others and f"or {others}"),
+        Note(wording.format_change_size(change), change.style),
+        wording.format_medians(change),
+        Note(wording.describe_builds(change), detail=others and f"or {others}"),
     )
 
 
@@ -124,7 +135,7 @@ def _runs_section(group: Group, runs: Runs) -> Section:
             run.verdict,
             *(quantity(run.readings[one], one.unit) if one in run.readings else "–" for one in measures),
         )
-        for run in group.runs[::-1][:MOST_LISTED]
+        for run in group.runs[::-1][:MAX_LISTED_RUNS]
     ]
     title = "Runs" if len(rows) == len(group.runs) else f"The newest {len(rows)} runs; runs.csv has all"
     table = Table(("Run", "Program", "Verdict", *(measure.label for measure in measures)), rows, labeled=True)

@@ -12,10 +12,18 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, on_like_hosts, record
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import broke_off
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import (
+    Record,
+    merge_equivalent_hosts,
+    record,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import was_aborted
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import RUN_ID
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, whole
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    ResultsError,
+    load,
+    reporting_damaged_results,
+)
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
@@ -61,7 +69,7 @@ def read_runs(home: Path) -> Runs:
             found.skipped.append(str(error).rpartition(": ")[0])  # cut off the remedy, which assumes a single run
         except RecursionError:
             found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
-    found.records = list(on_like_hosts(sorted(found.records, key=lambda one: (one.started, one.id))))
+    found.records = list(merge_equivalent_hosts(sorted(found.records, key=lambda one: (one.started, one.id))))
     found.unfinished = [name for name in dict.fromkeys(found.unfinished) if name not in found.folders]
     known = {*found.folders, *(one.name for one in found.folders.values()), *(one.id for one in found.broken)}
     found.lost = sorted({one.name for one in folders if RUN_ID.fullmatch(one.name)} - known)
@@ -102,9 +110,9 @@ def _read(folder: Path, found: Runs) -> None:
     if os.path.lexists(path) and not os.path.isfile(path):  # reading a pipe would never end
         raise ResultsError(f"{path} is not a file: remove it.")
     document = load(path, masked=False)
-    with whole(path):
+    with reporting_damaged_results(path):
         one = record(document)
-        if broke_off(document):
+        if was_aborted(document):
             found.broken += [one] * (one.id not in found.unfinished)
             found.unfinished.append(one.id)
         elif one.id in found.folders:

@@ -14,21 +14,21 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.stats.change_points import (
     change_points,
-    fewest,
+    min_series_length,
     serial_correlation,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import has_ratios
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import is_ratio_comparable
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-FALSE_ALARMS = 0.05  # the accepted chance of a false change point in a group of runs, split among its measures
+FALSE_ALARM_RATE = 0.05  # the accepted chance of a false change point in a group of runs, split among its measures
 # The prior for the correlation between consecutive runs is 0.3, with the same weight as 60 observed runs.
-_USUAL_CORRELATION, _USUAL_WEIGHT = 0.3, 60
-_MOST_CORRELATION = 0.8  # a cap on the estimated correlation between runs; a higher value would hide real drifts
+_PRIOR_CORRELATION, _PRIOR_WEIGHT = 0.3, 60
+_MAX_CORRELATION = 0.8  # a cap on the estimated correlation between runs; a higher value would hide real drifts
 
 
 @dataclasses.dataclass(frozen=True)
@@ -57,7 +57,7 @@ class Change:
 
         A change in send lag gets no style (""), because the load generator causes that lag, and not Warren.
         """
-        if self.measure == GAUGE:
+        if self.measure == SEND_LAG:
             return ""
         return "pass" if (self.after > self.before) == self.measure.higher_is_better else "fail"
 
@@ -91,21 +91,21 @@ def groups(records: Iterable[Record]) -> list[Group]:
     return sorted(map(_group, alike.values()), key=lambda group: group.runs[-1].started, reverse=True)
 
 
-def ranked(found: Iterable[Group]) -> list[Group]:
+def sort_groups(found: Iterable[Group]) -> list[Group]:
     """Sort groups: first those with change points, then those with enough runs to find one."""
     return sorted(found, key=lambda group: (not group.changes, not group.searched))
 
 
 def _group(runs: list[Record]) -> Group:
     series = {measure: [run for run in runs if measure in run.readings] for measure in measures_of(runs)}
-    alpha = FALSE_ALARMS / max(1, len(series))
+    alpha = FALSE_ALARM_RATE / max(1, len(series))
     changes = list(_changes(series, alpha))
     changes.sort(key=lambda change: (change.run.started, change.run.id), reverse=True)
-    needed = fewest(alpha)
+    needed = min_series_length(alpha)
     return Group(runs, changes, needed, any(len(having) >= needed for having in series.values()))
 
 
-def new_programs(runs: Sequence[Record]) -> set[int]:
+def program_change_indexes(runs: Sequence[Record]) -> set[int]:
     """Return the indexes of the runs that tested a different program than the previous run."""
     pairs = enumerate(itertools.pairwise(run.program.identity for run in runs), 1)
     return {index for index, (before, after) in pairs if before != after}
@@ -113,7 +113,7 @@ def new_programs(runs: Sequence[Record]) -> set[int]:
 
 def offset(measure: Measure, values: Sequence[float]) -> float:
     """Return what to add to a measure's values so that they are positive and their ratios are meaningful."""
-    if has_ratios(measure, values):
+    if is_ratio_comparable(measure, values):
         return 0.0
     return (max(max(values) - min(values), measure.limit * (1 if measure.signed else 0.05)) or 1.0) - min(values)
 
@@ -134,13 +134,13 @@ def _changes(series: dict[Measure, list[Record]], alpha: float) -> t.Iterator[Ch
     # One measure has too few values to estimate the correlation between runs, so average over all measures.
     # The measures can share an estimate because they were all taken on the same hosts.
     # A measure uses its own estimate of the correlation only if that is clearly higher than the pooled mean.
-    weighted = sum(found * len(values[one]) for one, found in estimates.items()) + _USUAL_CORRELATION * _USUAL_WEIGHT
-    shared = weighted / (sum(len(values[one]) for one in estimates) + _USUAL_WEIGHT)
+    weighted = sum(found * len(values[one]) for one, found in estimates.items()) + _PRIOR_CORRELATION * _PRIOR_WEIGHT
+    shared = weighted / (sum(len(values[one]) for one in estimates) + _PRIOR_WEIGHT)
     for measure, runs in series.items():
         if not candidates[measure]:
             continue
         own = estimates.get(measure, 0.0) - 1.5 / math.sqrt(len(runs))
-        correlation = min(max(shared, own, 0.0), _MOST_CORRELATION)
-        for one in change_points(values[measure], alpha, new_programs(runs), correlation):
+        correlation = min(max(shared, own, 0.0), _MAX_CORRELATION)
+        for one in change_points(values[measure], alpha, program_change_indexes(runs), correlation):
             levels = one.before - offsets[measure], one.after - offsets[measure]
             yield Change(measure, runs[one.at - 1], runs[one.at], runs[one.earliest : one.latest + 1], *levels)

@@ -14,7 +14,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
@@ -26,9 +26,9 @@ if t.TYPE_CHECKING:
 
     from .folder import Runs
 
-SAME_NIGHT = datetime.timedelta(hours=12)  # only runs that started this close to the newest run count as current
+CURRENT_WINDOW = datetime.timedelta(hours=12)  # only runs that started this close to the newest run count as current
 ACCEPTED_AFTER = 30  # a regression that has lasted for more than this many runs is no longer reported
-FEWEST_EARLIER, MOST_EARLIER = 5, 20  # the number of earlier runs that the newest runs are compared with
+MIN_EARLIER_RUNS, MAX_EARLIER_RUNS = 5, 20  # the number of earlier runs that the newest runs are compared with
 # An outlier must be 5 standard deviations from the earlier median, and 1.25 times as bad as the worst earlier value.
 # If several runs in a row are outliers, they need to be only 1.25 times as bad as the second-worst earlier value.
 _FAR_DEVIATIONS, _FAR_FACTOR = 5, 1.25
@@ -51,26 +51,26 @@ class State:
 def state(runs: Runs, groups: Sequence[Group]) -> State:
     """Return the state of the newest runs. There must be at least one finished run."""
     newest = max((*runs.records, *runs.broken), key=lambda one: (one.started, one.id))
-    current = [group for group in groups if newest.started - group.runs[-1].started < SAME_NIGHT]
-    problems = list(_unfinished(runs, newest))
+    current = [group for group in groups if newest.started - group.runs[-1].started < CURRENT_WINDOW]
+    problems = list(_unfinished_run_messages(runs, newest))
     for group in current:
         load = f"{group.runs[-1].scenario} (group {group.id}): " if len(current) > 1 else ""
         problems += [load + text for text in (*_failed(group.runs), *_regressions(group))]
     if problems:
         return State(problems, " ".join(problems[:3]))
-    if any(len(group.runs) <= FEWEST_EARLIER for group in current):
+    if any(len(group.runs) <= MIN_EARLIER_RUNS for group in current):
         return State(
-            [], f"Run {newest.id} passed. Finding a regression needs {FEWEST_EARLIER} earlier comparable runs."
+            [], f"Run {newest.id} passed. Finding a regression needs {MIN_EARLIER_RUNS} earlier comparable runs."
         )
     return State([], f"Run {newest.id} passed, and shows no regression.")
 
 
-def _unfinished(runs: Runs, newest: Record) -> Iterator[str]:
+def _unfinished_run_messages(runs: Runs, newest: Record) -> Iterator[str]:
     """Yield a message for each recent run that did not finish, unless a later run of the same load test did."""
     finished = {(one.scenario, one.scale): one.started for one in runs.records}
     for one in sorted(runs.broken, key=lambda run: run.started, reverse=True):
         last = finished.get((one.scenario, one.scale))
-        if newest.started - one.started < SAME_NIGHT and (last is None or last <= one.started):
+        if newest.started - one.started < CURRENT_WINDOW and (last is None or last <= one.started):
             yield f"Run {one.id} broke off: {one.summary.rstrip('.')}."
     if lost := [name for name in runs.lost if name[:15] > f"{newest.started:%Y%m%d-%H%M%S}"]:
         yield f"Run {lost[-1]} has no usable results."
@@ -85,7 +85,7 @@ def _failed(runs: Sequence[Record]) -> Iterator[str]:
 def _regressions(group: Group) -> Iterator[str]:
     lacking = []
     for measure in measures_of(group.runs):
-        if measure == GAUGE:
+        if measure == SEND_LAG:
             continue
         if measure not in group.runs[-1].readings:
             lacking += [measure.label] * _vanished(measure, group.runs)
@@ -93,14 +93,14 @@ def _regressions(group: Group) -> Iterator[str]:
         runs = [run for run in group.runs if measure in run.readings]
         changes = (one for one in group.changes if one.measure == measure and _persists(one, runs))
         if change := next(changes, None):
-            yield f"{measure.label} since run {change.run.id}: {wording.levels(change)}, {wording.size(change)}."
-        elif text := _far_off(measure, [run.readings[measure] for run in runs]):
+            yield f"{measure.label} since run {change.run.id}: {wording.format_medians(change)}, {wording.format_change_size(change)}."
+        elif text := _describe_outliers(measure, [run.readings[measure] for run in runs]):
             yield text
     if lacking:
         yield f"Run {group.runs[-1].id} lacks values that earlier runs have: {some(lacking)}."
 
 
-def _enough(measure: Measure, count: int) -> bool:
+def _has_enough_bad_runs(measure: Measure, count: int) -> bool:
     """Return whether ``count`` bad runs in a row are enough to report a problem with the measure.
 
     A primary measure needs one bad run. Other measures, such as tail latencies, often have isolated outliers, so they
@@ -112,8 +112,13 @@ def _enough(measure: Measure, count: int) -> bool:
 def _vanished(measure: Measure, runs: Sequence[Record]) -> bool:
     has = [measure in run.readings for run in reversed(runs)]
     count = has.index(True)
-    earlier = has[count : count + MOST_EARLIER]
-    return _enough(measure, count) and count <= ACCEPTED_AFTER and len(earlier) >= FEWEST_EARLIER and all(earlier)
+    earlier = has[count : count + MAX_EARLIER_RUNS]
+    return (
+        _has_enough_bad_runs(measure, count)
+        and count <= ACCEPTED_AFTER
+        and len(earlier) >= MIN_EARLIER_RUNS
+        and all(earlier)
+    )
 
 
 def _persists(change: Change, runs: Sequence[Record]) -> bool:
@@ -127,21 +132,21 @@ def _persists(change: Change, runs: Sequence[Record]) -> bool:
     return abs(shift) >= scale * THRESHOLD / 100 and (now - change.before) / shift >= 0.5
 
 
-def _far_off(measure: Measure, values: Sequence[float]) -> str:
+def _describe_outliers(measure: Measure, values: Sequence[float]) -> str:
     """Describe the newest values if they are all far worse than the earlier ones, or else return "".
 
     This catches a regression that is too recent to be detected as a change point.
     """
     added, sign = offset(measure, values), -1 if measure.higher_is_better else 1
     badness = [sign * math.log(value + added) for value in values]
-    for count in range(min(ACCEPTED_AFTER, len(values) - FEWEST_EARLIER), 0, -1):
-        earlier = sorted(badness[:-count][-MOST_EARLIER:])
+    for count in range(min(ACCEPTED_AFTER, len(values) - MIN_EARLIER_RUNS), 0, -1):
+        earlier = sorted(badness[:-count][-MAX_EARLIER_RUNS:])
         middle = statistics.median(earlier)
         deviation = 1.48 * statistics.median(abs(one - middle) for one in earlier)
         unusual = min(earlier[-1 if count == 1 else -2] + math.log(_FAR_FACTOR), middle + math.log(_ALWAYS_UNUSUAL))
         edge = max(middle + _FAR_DEVIATIONS * deviation, unusual)
-        if _enough(measure, count) and min(badness[-count:]) > edge:
-            parts = values[:-count][-MOST_EARLIER:], values[-count:]
+        if _has_enough_bad_runs(measure, count) and min(badness[-count:]) > edge:
+            parts = values[:-count][-MAX_EARLIER_RUNS:], values[-count:]
             before, now = (quantity(statistics.median(part), measure.unit) for part in parts)
             newest = many(count, "run") if count > 1 else "run"
             return f"{measure.label} is {now} in the newest {newest}, and was {before} before."

@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
     from .groups import Change, Group
 
 
-def day(run: Record) -> str:
+def run_date(run: Record) -> str:
     """Return the date of a run, in UTC."""
     return run.started.date().isoformat()
 
@@ -32,7 +32,7 @@ def overview(runs: Runs, groups: Sequence[Group]) -> str:
     return f"{many(len(runs.records), 'run')} in {many(len(groups), 'group')} of comparable runs{found * searched}."
 
 
-def left_out(runs: Runs) -> str:
+def describe_unfinished(runs: Runs) -> str:
     """Describe the unfinished runs, such as ``2 runs that errored, were killed or have not ended``."""
     verbs = "was killed or has" if len(runs.unfinished) == 1 else "were killed or have"
     return f"{many(len(runs.unfinished), 'run')} that errored, {verbs} not ended"
@@ -41,12 +41,12 @@ def left_out(runs: Runs) -> str:
 def title(group: Group) -> str:
     """Return a group's title, such as ``load, small: 40 runs, 2026-11-01 to 2026-12-10 (group 9be0ea31)``."""
     first, last = group.runs[0], group.runs[-1]
-    days = " to ".join(dict.fromkeys((day(first), day(last))))
+    days = " to ".join(dict.fromkeys((run_date(first), run_date(last))))
     load = ", ".join(filter(None, (first.scenario, first.scale)))
     return f"{load}: {many(len(group.runs), 'run')}, {days} (group {group.id})"
 
 
-def outcome(group: Group) -> str:
+def no_change_message(group: Group) -> str:
     """Return the summary message for a group that has no change point."""
     return (
         "No change point."
@@ -68,24 +68,24 @@ def differences(group: Group, groups: Sequence[Group]) -> list[str]:
     ]
 
 
-def programs(change: Change) -> str:
+def describe_builds(change: Change) -> str:
     """Describe which builds of Warren were tested before and after a change in the results."""
     before, after = change.previous.program, change.run.program
     return f"unchanged, {after}" if before.identity == after.identity else f"{before} → {after}"
 
 
-def levels(change: Change) -> str:
+def format_medians(change: Change) -> str:
     """Format the medians before and after a change point, such as ``2.01 ms → 2.99 ms``."""
     return " → ".join(quantity(value, change.measure.unit) for value in (change.before, change.after))
 
 
-def size(change: Change) -> str:
+def format_change_size(change: Change) -> str:
     """Format the size of a change, such as ``+49 %, worse``."""
     meaning = {"fail": "worse", "pass": "better", "": "in the load generator"}[change.style]
     return meaning if change.percent is None else f"{change.percent:+.0f} %, {meaning}"
 
 
-def leeway(change: Change) -> str:
+def describe_uncertainty(change: Change) -> str:
     """Describe a change point's uncertainty, such as ``up to 1 run earlier or 2 runs later``. Empty if it is exact."""
     earlier = next(index for index, run in enumerate(change.possible) if run is change.run)
     sides = {"earlier": earlier, "later": len(change.possible) - 1 - earlier}

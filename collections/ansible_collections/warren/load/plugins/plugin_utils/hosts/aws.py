@@ -11,10 +11,22 @@ import json
 import re
 import typing as t
 
-from .provider import ASLEEP, ROLES, TAG, Facts, Findings, MachineType, Provider, Row, moment, nested, tagged
+from .provider import (
+    ASLEEP,
+    ROLES,
+    TAG,
+    Facts,
+    Findings,
+    MachineType,
+    Provider,
+    Row,
+    fields_from_tags,
+    nested_mapping,
+    parse_expiry,
+)
 
-ADDRESS_HOUR = 0.005  # USD per hour for a public IPv4 address
-DISK_GB_HOUR = 0.08 / 730  # USD per GB and hour for a gp3 volume
+IPV4_HOURLY_PRICE = 0.005  # USD per hour for a public IPv4 address
+DISK_GB_HOURLY_PRICE = 0.08 / 730  # USD per GB and hour for a gp3 volume
 SUBNET_PREFIX = 20  # the prefix length of a subnet; each zone gets one subnet
 RESERVED_ADDRESSES = 5  # addresses that AWS reserves in every subnet
 # Matches the EC2 instance families that count towards AWS's vCPU quota for Standard instances.
@@ -87,18 +99,18 @@ class Aws(Provider):
     at_expiry = "the hosts then terminate themselves"
 
     def run_name(self, inventory: t.Mapping[str, object]) -> str:
-        found = nested(inventory, "filters").get(f"tag:{TAG}-run", "")
+        found = nested_mapping(inventory, "filters").get(f"tag:{TAG}-run", "")
         return str(found[0] if isinstance(found, list) and found else found or "")
 
     def row(self, machine: t.Mapping[str, object]) -> dict[str, str]:
         return {
-            **tagged(nested(machine, "tags")),
+            **fields_from_tags(nested_mapping(machine, "tags")),
             "id": str(machine.get("instance_id", "")),
             "name": str(machine.get("instance_id", "")),
             "type": str(machine.get("instance_type", "")),
-            "state": str(nested(machine, "state").get("name", "")),
+            "state": str(nested_mapping(machine, "state").get("name", "")),
             "address": str(machine.get("public_ip_address") or ""),
-            "place": str(nested(machine, "placement").get("availability_zone") or ""),
+            "place": str(nested_mapping(machine, "placement").get("availability_zone") or ""),
             "made": str(machine.get("launch_time") or ""),
             "region": str(machine.get("region") or ""),  # empty for a host in the inventory's own region
         }
@@ -110,7 +122,7 @@ class Aws(Provider):
         }
 
     def surcharge(self, facts: Facts) -> float:
-        return ADDRESS_HOUR + facts["disk_gb"] * DISK_GB_HOUR
+        return IPV4_HOURLY_PRICE + facts["disk_gb"] * DISK_GB_HOURLY_PRICE
 
     def cost_note(self, facts: Facts) -> str:
         burstable = any(re.match(r"t\d", name) for name in facts["types"].values())
@@ -149,7 +161,7 @@ def user_data(expires: str) -> str:
 
     A reboot cancels a scheduled shutdown, so the script runs at every boot.
     """
-    deadline = moment(expires)
+    deadline = parse_expiry(expires)
     if deadline is None:
         raise ValueError(f"{expires!r} is not an expiry stamp")
     script = (

@@ -26,18 +26,18 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 from . import host_facts, suitability
 from .aws import Aws
 from .hetzner import Hetzner
-from .provider import ROLES, STAMP, TAG, Facts, Provider
+from .provider import EXPIRY_FORMAT, ROLES, TAG, Facts, Provider
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?")
 NETWORK = "10.77.0.0/16"
-KEY_BYTES = 16384  # maximum bytes to read from an SSH key file; real key files are smaller
+MAX_KEY_BYTES = 16384  # maximum bytes to read from an SSH key file; real key files are smaller
 CLOUDS: dict[str, Provider] = {"aws": Aws(), "hetzner": Hetzner()}
 
 
-def installed(name: str) -> bool:
+def is_importable(name: str) -> bool:
     """Return whether Python can import the module ``name``. Returns False also if a parent package is missing."""
     try:
         return importlib.util.find_spec(name) is not None
@@ -56,7 +56,7 @@ def collection_version(name: str) -> str:
 
 
 @dataclass(frozen=True)
-class Around:
+class ExternalInputs:
     """The inputs other than the settings: the inventory sources, the environment, the time and access to files."""
 
     sources: t.Sequence[str]
@@ -65,35 +65,35 @@ class Around:
     now: dt.datetime
     read: t.Callable[[str], t.Mapping[str, object]]
     is_file: t.Callable[[str], bool] = os.path.isfile
-    installed: t.Callable[[str], bool] = installed
+    installed: t.Callable[[str], bool] = is_importable
     version: t.Callable[[str], str] = collection_version
     services_file: t.Callable[[str], str] = lambda path: ""
 
 
-def derive(public: Public, around: Around) -> Facts:
+def derive(public: Public, inputs: ExternalInputs) -> Facts:
     """Derive the values that the cloud roles use from the user's settings.
 
     In the result, `errors` has one message per invalid setting, and `access_errors` has the errors that also prevent
     listing and removing hosts.
     """
-    hosts = host_facts.derive(public, around.sources)
+    hosts = host_facts.derive(public, inputs.sources)
     cloud = CLOUDS.get(hosts["provider"], CLOUDS["aws"])
     errors = public.errors
-    name, place = _from_inventory(public, cloud, around)
+    name, place = _from_inventory(public, cloud, inputs)
     everywhere = public.get("all_regions")
-    missing = list(_missing_prerequisites(cloud, around))
+    missing = list(_missing_prerequisites(cloud, inputs))
     access_errors = [*missing, *dict.fromkeys(errors)]
     types = _types(public, cloud)
     counts = {"manager": len(hosts["managers"]), "worker": len(hosts["workers"])}
     counts["generator"] = public.get("generator_hosts")
-    use = suitability.intended_use(public, around.services_file)
+    use = suitability.intended_use(public, inputs.services_file)
     hours = public.get("expires_after")
-    owner = label(public.get("owner", around.owner))
+    owner = to_tag_value(public.get("owner", inputs.owner))
     spot = public.get("spot")
     if spot and not cloud.has_spot:
         errors.append(f"warren_load_spot is set, but {cloud.title} has no spot instances: remove the setting.")
-    key = _public_key(public, cloud, around)
-    expires = around.now + dt.timedelta(hours=hours)
+    key = _public_key(public, cloud, inputs)
+    expires = inputs.now + dt.timedelta(hours=hours)
     return {
         "provider": hosts["provider"],
         "confirm": hosts["confirm"],
@@ -111,8 +111,8 @@ def derive(public: Public, around: Around) -> Facts:
         "ssh_from": _ssh_networks(public),
         "ssh_public_key": key,
         "hours": int(hours) if hours == int(hours) else hours,
-        "expires": expires.strftime(STAMP),
-        "tags": {f"{TAG}-run": name, f"{TAG}-owner": owner, f"{TAG}-expires": expires.strftime(STAMP)},
+        "expires": expires.strftime(EXPIRY_FORMAT),
+        "tags": {f"{TAG}-run": name, f"{TAG}-owner": owner, f"{TAG}-expires": expires.strftime(EXPIRY_FORMAT)},
         "resource": f"{TAG}-{name}",
         "prices": {**cloud.prices, **_prices(public)},
         "use": use,
@@ -125,12 +125,12 @@ def derive(public: Public, around: Around) -> Facts:
     }
 
 
-def label(text: str) -> str:
+def to_tag_value(text: str) -> str:
     """Convert ``text`` to a tag value that every cloud accepts."""
     return re.sub(r"[^A-Za-z0-9_.-]+", "-", text).strip("-_.")[:60] or "unknown"
 
 
-def _missing_prerequisites(cloud: Provider, around: Around) -> t.Iterator[str]:
+def _missing_prerequisites(cloud: Provider, around: ExternalInputs) -> t.Iterator[str]:
     """Yield an error for each collection, library or credential that the cloud's modules need and that is missing."""
     lacks = [pip for module, pip in cloud.needs.items() if not around.installed(module)]
     install = f"ansible-galaxy collection install --upgrade '{cloud.collection}:>={cloud.minimum_version}'"
@@ -147,7 +147,7 @@ def _missing_prerequisites(cloud: Provider, around: Around) -> t.Iterator[str]:
         )
 
 
-def _from_inventory(public: Public, cloud: Provider, around: Around) -> tuple[str, str]:
+def _from_inventory(public: Public, cloud: Provider, around: ExternalInputs) -> tuple[str, str]:
     """Return the cluster's name and its region or location, from the cloud's inventory file."""
     path = next((each for source in around.sources for each in _inventory_files(source, cloud.file, around)), "")
     if not path:
@@ -172,7 +172,7 @@ def _from_inventory(public: Public, cloud: Provider, around: Around) -> tuple[st
     return name, str(places[0])
 
 
-def _inventory_files(source: str, ending: str, around: Around) -> t.Iterator[str]:
+def _inventory_files(source: str, ending: str, around: ExternalInputs) -> t.Iterator[str]:
     if source.endswith(ending):
         yield source
     elif around.is_file(os.path.join(source, ending)):
@@ -224,7 +224,7 @@ def _ssh_networks(public: Public) -> list[str]:
     return found
 
 
-def _public_key(public: Public, cloud: Provider, around: Around) -> str:
+def _public_key(public: Public, cloud: Provider, around: ExternalInputs) -> str:
     """Return the path of the SSH public key to upload, and record an error if the cloud cannot use that key."""
     home = around.environment.get("HOME", "")
     defaults = (f"{home}/.ssh/id_{kind}.pub" for kind in (*cloud.key_types, "ed25519", "ecdsa", "rsa"))
@@ -247,7 +247,7 @@ def _key_problem(path: str, cloud: Provider) -> str:
     """Return why the content of a key file must not be uploaded, or an empty string."""
     try:
         with open(path, encoding="ascii", errors="replace") as stream:
-            text = stream.read(KEY_BYTES)
+            text = stream.read(MAX_KEY_BYTES)
     except PermissionError:
         return "cannot be read"
     except FileNotFoundError:  # the caller checks that the file exists

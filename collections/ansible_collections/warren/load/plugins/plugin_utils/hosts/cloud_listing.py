@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 
 from .cloud_hosts import CLOUDS
-from .provider import ROLES, Row, moment
+from .provider import ROLES, Row, parse_expiry
 
 
 def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
@@ -22,9 +22,9 @@ def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[di
     )
 
 
-def expired(row: Row, now: dt.datetime) -> bool:
+def is_expired(row: Row, now: dt.datetime) -> bool:
     """Return whether a host has expired. A host without a valid expiry tag counts as expired."""
-    end = moment(row["expires"])
+    end = parse_expiry(row["expires"])
     return end is None or end <= now
 
 
@@ -32,7 +32,7 @@ def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
     """Return a table of the hosts of all clusters, with expired hosts marked and counted."""
     if not there:
         return f"No warren.load hosts exist ({where})."
-    over = [row for row in there if expired(row, now)]
+    over = [row for row in there if is_expired(row, now)]
     head = ("name", "role", "host", "type", "state", "address", "place", "owner", "expires")
     lines = [head, *(_cells(row, now) for row in there)]
     widths = [max(len(line[column]) for line in lines) for column in range(len(head))]
@@ -50,7 +50,7 @@ def table(there: t.Sequence[Row], now: dt.datetime, where: str) -> str:
 
 
 def _cells(row: Row, now: dt.datetime) -> tuple[str, ...]:
-    expires = moment(row["expires"])
+    expires = parse_expiry(row["expires"])
     if expires is None:
         end = "EXPIRED (no readable date)"
     else:

@@ -14,20 +14,20 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 
 from . import other_regions, suitability
 from .cloud_hosts import CLOUDS
-from .provider import ASLEEP, ROLES, Facts, Findings, Plan, Row, moment
+from .provider import ASLEEP, ROLES, Facts, Findings, Plan, Row, parse_expiry
 
-BATCH = 20  # instances per launch request, which AWS grants or refuses as a whole
+BATCH_SIZE = 20  # instances per launch request, which AWS grants or refuses as a whole
 
 # Workers are created last, so that only workers are missing if the creation fails partway.
 CREATION_ORDER = ("manager", "generator", "worker")
 
 
-def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
-    """Plan which cloud hosts the hosts-up playbook must create, given the existing hosts (``there``).
+def plan(facts: Facts, existing: t.Sequence[Row], now: dt.datetime) -> Plan:
+    """Plan which cloud hosts the hosts-up playbook must create, given the existing hosts (``existing``).
 
     ``facts`` is the result of cloud_hosts.derive(), plus the prices, image, network and limits read from the cloud.
     """
-    mine = [row for row in there if row["run"] == facts["name"]]
+    mine = [row for row in existing if row["run"] == facts["name"]]
     asleep = [row for row in mine if row["state"] in ASLEEP]
     have = {role: [row for row in mine if row["role"] == role] for role in ROLES}
     missing = {role: max(0, facts["counts"][role] - len(have[role])) for role in ROLES}
@@ -36,11 +36,11 @@ def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
     cloud = CLOUDS[facts["provider"]]
     limits = cloud.check_limits(facts, mine, missing)
     suits = suitability.check(cloud, facts, mine, missing) if any(missing.values()) else Findings()
-    duplicate = other_regions.refusal(facts) if any(missing.values()) else []
+    duplicate = other_regions.duplicate_cluster_errors(facts) if any(missing.values()) else []
     errors = [*duplicate, *limits.errors, *suits.errors]
     warnings = [*suits.warnings, *([] if duplicate else other_regions.notes(facts))]
     facts = {**facts, "image": limits.values.get("image") or facts["image"]}
-    if cloud.terminates and (over := [row["id"] for row in asleep if (moment(row["expires"]) or now) < now]):
+    if cloud.terminates and (over := [row["id"] for row in asleep if (parse_expiry(row["expires"]) or now) < now]):
         errors.append(
             f"Stopped host {over[0]} has expired and would terminate when started: run hosts-down, then hosts-up."
         )
@@ -55,9 +55,9 @@ def plan(facts: Facts, there: t.Sequence[Row], now: dt.datetime) -> Plan:
         "before_login": before_login,  # hosts to create before the login is tested: one manager, unless one exists
         "batches": [{"role": "manager", "count": 1}] * before_login
         + [
-            {"role": role, "count": min(BATCH, after_login[role] - done)}
+            {"role": role, "count": min(BATCH_SIZE, after_login[role] - done)}
             for role in CREATION_ORDER
-            for done in range(0, after_login[role], BATCH)
+            for done in range(0, after_login[role], BATCH_SIZE)
         ],
         "names": names,
         "extra": {role: max(0, len(have[role]) - facts["counts"][role]) for role in ROLES},
@@ -93,8 +93,8 @@ def _plan_lines(
     yield f"  {'image':<11} {clean(facts['image'])}"
     yield from (f"  {name:<11} {clean(text)}" for name, text in checked)
     yield f"  {'SSH from':<11} {', '.join(facts['ssh_from'])}, and from nowhere else"
-    yield f"  {'cost':<11} {cost(facts, missing)}"
-    end = moment(facts["expires"])
+    yield f"  {'cost':<11} {describe_cost(facts, missing)}"
+    end = parse_expiry(facts["expires"])
     if end is not None:
         hours = round((end - now).total_seconds() / 3600, 1)
         yield f"  {'until':<11} {end:%Y-%m-%d %H:%M} UTC, in {hours:g} h: {cloud.at_expiry}"
@@ -104,7 +104,7 @@ def _abbreviate(names: t.Sequence[str]) -> str:
     return ", ".join(names) if len(names) <= 4 else f"{names[0]} … {names[-1]}"
 
 
-def cost(facts: Facts, missing: t.Mapping[str, int]) -> str:
+def describe_cost(facts: Facts, missing: t.Mapping[str, int]) -> str:
     """Describe what the missing hosts will cost, per hour and until they expire."""
     unknown = sorted(
         {facts["types"][role] for role in ROLES if missing[role] and facts["types"][role] not in facts["prices"]}

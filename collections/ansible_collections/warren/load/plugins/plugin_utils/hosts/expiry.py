@@ -12,7 +12,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
 
-from .provider import ROLES, TAG, moment
+from .provider import ROLES, TAG, parse_expiry
 
 # Seconds that a host must outlive the run, to collect results. Logins are blocked in the 5 minutes before a shutdown.
 MARGIN = 900
@@ -23,7 +23,7 @@ def hours_needed(seconds: float) -> int:
     return math.ceil((seconds + MARGIN + 1800) / 3600)
 
 
-def refusal(variables: Variables, seconds: float, now: dt.datetime) -> str:
+def expiry_error(variables: Variables, seconds: float, now: dt.datetime) -> str:
     """Return an error if a host would terminate before a run of ``seconds`` can finish, or else "".
 
     Only AWS hosts terminate themselves. Their inventory exposes the expiry tag as a host variable.
@@ -33,7 +33,7 @@ def refusal(variables: Variables, seconds: float, now: dt.datetime) -> str:
     for host in (host for role in ROLES for host in groups.get(f"{role}s", [])):
         own = magic(variables)["hostvars"][host]
         tags = own.get("aws_ec2_tags") or own.get("aws_tags")
-        if isinstance(tags, t.Mapping) and (end := moment(str(tags.get(f"{TAG}-expires", "")))):
+        if isinstance(tags, t.Mapping) and (end := parse_expiry(str(tags.get(f"{TAG}-expires", "")))):
             ends.append((end, host))
     if not ends:
         return ""

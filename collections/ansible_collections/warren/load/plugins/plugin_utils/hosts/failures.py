@@ -90,12 +90,12 @@ class Removal(t.TypedDict):
     volumes: t.NotRequired[list[dict[str, object]] | None]  # unattached volumes, or None if the listing failed
 
 
-def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row] | None) -> str:
-    """Turn a cloud API's error message (``words``) into an explanation with a remedy.
+def explain_api_error(provider: Provider, facts: Facts, api_message: str, existing: t.Sequence[Row] | None) -> str:
+    """Turn a cloud API's error message (``api_message``) into an explanation with a remedy.
 
-    ``there`` lists the hosts that exist despite the error. It is None if the error came from listing the hosts.
+    ``existing`` lists the hosts that exist despite the error. It is None if the error came from listing the hosts.
     """
-    message = _one_line(words)
+    message = _one_line(api_message)
     code = re.search(r"An error occurred \((\w+)\)", message) or re.search(r"\b([a-z]+_[a-z_]+)\b", message)
     known = next(((why, remedy) for pattern, why, remedy in REFUSALS if re.search(pattern, message)), None)
     if known:
@@ -103,9 +103,9 @@ def refusal(provider: Provider, facts: Facts, words: str, there: t.Sequence[Row]
         why, remedy = f"{known[0]}{named}", known[1].format(shortage=provider.shortage_remedy(facts))
     else:
         why, remedy = f"the API returned {message[:300].rstrip('.')!r}", "fix that error"
-    if there is None:
+    if existing is None:
         return f"{facts['title']} could not list the hosts, because {why}: {remedy}."
-    mine = [row for row in there if row["run"] == facts["name"]]
+    mine = [row for row in existing if row["run"] == facts["name"]]
     wanted = sum(facts["counts"].values())
     made = f"{len(mine)} of {wanted} exist, are tagged and are being billed" if mine else f"none of the {wanted} exists"
     return (
@@ -149,16 +149,16 @@ def login_failure(facts: Facts, login: FailedLogin) -> str:
     )
 
 
-def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Removal) -> RemovalReport:
+def removal_report(facts: Facts, existing: t.Sequence[Row] | None, removal: Removal) -> RemovalReport:
     """Return the final report of hosts-down: its errors, and the resources that still cost money.
 
-    ``there`` lists the hosts of all clusters, or is None if listing them failed.
+    ``existing`` lists the hosts of all clusters, or is None if listing them failed.
     """
     name, volumes = facts["name"], removal.get("volumes", [])
     errors = list(dict.fromkeys(_errors(removal["results"])))
-    billed = [f"host {row['name']} ({row['type']}, {row['state']})" for row in there or [] if row["run"] == name]
+    billed = [f"host {row['name']} ({row['type']}, {row['state']})" for row in existing or [] if row["run"] == name]
     billed += [f"volume {volume['id']} ({volume['size']} GB, not attached)" for volume in volumes or []]
-    unknown = there is None or volumes is None
+    unknown = existing is None or volumes is None
     complete = not (errors or billed or unknown)
     lines, elsewhere = [], other_regions.notes(facts)
     if not complete:
@@ -174,7 +174,7 @@ def removal_report(facts: Facts, there: t.Sequence[Row] | None, removal: Removal
         scope = f" in {facts['place']}" if elsewhere or (facts["provider"] == "aws" and not facts["everywhere"]) else ""
         lines.append(f"Nothing of {name}{scope} costs money any more.")
     lines += elsewhere
-    others = [row["run"] for row in [*(there or []), *facts["elsewhere"]] if row["run"] != name]
+    others = [row["run"] for row in [*(existing or []), *facts["elsewhere"]] if row["run"] != name]
     if others:
         counts = ", ".join(f"{clean(run)} ({others.count(run)})" for run in sorted(set(others)))
         lines.append(f"Hosts of other clusters still cost money: {counts}. hosts-list shows them.")

@@ -12,9 +12,9 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .provider import ROLES, TAG, Facts, Findings, MachineType, Provider, Row, nested, tagged
+from .provider import ROLES, TAG, Facts, Findings, MachineType, Provider, Row, fields_from_tags, nested_mapping
 
-NETWORK_SERVERS = 100  # maximum servers in one private network
+MAX_NETWORK_SERVERS = 100  # maximum servers in one private network
 RESERVED_ADDRESSES = 3  # the network, gateway and broadcast addresses
 
 
@@ -71,9 +71,9 @@ class Hetzner(Provider):
         return selected[1] if selected else ""
 
     def row(self, machine: t.Mapping[str, object]) -> dict[str, str]:
-        labels = nested(machine, "labels")
+        labels = nested_mapping(machine, "labels")
         return {
-            **tagged(labels),
+            **fields_from_tags(labels),
             "id": str(machine.get("id", "")),
             "name": str(labels.get(f"{TAG}-host") or machine.get("name", "")),
             "type": str(machine.get("server_type", "")),
@@ -101,7 +101,7 @@ class Hetzner(Provider):
         if any(missing.values()):
             _check_availability(facts, {facts["types"][role] for role in ROLES if missing[role]}, bool(mine), found)
         total = len(mine) + sum(missing.values())
-        limit = min(NETWORK_SERVERS, ipaddress.ip_network(facts["network"]).num_addresses - RESERVED_ADDRESSES)
+        limit = min(MAX_NETWORK_SERVERS, ipaddress.ip_network(facts["network"]).num_addresses - RESERVED_ADDRESSES)
         if any(missing.values()) and total > limit:
             workers = missing["worker"] + sum(row["role"] == "worker" for row in mine)
             found.errors.append(

@@ -41,13 +41,13 @@ def login_keys(known_hosts: str, public_key: str) -> list[str]:
 
 def ssh_arguments(path: str, host_id: str = "", identities: t.Iterable[str] = ()) -> str:
     """Return ``ansible_ssh_common_args``. With ``host_id``, the host key is pinned to the id instead of the address."""
-    words = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={_quoted(path)}"]
+    words = ["StrictHostKeyChecking=accept-new", f"UserKnownHostsFile={_quote_path(path)}"]
     if host_id:
         words.append(f"HostKeyAlias=warren-load-{host_id}")
-    words += [f"IdentityFile={_quoted(key)}" for key in identities]
+    words += [f"IdentityFile={_quote_path(key)}" for key in identities]
     return " ".join(f"-o {shlex.quote(word)}" for word in words)
 
 
-def _quoted(path: str) -> str:
+def _quote_path(path: str) -> str:
     """Quote a path for an ssh option: ssh splits values at spaces, and expands tokens that start with %."""
     return '"' + path.replace("%", "%%") + '"'

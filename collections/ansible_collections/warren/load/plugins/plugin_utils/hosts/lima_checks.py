@@ -69,7 +69,7 @@ def owner_of(instance: records.Instance) -> str:
     return instance["env"].get(OWNER, "")
 
 
-def foreign(
+def name_conflict_error(
     wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance], mark: str, half: t.Collection[str]
 ) -> str:
     """Return an error message if a requested VM name is taken by a VM that this inventory does not own, or else "".
@@ -96,7 +96,7 @@ def foreign(
     return ""
 
 
-def misfits(wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance]) -> list[str]:
+def size_mismatch_warnings(wanted: t.Sequence[Wanted], there: t.Mapping[str, records.Instance]) -> list[str]:
     """Return a warning about existing VMs whose CPUs, memory or disk differ from the requested sizes."""
     mismatched = [
         each.name
@@ -176,3 +176,8 @@ def this_machine(home: str) -> Machine:
         memory,
         shutil.disk_usage(directory).free,
     )
+
+
+# Deprecated aliases
+foreign = name_conflict_error
+misfits = size_mismatch_warnings

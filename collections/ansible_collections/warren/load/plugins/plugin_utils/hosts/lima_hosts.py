@@ -30,7 +30,9 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
 from . import lima_records as records
-from .lima_checks import OWNER, Machine, Wanted, foreign, gib, misfits, owner_of, shortages, size, this_machine
+from .lima_checks import OWNER, Machine, Wanted, gib, owner_of, shortages, size, this_machine
+from .lima_checks import name_conflict_error as foreign
+from .lima_checks import size_mismatch_warnings as misfits
 from .limactl import Limactl, LimactlError
 
 # __all__ also re-exports names that earlier releases defined in this file.
@@ -38,19 +40,23 @@ __all__ = [
     "CLONES",
     "CREATE_LIMIT",
     "GRACE",
+    "MIN_CLONE_VERSION",
     "OTHERS_LIMIT",
     "OWNER",
     "ROLE",
     "SHORT_LIMIT",
     "Change",
+    "CreationMarkers",
     "Machine",
     "Maker",
     "Notes",
+    "VmManager",
     "Wanted",
     "foreign",
     "gib",
     "misfits",
     "owner_of",
+    "running_mutating_commands",
     "shortages",
     "size",
     "this_machine",
@@ -59,7 +65,7 @@ __all__ = [
 
 
 ROLE = "WARREN_LOAD_ROLE"
-CLONES = (1, 2)  # the first Lima version with `limactl clone`
+MIN_CLONE_VERSION = (1, 2)  # the first Lima version with `limactl clone`
 GRACE = 60.0  # seconds to wait beyond --timeout, which limactl does not always honour
 CREATE_LIMIT = 1800.0  # timeout in seconds for `create`, which may download an image
 OTHERS_LIMIT = 900.0  # seconds to wait for another process's limactl command to finish
@@ -78,7 +84,7 @@ class Change:
     failed: list[str] = dataclasses.field(default_factory=list)
 
 
-class Notes:
+class CreationMarkers:
     """The marker files for VMs that are being created in a LIMA_HOME, and the lock that serialises playbooks."""
 
     def __init__(self, state_dir: str, home: str) -> None:
@@ -122,14 +128,14 @@ class Notes:
 
 
 @dataclasses.dataclass
-class Maker:
+class VmManager:
     """Creates, starts and removes the VMs of one inventory.
 
     ``say`` prints a progress line. ``others`` returns the other running limactl commands that change VMs.
     """
 
     limactl: Limactl
-    notes: Notes
+    notes: CreationMarkers
     mark: str
     say: t.Callable[[str], None]
     start_timeout: float = 600.0
@@ -275,7 +281,7 @@ class Maker:
 
     def _can_clone(self) -> bool:
         version = records.version_in(self.limactl.check_version())
-        return version is None or version >= CLONES
+        return version is None or version >= MIN_CLONE_VERSION
 
     def _create(self, each: Wanted, change: Change) -> None:
         self.notes.add(each.name)
@@ -369,7 +375,7 @@ class Maker:
         return next((each["status"] for each in self.limactl.instances()[0] if each["name"] == name), "")
 
 
-def writing() -> list[str]:
+def running_mutating_commands() -> list[str]:
     """Return the command lines of this user's running limactl commands that change VMs, oldest first."""
     argv = ["ps", "-x", "-o", "args="] if sys.platform == "darwin" else ["ps", "-x", "-o", "args=", "ww"]
     try:
@@ -377,3 +383,10 @@ def writing() -> list[str]:
     except (OSError, subprocess.SubprocessError):
         return []
     return [line.strip() for line in output.splitlines() if _MUTATING_COMMAND.search(line)]
+
+
+# Deprecated aliases
+CLONES = MIN_CLONE_VERSION
+writing = running_mutating_commands
+Notes = CreationMarkers
+Maker = VmManager

@@ -227,7 +227,7 @@ def expression_variables(instance: Instance, prefix: str) -> dict[str, object]:
     return {f"{prefix}{name}": instance[name] for name in ("env", "param", "config")}
 
 
-def named(instance: Instance, names: t.Sequence[str]) -> bool:
+def name_matches(instance: Instance, names: t.Sequence[str]) -> bool:
     """Return whether the instance's name matches one of the shell patterns. An empty list matches every name."""
     return not names or any(fnmatch.fnmatchcase(instance["name"], pattern) for pattern in names)
 
@@ -265,3 +265,7 @@ def version_in(text: str) -> tuple[int, ...] | None:
     """Parse a version such as `1.0.7`, `v2.2.0` or `2.1.0-34-gabc` out of ``text``. Return None if there is none."""
     found = re.search(r"\bv?(\d+)\.(\d+)(?:\.(\d+))?", text)
     return tuple(int(part or 0) for part in found.groups()) if found else None
+
+
+# Deprecated aliases
+named = name_matches

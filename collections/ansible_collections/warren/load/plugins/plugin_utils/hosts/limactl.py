@@ -29,7 +29,7 @@ from . import lima_records as records
 
 OLDEST = (1, 0)
 TIMEOUT = 30.0  # seconds; each hung host agent delays `limactl list` by 3 s
-WAIT_LINES = 30.0  # seconds between "still running" progress lines
+PROGRESS_INTERVAL = 30.0  # seconds between "still running" progress lines
 _LEASES_TIMEOUT = 2.0
 # Lima logs QEMU's own errors only as debug messages, not as errors.
 _QEMU_ERROR = re.compile(r"qemu\[stderr\]: (qemu-system-\w+: (?!warning: ).+)")
@@ -46,7 +46,7 @@ class LimactlError(Exception):
 
 
 @dataclasses.dataclass(frozen=True)
-class Done:
+class CommandResult:
     """The result of one limactl command. ``code`` is None if the command timed out and was killed."""
 
     argv: list[str]
@@ -62,7 +62,7 @@ class Done:
         worst = [line for line in lines if re.search(r"level=(fatal|error)\b|^panic:", line)] or lines
         match = re.search(r'\bmsg="((?:[^"\\]|\\.)*)"', worst[-1]) if worst else None
         text = match[1].replace('\\"', '"') if match else (worst[-1].strip() if worst else "it printed no output")
-        return log_lines.shown(text.removeprefix("panic: "))
+        return log_lines.format_line(text.removeprefix("panic: "))
 
 
 @dataclasses.dataclass
@@ -75,7 +75,7 @@ class Limactl:
     on_wait: t.Callable[[float], None] = lambda seconds: None
     """Called periodically while a limactl command runs, with the elapsed seconds."""
 
-    def run(self, *arguments: str, timeout: float | None = None) -> Done:
+    def run(self, *arguments: str, timeout: float | None = None) -> CommandResult:
         """Run limactl without a terminal and capture its output. Raises LimactlError if it cannot be started."""
         limit = timeout or self.timeout
         # Lima kills a VM that has no IP address after 2 minutes, despite --timeout. Raise that limit to our timeout.
@@ -99,11 +99,11 @@ class Limactl:
             while True:
                 left = started + limit - time.monotonic()
                 try:
-                    stdout, stderr = process.communicate(timeout=max(0.0, min(left, WAIT_LINES)))
-                    return Done(argv, process.returncode, stdout, stderr, limit)
+                    stdout, stderr = process.communicate(timeout=max(0.0, min(left, PROGRESS_INTERVAL)))
+                    return CommandResult(argv, process.returncode, stdout, stderr, limit)
                 except subprocess.TimeoutExpired:
-                    if left <= WAIT_LINES:
-                        return Done(argv, None, *self._kill(process), limit)
+                    if left <= PROGRESS_INTERVAL:
+                        return CommandResult(argv, None, *self._kill(process), limit)
                     self.on_wait(time.monotonic() - started)
         except BaseException:
             self._kill(process)
@@ -119,7 +119,7 @@ class Limactl:
         except subprocess.TimeoutExpired:  # a newly started VM has inherited the pipe and keeps it open
             return "", ""
 
-    def check(self, done: Done) -> Done:
+    def check(self, done: CommandResult) -> CommandResult:
         """Return ``done`` if the command succeeded, or else raise LimactlError with a one-sentence explanation."""
         if done.code == 0:
             return done
@@ -137,7 +137,7 @@ class Limactl:
         reason = done.complaint.rstrip(".")
         raise LimactlError(f"`{command}` (LIMA_HOME {self.home}) failed with exit code {done.code}: {reason}.")
 
-    def check_version(self, failed: Done | None = None) -> str:
+    def check_version(self, failed: CommandResult | None = None) -> str:
         """Return limactl's version string. Raises LimactlError if it is too old; an unnumbered version is accepted."""
         done = self.run("--version")
         if done.code != 0 and failed is None:
@@ -155,7 +155,7 @@ class Limactl:
         """Return the instances, and a warning for each unreadable one. A bad instance never hides the others."""
         done = self.run("list", "--format", "json")
         objects, unreadable = records.read_lines(done.stdout)
-        warnings = [f"limactl printed a line that cannot be read: {log_lines.shown(line)}" for line in unreadable]
+        warnings = [f"limactl printed a line that cannot be read: {log_lines.format_line(line)}" for line in unreadable]
         if done.code != 0:
             try:
                 self.check(done)
@@ -227,12 +227,12 @@ def _last_error(log: str) -> str:
         except (ValueError, KeyError, TypeError, RecursionError):  # a truncated line, or output of another program
             continue
         if level in ("error", "fatal", "panic"):
-            return log_lines.shown(f"{message}: {entry['error']}" if entry.get("error") else message)
+            return log_lines.format_line(f"{message}: {entry['error']}" if entry.get("error") else message)
         if message.startswith(_VM_ENDED):
             ended = message
         elif ended and (found := _QEMU_ERROR.fullmatch(message)):
-            return log_lines.shown(found[1])
-    return log_lines.shown(ended)
+            return log_lines.format_line(found[1])
+    return log_lines.format_line(ended)
 
 
 def find_limactl(program: str) -> str:
@@ -271,4 +271,9 @@ def machine_id() -> str:
 
 def shortened(text: str) -> str:
     """Return ``text`` on one line, truncated to fit the screen. Deprecated."""
-    return log_lines.shown(text)
+    return log_lines.format_line(text)
+
+
+# Deprecated aliases
+Done = CommandResult
+WAIT_LINES = PROGRESS_INTERVAL

@@ -19,7 +19,7 @@ def own_hosts(facts: Facts) -> list[Row]:
     return [row for row in facts["elsewhere"] if (row["run"], row["owner"]) == (facts["name"], facts["owner"])]
 
 
-def refusal(facts: Facts) -> list[str]:
+def duplicate_cluster_errors(facts: Facts) -> list[str]:
     """Return an error message if the cluster has hosts in another region, to keep hosts-up from duplicating it."""
     if not (hosts := own_hosts(facts)):
         return []
@@ -43,10 +43,10 @@ def notes(facts: Facts) -> list[str]:
             f"Still costing money outside {facts['place']}: {facts['name']} of {clean(owner)} has {_by_region(hosts)}. "
             f"To remove those, set regions in aws_ec2.yml to {hosts[0]['region']} and run hosts-down."
         )
-    return lines + unsearched(facts)
+    return lines + unsearched_regions_note(facts)
 
 
-def unsearched(facts: Facts) -> list[str]:
+def unsearched_regions_note(facts: Facts) -> list[str]:
     """Return a one-line list that names the regions that could not be searched, or [] if all were searched."""
     errors = facts["unsearched"]
     groups = [

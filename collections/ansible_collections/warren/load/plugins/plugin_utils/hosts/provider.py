@@ -14,7 +14,7 @@ from dataclasses import dataclass, field
 ROLES = ("manager", "worker", "generator")
 TAG = "warren-load"
 ASLEEP = ("stopping", "stopped", "off")
-STAMP = "%Y%m%dT%H%M%SZ"  # the expiry tag's time format, without colons because Hetzner labels forbid them
+EXPIRY_FORMAT = "%Y%m%dT%H%M%SZ"  # the expiry tag's time format, without colons because Hetzner labels forbid them
 
 Row = t.Mapping[str, str]  # one host, as Provider.row() returns it
 
@@ -173,20 +173,20 @@ class Provider(abc.ABC):
         return "choose another warren_load_machine_types"
 
 
-def tagged(tags: t.Mapping[str, object]) -> dict[str, str]:
+def fields_from_tags(tags: t.Mapping[str, object]) -> dict[str, str]:
     """Extract a host's run, role, owner and expiry time from the tags that hosts-up put on it."""
     return {key: str(tags.get(f"{TAG}-{key}", "")) for key in ("run", "role", "owner", "expires")}
 
 
-def nested(data: t.Mapping[str, object], key: str) -> t.Mapping[str, object]:
+def nested_mapping(data: t.Mapping[str, object], key: str) -> t.Mapping[str, object]:
     """Return ``data[key]`` if it is a mapping, or else an empty one."""
     value = data.get(key)
     return value if isinstance(value, t.Mapping) else {}
 
 
-def moment(stamp: str) -> dt.datetime | None:
+def parse_expiry(stamp: str) -> dt.datetime | None:
     """Parse the timestamp of an expiry tag. Return None if it is invalid."""
     try:
-        return dt.datetime.strptime(stamp, STAMP).replace(tzinfo=dt.UTC)
+        return dt.datetime.strptime(stamp, EXPIRY_FORMAT).replace(tzinfo=dt.UTC)
     except ValueError:
         return None

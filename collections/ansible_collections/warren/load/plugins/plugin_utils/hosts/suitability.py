@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     ANY,
     ProgramError,
     check_platform,
-    dialect_in,
+    detect_dialect,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, dialect_of, is_url
@@ -101,7 +101,7 @@ def _inspect_binary(source: str, architectures: t.Collection[str], found: Findin
     for architecture in sorted(architectures) or [ANY]:
         path = os.path.expanduser(source.replace(PLACE, "amd64" if architecture == ANY else architecture))
         try:
-            dialect = dialect_in(path)
+            dialect = detect_dialect(path)
             check_platform(path, "linux", architecture)
         except OSError as error:
             found.errors.append(

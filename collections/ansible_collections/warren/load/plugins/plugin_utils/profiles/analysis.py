@@ -12,13 +12,13 @@ import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.pprof import flame, reading, remarks, sampling, views
-from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, without
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError, drop_matching_samples
 from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 from .earlier_captures import Earlier, Row
-from .profile_lines import BESIDE, fullness
+from .profile_lines import LOAD_MOMENTS, service_count_key
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
@@ -43,10 +43,12 @@ KNOWN: remarks.Known = (
 )
 
 # Matches the functions that allocate memory only because of the load test's own profiling and metrics scrapes.
-LOOKING = r"^(net/http|runtime)/pprof\.|prometheus\.\(\*Registry\)\.Gather|^github\.com/prometheus/.*/promhttp\."
-SAID = 5  # maximum number of findings of each kind to report
+OBSERVER_FUNCTIONS = (
+    r"^(net/http|runtime)/pprof\.|prometheus\.\(\*Registry\)\.Gather|^github\.com/prometheus/.*/promhttp\."
+)
+MAX_FINDINGS_PER_KIND = 5  # maximum number of findings of each kind to report
 STACKS = 50  # maximum rows in the table of goroutine stacks
-DRAWN = 12  # maximum number of processes that get flame graphs
+MAX_GRAPHED = 12  # maximum number of processes that get flame graphs
 DURING = re.compile(r"-during-\d{6}-")
 NOTHING = "profile-no-growth"
 MODULE = "github.com/cuemby/warren/"
@@ -107,7 +109,7 @@ def study(
                 process.compare(rows, services, before, held)
             growth.extend(_heap_growth(process))
             stacks.extend(_goroutine_growth(process))
-            if position < DRAWN:
+            if position < MAX_GRAPHED:
                 compared = services > 0 and not restarted
                 found.pages.update(_flame_graphs(process.first, process.own, folder, first_create, compared=compared))
                 found.pages.update(_diff_flame_graphs(process, before))
@@ -115,9 +117,9 @@ def study(
             found.notes.append(str(error))
     del stacks[STACKS:]
     found.findings.extend(remark._asdict() for remark in _findings(processes))
-    if len(processes) > DRAWN:
+    if len(processes) > MAX_GRAPHED:
         found.notes.append(
-            f"Flame graphs are drawn only for the first {DRAWN} processes. The other profiles are saved as files."
+            f"Flame graphs are drawn only for the first {MAX_GRAPHED} processes. The other profiles are saved as files."
         )
     return found
 
@@ -203,8 +205,10 @@ def _heap_growth(process: _Process) -> Iterator[Measurements]:
     """Yield the functions whose heap grew significantly, with the growth per service and per hour of steady load."""
     if len(process.heaps) < 2 or not (process.services or process.hours):
         return
-    found = sampling.leaks([_without_observer(each) for each in process.heaps], places=remarks.places(WARREN))
-    for each in found[:SAID]:
+    found = sampling.leaks(
+        [_without_monitoring_overhead(each) for each in process.heaps], places=remarks.places(WARREN)
+    )
+    for each in found[:MAX_FINDINGS_PER_KIND]:
         row: Measurements = {"process": process.name, "function": views.shortened(each.place)}
         if process.services:
             row["per_service"] = _figure(each.per(process.services * 1024), "KB", process.services)
@@ -222,7 +226,7 @@ def _goroutine_growth(process: _Process) -> Iterator[Measurements]:
     """Yield the stacks whose goroutine count grew, with the growth per service created and removed."""
     if len(process.goroutines) < 2 or not process.churned:
         return
-    for each in remarks.stacks(process.goroutines, WARREN)[:SAID]:
+    for each in remarks.stacks(process.goroutines, WARREN)[:MAX_FINDINGS_PER_KIND]:
         value, low, high = (None if end is None else round(end, 4) for end in each.per(process.churned))
         yield {
             "process": process.name,
@@ -253,10 +257,10 @@ def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple
     processes: dict[tuple[str, str], tuple[Row, dict[tuple[str, str], Row]]] = {}
     for row in rows:
         _first, own = processes.setdefault((row["kind"], row["process"]), (row, {}))
-        moment = "load" if row["moment"] in BESIDE else row["moment"]
+        moment = "load" if row["moment"] in LOAD_MOMENTS else row["moment"]
         early = moment == "load" and row["profile"] != "cpu" and row["began"] < (first_create or 0.0)
         known = own.get((moment, row["profile"])) if moment == "load" else None
-        if not early and (known is None or fullness(row) >= fullness(known)):
+        if not early and (known is None or service_count_key(row) >= service_count_key(known)):
             own[moment, row["profile"]] = row
     return list(processes.values())
 
@@ -277,12 +281,14 @@ def _findings(processes: list[_Process]) -> Iterator[remarks.Remark]:
     cpus = {process.name: process.steady_cpu for process in processes if process.steady_cpu is not None}
     for remark in _first_few(remarks.of_cpu(cpus, ours=WARREN, known=KNOWN)):
         yield remark._replace(sentence=f"Under steady load, {remark.sentence}")
-    heaps = {process.name: _without_observer(process.heap) for process in processes if process.heap is not None}
+    heaps = {
+        process.name: _without_monitoring_overhead(process.heap) for process in processes if process.heap is not None
+    }
     yield from _first_few(remarks.of_heap(heaps, ours=WARREN, known=KNOWN))
     unchanged: dict[str, Sequence[Profile]] = {}
     for process in processes:
         if process.heaps:
-            pair = [_without_observer(each) for each in process.heaps]
+            pair = [_without_monitoring_overhead(each) for each in process.heaps]
             services, hours = process.services, process.hours
             grown = list(remarks.of_growth(pair, services, hours=hours, process=process.name, ours=WARREN, known=KNOWN))
             yield from _first_few(each for each in grown if each.id != NOTHING)
@@ -294,16 +300,18 @@ def _findings(processes: list[_Process]) -> Iterator[remarks.Remark]:
             )
             yield from _first_few(goroutine_growth)
     if unchanged:
-        yield remarks.nothing_grew(unchanged, ours=WARREN, finer=f"warren_load_memory_profile_rate={remarks.FINE}")
+        yield remarks.nothing_grew(
+            unchanged, ours=WARREN, finer=f"warren_load_memory_profile_rate={remarks.FINE_SAMPLING_RATE}"
+        )
 
 
-def _without_observer(heap: Profile) -> Profile:
+def _without_monitoring_overhead(heap: Profile) -> Profile:
     """Return the heap profile without the allocations caused by profiling and metrics scrapes."""
-    return without(heap, LOOKING)
+    return drop_matching_samples(heap, OBSERVER_FUNCTIONS)
 
 
 def _first_few(found: Iterable[remarks.Remark]) -> list[remarks.Remark]:
-    return list(found)[:SAID]
+    return list(found)[:MAX_FINDINGS_PER_KIND]
 
 
 def _restarted(rows: list[Row], process: _Process) -> bool:

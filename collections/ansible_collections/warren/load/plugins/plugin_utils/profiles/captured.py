@@ -16,7 +16,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import LARGEST, LEAKS
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import LEAKS, MAX_PROFILE_BYTES
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
@@ -58,9 +58,9 @@ def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[site
     """Yield each hot spot in Warren's code, with the raw profile that shows it. Raises ProfileError."""
     profiles = [reading.parse(content, "It") for content in contents]
     if kind == "goroutine" and reason != LEAKS:
-        yield from ((site, contents[site.get("dump", 0)]) for site in sites.of_dumps(profiles))
+        yield from ((site, contents[site.get("dump", 0)]) for site in sites.goroutine_dump_sites(profiles))
     else:
-        find = {"cpu": sites.of_cpu, "heap": sites.of_heap, "goroutine": sites.of_leak}[kind]
+        find = {"cpu": sites.cpu_sites, "heap": sites.heap_sites, "goroutine": sites.goroutine_leak_sites}[kind]
         yield from ((site, contents[0]) for site in find(profiles[0]))
 
 
@@ -71,7 +71,12 @@ def _read(archive: Path) -> dict[tuple[str, ...], list[bytes]]:
         with tarfile.open(archive, mode="r:") as packed:
             for _place, member in zip(range(MOST_FILES), packed, strict=False):
                 name = MEMBER.fullmatch(member.name)
-                if name and member.isreg() and member.size <= LARGEST and (stream := packed.extractfile(member)):
+                if (
+                    name
+                    and member.isreg()
+                    and member.size <= MAX_PROFILE_BYTES
+                    and (stream := packed.extractfile(member))
+                ):
                     found[name.groups()].append(stream.read())
     except tarfile.TarError as error:
         raise OSError(f"the archive is damaged ({error})") from error

@@ -36,7 +36,7 @@ class Earlier(t.NamedTuple):
     rows: list[Row]
 
 
-def earlier_of(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
+def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
     """Find the most recent earlier capture that has a post-GC heap profile of one of the processes in ``rows``."""
     pids = {(row["process"], row["host"]): row["pid"] for row in rows if row.get("pid")}
     began = min((row["began"] for row in rows), default=0.0)
@@ -62,7 +62,7 @@ def earlier_of(folders: Iterable[Path], rows: list[Row]) -> Earlier | None:
     return max(found, key=lambda each: each[0])[1] if found else None
 
 
-def since(rows: list[Row], earlier: Earlier) -> str:
+def comparison_message(rows: list[Row], earlier: Earlier) -> str:
     """Return a message that identifies the earlier heap profiles used for comparison, and the load then and now.
 
     Return "" if ``rows``, the new profiles, include no heap profile.
@@ -87,3 +87,8 @@ def _describe_load(rows: list[Row]) -> str:
             running = f", {many(containers, 'running container')}" if services and containers else ""
             return many(services, "service") + running
     return ""
+
+
+# Deprecated aliases
+since = comparison_message
+earlier_of = find_earlier_capture

@@ -25,13 +25,13 @@ if t.TYPE_CHECKING:
 Row = Capture
 
 SUMMARIZED = 5  # maximum number of processes that get a summary line
-BESIDE = ("load", "during")  # the capture moments at which the cluster may be under load
+LOAD_MOMENTS = ("load", "during")  # the capture moments at which the cluster may be under load
 # A process's summary uses the first of these capture moments that has a profile.
 # Among several profiles taken under load, the one with the most services in the cluster is used.
 ORDER = ("load", "during", "steady", "now", "settled", "after", "baseline")
 
 
-def fullness(row: Row) -> tuple[float, bool]:
+def service_count_key(row: Row) -> tuple[float, bool]:
     """Return a sort key that ranks profiles by the number of services that the cluster had when they were captured.
 
     In a tie, the profile whose capture moment is `load` ranks higher, because it was certainly captured before the
@@ -41,8 +41,8 @@ def fullness(row: Row) -> tuple[float, bool]:
 
 
 def _preference(row: Row) -> tuple[float, ...]:
-    services, first = fullness(row)
-    return (-1, -services, -first) if row["moment"] in BESIDE else (ORDER.index(row["moment"]), 0, 0)
+    services, first = service_count_key(row)
+    return (-1, -services, -first) if row["moment"] in LOAD_MOMENTS else (ORDER.index(row["moment"]), 0, 0)
 
 
 def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
@@ -94,3 +94,8 @@ def cost(profiles: Mapping[str, object]) -> str:
     spent = f"{number(1e3 * require(largest, 'cpu'))} ms of CPU"
     besides = ", excluding the CPU profile" if largest["cpu_profiled"] else ""
     return f"{text}; they cost " + (f"it {spent}" if len(measured) == 1 else f"at most {spent} per process") + besides
+
+
+# Deprecated aliases
+BESIDE = LOAD_MOMENTS
+fullness = service_count_key

@@ -118,7 +118,7 @@ class _ErrorBars:
         self.profile, self.before, self.kind = profile, before, kind
         self.why = ""
         try:
-            self.available = bool(self.of(views.whole))
+            self.available = bool(self.of(views.stack_key))
         except sampling.DeltaError as error:
             self.available, self.why = False, str(error)
         except ProfileError:
@@ -227,7 +227,7 @@ def _peek_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
 
 
 def _stacks_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
-    stacks = _Intervals(bars, views.whole)
+    stacks = _Intervals(bars, views.stack_key)
     groups = views.by_stack(profile, question.sample_type)
     if question.function:
         wanted = matching(question.function, {frame.function for group in groups for frame in group.stack})

@@ -31,13 +31,13 @@ STATES = (
     (RAFT, re.compile(r".*hashicorp/raft\.\(\*deferError\)\.Error$")),
     (IDLE, re.compile(r"runtime\.gopark")),
 )
-LEAST_SHARE = 0.15
-LEAST_CPU_SAMPLES = 30
-LEAST_GOROUTINES = 3  # minimum number of matching goroutines, over all dumps, needed to report a function
-LEAST_FREE_DUMPS = 3
+MIN_SITE_SHARE = 0.15
+MIN_CPU_SAMPLES = 30
+MIN_GOROUTINES = 3  # minimum number of matching goroutines, over all dumps, needed to report a function
+MIN_UNCONTENDED_DUMPS = 3
 LEAKED_GOROUTINES = 15
-MOST_SITES = 2  # the maximum number of functions to report from one CPU or heap profile
-MOST_RPCS = 6
+MAX_SITES = 2  # the maximum number of functions to report from one CPU or heap profile
+MAX_RPCS = 6
 
 
 class Holder(t.TypedDict):
@@ -77,26 +77,26 @@ class _Stack(t.NamedTuple):
         return self.function, self.state
 
 
-def of_cpu(profile: Profile) -> list[Site]:
-    if sum(sample.values[profile.column("samples")] for sample in profile.samples) < LEAST_CPU_SAMPLES:
+def cpu_sites(profile: Profile) -> list[Site]:
+    if sum(sample.values[profile.column("samples")] for sample in profile.samples) < MIN_CPU_SAMPLES:
         return []
     stacks = _stacks(profile, "cpu")
-    return _largest("cpu", stacks, stacks.total() / profile.duration)[:MOST_SITES] if profile.duration else []
+    return _largest("cpu", stacks, stacks.total() / profile.duration)[:MAX_SITES] if profile.duration else []
 
 
-def of_heap(profile: Profile) -> list[Site]:
+def heap_sites(profile: Profile) -> list[Site]:
     stacks = _stacks(profile, "inuse_space")
-    return _largest("heap", stacks, stacks.total() / (1 << 20))[:MOST_SITES]
+    return _largest("heap", stacks, stacks.total() / (1 << 20))[:MAX_SITES]
 
 
-def of_leak(dump: Profile) -> list[Site]:
+def goroutine_leak_sites(dump: Profile) -> list[Site]:
     """Return the function with the most goroutines, or [] if it has too few of them to suggest a leak."""
     stacks = _stacks(dump)
     found = _largest("goroutines", stacks, stacks.total())[:1]
     return [site for site in found if site["share"] * site["total"] / 100 >= LEAKED_GOROUTINES]
 
 
-def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
+def goroutine_dump_sites(profiles: Sequence[Profile]) -> Iterator[Site]:
     """Analyse a series of goroutine dumps, and yield the function where each kind of goroutine was most often found.
 
     The kinds are the handlers of each RPC, the scheduler, and the worker. A final item gives the percentage of dumps in
@@ -108,59 +108,63 @@ def of_dumps(profiles: Sequence[Profile]) -> Iterator[Site]:
         for stack, count in dump.items():
             calls[stack.rpc] += count
     del calls[""]
-    for rpc, _count in calls.most_common(MOST_RPCS):
-        for site in _usual_place("calls", dumps, functools.partial(_serves, rpc)):
+    for rpc, _count in calls.most_common(MAX_RPCS):
+        for site in _most_common_site("calls", dumps, functools.partial(_serves, rpc)):
             site["rpc"] = rpc
             yield site
-    yield from _usual_place("scheduler", dumps, lambda stack: not stack.rpc and _in_package(stack, "scheduler"))
-    yield from _usual_place("worker", dumps, lambda stack: stack.state != IDLE and _in_package(stack, "worker"))
+    yield from _most_common_site("scheduler", dumps, lambda stack: not stack.rpc and _in_package(stack, "scheduler"))
+    yield from _most_common_site("worker", dumps, lambda stack: stack.state != IDLE and _in_package(stack, "worker"))
     syncing = sum(any(stack.state == DISK for stack in dump) for dump in dumps)
-    if syncing >= LEAST_GOROUTINES:
+    if syncing >= MIN_GOROUTINES:
         yield {"kind": DISK, "function": "", "frames": [], "share": _percent(syncing, len(dumps)), "total": len(dumps)}
 
 
-def _usual_place(kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable[[_Stack], bool]) -> Iterator[Site]:
+def _most_common_site(
+    kind: str, dumps: Sequence[Counter[_Stack]], wanted: t.Callable[[_Stack], bool]
+) -> Iterator[Site]:
     """Yield the most common function and state of the goroutines that match the predicate ``wanted``."""
     stacks = Counter[_Stack]()
     for dump in dumps:
         stacks.update({stack: count for stack, count in dump.items() if stack.own and wanted(stack)})
-    groups = _grouped(stacks, lambda stack: stack.key)
-    if stacks.total() < LEAST_GOROUTINES:
+    groups = _group_stacks(stacks, lambda stack: stack.key)
+    if stacks.total() < MIN_GOROUTINES:
         return
     # For the scheduler, prefer a stalled state to the most common one, because it is mostly idle even if it stalls.
-    top = (kind == "scheduler" and _stalled(groups, stacks.total())) or groups[0]
+    top = (kind == "scheduler" and _largest_stalled_group(groups, stacks.total())) or groups[0]
     counts = [sum(dump[stack] for stack in top) for dump in dumps]
     site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
     usual = top.most_common(1)[0][0]
     site["state"], site["dump"] = usual.state, counts.index(max(counts))
     holder = None
     if site["state"] == RAFT:
-        holder = _applier([dump for dump, count in zip(dumps, counts, strict=True) if count])
+        holder = _raft_applier([dump for dump, count in zip(dumps, counts, strict=True) if count])
     # Also look for a lock holder if RPC calls are blocked, because a Go channel can serve as a lock.
     elif site["state"] == LOCK or (site["state"], kind) == (IDLE, "calls"):
-        holder = _holder(dumps, counts, usual.key)
+        holder = _guess_lock_holder(dumps, counts, usual.key)
     if holder:
         site["holder"] = holder
     yield site
 
 
-def _stalled(groups: Sequence[Counter[_Stack]], total: int) -> Counter[_Stack] | None:
+def _largest_stalled_group(groups: Sequence[Counter[_Stack]], total: int) -> Counter[_Stack] | None:
     """Return the largest group of goroutines that are neither idle nor running, or None if it is too small."""
-    least = max(LEAST_GOROUTINES, LEAST_SHARE * total)
+    least = max(MIN_GOROUTINES, MIN_SITE_SHARE * total)
     stalls = (group for group in groups if next(iter(group)).state not in (IDLE, RUNNING))
     return next((group for group in stalls if group.total() >= least), None)
 
 
-def _applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
+def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
     """Return the most common stack of the goroutine that applies Raft commits. Its routine disk syncs are ignored."""
     stacks = Counter(stack for dump in dumps for stack in dump if stack.applies and stack.own and stack.state != DISK)
-    group = next(iter(_grouped(stacks, lambda stack: stack.key)), None)
+    group = next(iter(_group_stacks(stacks, lambda stack: stack.key)), None)
     if group is None or group.total() < len(dumps) / 2:
         return None
     return {"frames": _frames(group), "state": next(iter(group)).state, "share": _percent(group.total(), len(dumps))}
 
 
-def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: tuple[str, str]) -> Holder | None:
+def _guess_lock_holder(
+    dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: tuple[str, str]
+) -> Holder | None:
     """Guess which goroutine holds a lock: the one that appears mainly in dumps where others are waiting for it."""
     locked = [dump for dump, count in zip(dumps, waiting, strict=True) if count]
     free = [dump for dump, count in zip(dumps, waiting, strict=True) if not count]
@@ -169,11 +173,11 @@ def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: t
         return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
 
     # Skip idle goroutines unless there are enough dumps without contention to distinguish them from a lock holder.
-    passive = (LOCK,) if len(free) >= LEAST_FREE_DUMPS else (LOCK, IDLE)
+    passive = (LOCK,) if len(free) >= MIN_UNCONTENDED_DUMPS else (LOCK, IDLE)
     candidates = Counter[_Stack]()
     for dump in locked:
         candidates.update({stack: count for stack, count in dump.items() if stack.own and stack.state not in passive})
-    groups = {next(iter(group)).key: group for group in _grouped(candidates, lambda stack: stack.key)}
+    groups = {next(iter(group)).key: group for group in _group_stacks(candidates, lambda stack: stack.key)}
     contrast = {key: presence(key, locked) - presence(key, free) for key in groups if key != waiters}
     best = max(contrast, key=contrast.__getitem__, default=None)
     if best is None or contrast[best] < 0.5:
@@ -182,13 +186,17 @@ def _holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: t
 
 
 def _largest(kind: str, stacks: Counter[_Stack], total: float) -> list[Site]:
-    groups = _grouped(Counter({stack: value for stack, value in stacks.items() if stack.own}), lambda one: one.function)
+    groups = _group_stacks(
+        Counter({stack: value for stack, value in stacks.items() if stack.own}), lambda one: one.function
+    )
     return [
-        _site(kind, group, stacks.total(), total) for group in groups if group.total() >= LEAST_SHARE * stacks.total()
+        _site(kind, group, stacks.total(), total)
+        for group in groups
+        if group.total() >= MIN_SITE_SHARE * stacks.total()
     ]
 
 
-def _grouped(stacks: Counter[_Stack], key: t.Callable[[_Stack], object]) -> list[Counter[_Stack]]:
+def _group_stacks(stacks: Counter[_Stack], key: t.Callable[[_Stack], object]) -> list[Counter[_Stack]]:
     """Group the stacks by ``key``, the largest group first."""
     groups: dict[object, Counter[_Stack]] = defaultdict(Counter)
     for stack, value in stacks.items():

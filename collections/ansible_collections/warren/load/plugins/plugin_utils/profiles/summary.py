@@ -15,13 +15,10 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line, clean, wrapped
 
 from .analysis import (
-    DRAWN,
     DURING,
     KNOWN,
-    LOOKING,
     MODULE,
     NOTHING,
-    SAID,
     STACKS,
     WARREN,
     Found,
@@ -29,7 +26,12 @@ from .analysis import (
     by_process,
     study,
 )
-from .earlier_captures import COMPARABLE, EARLIER, FILE, Earlier, Row, earlier_of, since
+from .analysis import MAX_FINDINGS_PER_KIND as SAID
+from .analysis import MAX_GRAPHED as DRAWN
+from .analysis import OBSERVER_FUNCTIONS as LOOKING
+from .earlier_captures import COMPARABLE, EARLIER, FILE, Earlier, Row
+from .earlier_captures import comparison_message as since
+from .earlier_captures import find_earlier_capture as earlier_of
 from .model import Capture, Index, Overhead
 from .profile_lines import cost, pages_text, summary
 from .unpacking import rows_of, top_of, unpack
@@ -68,7 +70,7 @@ __all__ = [
 ]
 
 
-LARGEST = untrusted.PROFILE  # deprecated
+LARGEST = untrusted.MAX_PROFILE_BYTES  # deprecated
 
 
 TOLD = (

@@ -48,7 +48,7 @@ def unpack(archive: Path, folder: Path, rows: list[Row]) -> tuple[list[Row], lis
                     row is None
                     or not FILE.fullmatch(member.name)
                     or not member.isreg()
-                    or member.size > untrusted.PROFILE
+                    or member.size > untrusted.MAX_PROFILE_BYTES
                 ):
                     continue
                 stream = packed.extractfile(member)

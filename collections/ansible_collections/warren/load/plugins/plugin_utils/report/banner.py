@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
     clean,
     pad,
     width,
-    wrap_step,
+    wrap_with_command,
     wrapped,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._phases import await_containers
@@ -36,8 +36,8 @@ if t.TYPE_CHECKING:
 
     from .model import Objective, Report
 
-MOST_TICKS = await_containers.MOST_TICKS
-EDGE = 80  # maximum width of a table, in columns
+MOST_TICKS = await_containers.MAX_TICKS_SHOWN
+MAX_TABLE_WIDTH = 80  # maximum width of a table, in columns
 
 STYLES = {
     # The colors follow Warren's load testing guide. The level "missed" is not in the guide and has its own color.
@@ -121,7 +121,7 @@ def section_lines(section: Section) -> Iterator[Line]:
     """Yield the lines of a section, without its charts and details."""
     if section.title:
         title = f"{section.title}:"
-        yield from wrapped(title, "", "  ") if width(title) > EDGE else [[(title, "")]]
+        yield from wrapped(title, "", "  ") if width(title) > MAX_TABLE_WIDTH else [[(title, "")]]
     for paragraph in section.paragraphs:
         yield from wrapped(paragraph.text, "  ", style=paragraph.style)
     for fact in section.facts:
@@ -162,16 +162,16 @@ def _fitted_table(table: Table) -> Iterator[Line]:
     rows = [[clean(cell) for cell in row] for row in (table.columns, *table.rows)]
     styles = ["dim", *(row[-1].style if isinstance(row[-1], Note) else "" for row in table.rows)]
     label, *numbers, last = (max(map(width, column)) for column in zip(*rows, strict=True))
-    roomy = label + sum(numbers) + last + 2 * (len(numbers) + 2) <= EDGE
+    roomy = label + sum(numbers) + last + 2 * (len(numbers) + 2) <= MAX_TABLE_WIDTH
     indent, gap = ("  ", "  ") if roomy else ("", " ")
-    room = EDGE - sum(numbers) - len(numbers)
+    room = MAX_TABLE_WIDTH - sum(numbers) - len(numbers)
     label = min(label, max(room - last - 1, min(room, 24), 10))
     for (name, *cells, outcome), style in zip(rows, styles, strict=True):
         padded = (pad(cell, size, right=True) for cell, size in zip(cells, numbers, strict=True))
         start = indent + gap.join([pad(name, label), *padded, ""])
-        if outcome and width(start + outcome) > EDGE:
+        if outcome and width(start + outcome) > MAX_TABLE_WIDTH:
             yield [(start.rstrip(), "")]
-            start = " " * (EDGE - width(outcome))
+            start = " " * (MAX_TABLE_WIDTH - width(outcome))
         yield [(start, "dim" if style == "dim" else ""), (outcome, style)]
 
 
@@ -186,7 +186,9 @@ def _objectives(report: Report) -> Iterator[Line]:
     label, value, target, accept = (
         max([least, *(width(row[column]) for row in cells)]) for column, least in enumerate((22, 8, 7, 7))
     )
-    over = 2 + label + 1 + value + 2 + target + 2 + accept + 2 + 11 + max(map(width, marks), default=0) - EDGE
+    over = (
+        2 + label + 1 + value + 2 + target + 2 + accept + 2 + 11 + max(map(width, marks), default=0) - MAX_TABLE_WIDTH
+    )
     if over > 0:
         for long, short in _SHORT_MARKS.items():
             marks = [mark.replace(long, short) for mark in marks]
@@ -227,7 +229,7 @@ def _advice(report: Report) -> Iterator[Line]:
     for advice, rows in shared.items():
         yield from wrapped(f"{', '.join(row.label for row in rows)} {sides[rows[0].direction]}:", "  ")
         for line in advice:
-            yield from ([(part, "")] for part in wrap_step(line, WIDTH, "    - "))
+            yield from ([(part, "")] for part in wrap_with_command(line, WIDTH, "    - "))
 
 
 def _findings(report: Report) -> Iterator[Line]:
@@ -236,11 +238,11 @@ def _findings(report: Report) -> Iterator[Line]:
     because = ""
     for finding in report.findings:
         if because not in ("", finding.because):
-            yield from ([(line, "dim")] for line in wrap_step(because, WIDTH, "    "))
+            yield from ([(line, "dim")] for line in wrap_with_command(because, WIDTH, "    "))
         because = finding.because
         yield from wrapped(finding.sentence, f"  {FINDING_SIGNS.get(finding.severity, '-')} ", style=finding.severity)
     if because:
-        yield from ([(line, "dim")] for line in wrap_step(because, WIDTH, "    "))
+        yield from ([(line, "dim")] for line in wrap_with_command(because, WIDTH, "    "))
 
 
 def _environment(report: Report) -> Iterator[Line]:
@@ -273,7 +275,7 @@ def _verdict(report: Report, path: str, label: str) -> Iterator[Line]:
     if path:
         # A long path is never wrapped, so that it can be copied.
         lead = f"  {label} "
-        if width(lead + clean(path)) > EDGE:
+        if width(lead + clean(path)) > MAX_TABLE_WIDTH:
             yield [(lead.rstrip(), "dim")]
             lead = "  "
         yield [(lead + clean(path), "dim")]
@@ -291,3 +293,7 @@ def _for_document(block: Callable[[Report], Iterator[Line]]) -> Callable[[Result
 _BLOCKS = (_objectives, _advice, _findings, _environment)
 SECTIONS = tuple(map(_for_document, (_figures, *_BLOCKS)))
 """Kept for compatibility: the parts of the text report, each as a function of a results document."""
+
+
+# Deprecated aliases
+EDGE = MAX_TABLE_WIDTH

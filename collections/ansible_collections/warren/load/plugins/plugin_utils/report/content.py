@@ -107,14 +107,14 @@ def _objective(entry: Judgement) -> Objective:
         level=entry["level"] or "",
         value=wording.value_text(entry),
         # Hide the interval of an objective that requires an exact value, because its verdict ignores the interval.
-        interval=interval if f"({interval}" in wording.worth_text(entry) else "",
+        interval=interval if f"({interval}" in wording.uncertainty_text(entry) else "",
         limit=deciding_limit(entry),
         target=wording.limit_text(entry, "target"),
         acceptable=wording.limit_text(entry, "acceptable"),
-        detail=wording.worth_text(entry),
+        detail=wording.uncertainty_text(entry),
         decided=wording.decided_text(entry),
         note=entry["note"],
-        marks=tuple(wording.touching(entry)),
+        marks=tuple(wording.objective_caveats(entry)),
         direction=entry["direction"],
         advice=tuple(entry["advice"]),
     )

@@ -25,19 +25,19 @@ REGISTERED = "load_junit"
 """The variable in which playbooks register the result of ``_begin_junit``."""
 
 
-def begin(path: Path) -> None:
+def write_placeholder(path: Path) -> None:
     """Write a placeholder junit.xml with one error case. The run replaces it once there are results."""
     _write(path, PENDING, "The run ended without a verdict, or is still running.")
 
 
-def refuse(path: Path, reason: str) -> None:
+def record_refusal(path: Path, reason: str) -> None:
     """Record in the placeholder junit.xml why the run was refused. A junit.xml with real results is not changed."""
     with contextlib.suppress(OSError):
         if f'<error type="{PENDING}"'.encode() in path.read_bytes():
             _write(path, "refused", reason)
 
 
-def path_of(task_vars: Variables) -> Path | None:
+def placeholder_path(task_vars: Variables) -> Path | None:
     """Return the path of this playbook's placeholder junit.xml, or None if there is none.
 
     The path is normally a variable of the current host. Hosts that were added to the inventory later lack it, so

@@ -48,8 +48,8 @@ _EVIDENCE = {
 # Maps an objective to the id of the "phase failed" finding that usually appears when that objective fails.
 _FAILS_PHASE = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
 DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
-MOST_STEPS = 3  # the maximum number of recommended next steps, over all problems in the report
-_PREMISES = ("memory-mapped",)  # ids of findings that are listed first, as context for the causes
+MAX_NEXT_STEPS = 3  # the maximum number of recommended next steps, over all problems in the report
+_BACKGROUND_FINDINGS = ("memory-mapped",)  # ids of findings that are listed first, as context for the causes
 SLOW_HARDWARE = ("slow-disk", "slow-network")
 _WAIT_FOR_COMMITS = {
     "creates",
@@ -76,7 +76,7 @@ def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem,
     found = _problems(document, findings)
     # Only a few next steps fit, so keep every problem's first recommendation before any problem's second.
     steps = sorted((place, index) for index, one in enumerate(found) for place in range(len(one.next_steps)))
-    kept = Counter(index for _place, index in steps[:MOST_STEPS])
+    kept = Counter(index for _place, index in steps[:MAX_NEXT_STEPS])
     inventories = document["run"]["command"]["inventory"] if "command" in document["run"] else ()
     cleanup = " ".join([_CLEANUP, *(f"-i {shlex.quote(name)}" for name in inventories)])
     return tuple(
@@ -97,13 +97,13 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
     groups = [
         group
         for verdict in ("fail", "invalid", "inconclusive")
-        for group in causes.grouped([entry for entry in rows if entry["verdict"] == verdict])
+        for group in causes.group_by_cause([entry for entry in rows if entry["verdict"] == verdict])
     ]
-    for group in _merged(groups, left):
+    for group in _merge_by_cause(groups, left):
         problem = _group_problem(group, left)
         left = [finding for finding in left if finding not in problem.findings]
         found.setdefault(problem.verdict, []).append(problem)
-    if found.get("fail") and any(causes.breaks_off(entry) for entry in rows if entry["verdict"] == "fail"):
+    if found.get("fail") and any(causes.blocks_later_steps(entry) for entry in rows if entry["verdict"] == "fail"):
         # After a crash or a lost write, invalid and inconclusive objectives are side effects and get no advice.
         first, *others = found["fail"]
         failed = [finding for finding in findings if finding.id.startswith("phase-failed")]
@@ -151,7 +151,7 @@ def deciding_limit(entry: Judgement) -> str:
 
 def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> list[Finding]:
     """Return the findings that name a cause for a group of missed objectives, strongest evidence first."""
-    if causes.is_root(group[0]):
+    if causes.is_root_cause(group[0]):
         return []
     families = {causes.family(entry) for entry in group}
     commits = families & _WAIT_FOR_COMMITS or any(entry["id"].startswith("write-latency") for entry in group)
@@ -165,7 +165,7 @@ def _explained_families(finding: Finding) -> set[str]:
     return set(finding.id.split("-")[1].split("+")) if finding.id.startswith("cause-") else set()
 
 
-def _merged(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
+def _merge_by_cause(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
     """Merge groups of objectives that have the same most likely cause. Groups are merged only into a failed group."""
     merged: dict[object, list[Judgement]] = {}
     for place, group in enumerate(groups):
@@ -185,7 +185,7 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
     matching = dict.fromkeys(one for prefix in prefixes for one in findings if one.id.startswith(prefix))
     related = tuple(sorted(matching, key=lambda one: one.severity != "problem"))
     evidence = [f"{one.sentence} {one.because}".strip() for one in related]
-    premises = [text for one, text in zip(related, evidence, strict=True) if one.id in _PREMISES]
+    premises = [text for one, text in zip(related, evidence, strict=True) if one.id in _BACKGROUND_FINDINGS]
     note = str(cause["note"])
     if note and not any(note.removeprefix("for example, ") in text for text in evidence):
         evidence.insert(0, note)

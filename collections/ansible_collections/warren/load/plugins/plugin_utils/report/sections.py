@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import number, q
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import rate_text
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, standalone_phase
-from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import only_scheduler
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import is_scheduler_test
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.profile_lines import cost, pages_text, summary
 from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times, rollouts
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
-from .wording import audit_text, seconds_text, touching
+from .wording import audit_text, objective_caveats, seconds_text
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -107,7 +107,7 @@ def _results(document: Results) -> Iterator[Entry]:
         else:
             text = f" after {number(last - first)}s" if first and last else ""
         yield fact("Containers Running", f"{running} of {expected}{text}")
-    if probes and not only_scheduler(run.get("phases") or []):
+    if probes and not is_scheduler_test(run.get("phases") or []):
         yield from percentiles("Scheduling Latency", lookup(measured, "await.overall_scheduling_latency"))
         if (placed := value_at(measured, "await.scheduler.rate")) and (
             took := read(measured, "await.scheduler.duration")
@@ -258,7 +258,7 @@ def _memory(document: Results) -> Iterator[Entry]:
             good = entry["level"] == "target"
             text = f"{entry['label']} " + ("within target" if good else f"over target: {entry['level']}")
             sign = "✓" if good else "✗" if entry["verdict"] == "fail" else "!"
-            touched = f" ({'+'.join(touching(entry))})" if touching(entry) else ""
+            touched = f" ({'+'.join(objective_caveats(entry))})" if objective_caveats(entry) else ""
             yield Note(f"{sign} {text}{touched}", entry["level"])
 
 

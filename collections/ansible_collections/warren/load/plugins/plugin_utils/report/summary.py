@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
     pad,
     width,
     wrap,
-    wrap_step,
+    wrap_with_command,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
@@ -32,8 +32,8 @@ if t.TYPE_CHECKING:
     from .model import Finding, Objective, Problem, Report
 
 SCREEN = 40  # the number of lines on one screen
-MOST_EVIDENCE = 4
-MOST_FINDINGS = 3  # maximum findings shown for a failed run; most of them are just symptoms of the failure
+MAX_EVIDENCE_LINES = 4
+MAX_FINDINGS_ON_FAILURE = 3  # maximum findings shown for a failed run; most of them are just symptoms of the failure
 CELL = (WIDTH - 2) // 2  # width in characters of one objective when two share a line
 # The facts that the summary always shows, as in the sample output in Warren's guide. Maps a section to name prefixes.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
@@ -64,7 +64,7 @@ def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[st
     problems = [list(_problem(problem, columns)) for problem in report.problems if problem not in minor]
     problems.append([line for problem in minor for line in _title(problem, columns)])
     problems.append(
-        [line for one in _unexplained(report) if one.id in SLOW_HARDWARE for line in _finding(one, columns)]
+        [line for one in _remaining_findings(report) if one.id in SLOW_HARDWARE for line in _finding(one, columns)]
     )
     problems = list(filter(None, problems))
     if report.trust and report.trust.incomplete:
@@ -96,9 +96,9 @@ def _problem(problem: Problem, columns: int) -> Iterator[Line]:
     yield from _title(problem, columns)
     if problem.evidence:
         yield [("  Evidence:", "dim")]
-    for text in problem.evidence[:MOST_EVIDENCE]:
+    for text in problem.evidence[:MAX_EVIDENCE_LINES]:
         yield from _text(text, "  - ", columns)
-    if more := problem.evidence[MOST_EVIDENCE:]:
+    if more := problem.evidence[MAX_EVIDENCE_LINES:]:
         yield from _text(f"{len(more)} more in the report", "  - ", columns)
     if problem.symptoms:
         labels = ", ".join(symptom.rpartition(": ")[0] for symptom in problem.symptoms)
@@ -106,7 +106,7 @@ def _problem(problem: Problem, columns: int) -> Iterator[Line]:
     if problem.next_steps:
         yield [("  Try next:", "dim")]
     for text in problem.next_steps:
-        yield from ([(line, "")] for line in wrap_step(text, columns, "  - "))
+        yield from ([(line, "")] for line in wrap_with_command(text, columns, "  - "))
 
 
 def _trust(report: Report, columns: int) -> Iterator[Line]:
@@ -180,11 +180,11 @@ def _row(row: Objective, limits: int, columns: int) -> list[Line]:
 
 def _findings(report: Report, columns: int, room: int) -> list[Line]:
     """Format the actionable findings that no problem already lists, in at most ``room`` lines."""
-    wanted = [one for one in _unexplained(report) if one.id not in SLOW_HARDWARE]
+    wanted = [one for one in _remaining_findings(report) if one.id not in SLOW_HARDWARE]
     # In a run that passed, list the findings about a busy host last, because they did not change the verdict.
     if report.verdict == "pass":
         wanted.sort(key=lambda one: one.id.startswith(DISTURBANCE_EVIDENCE))
-    for count in range(min(len(wanted), MOST_FINDINGS) if report.verdict == "fail" else len(wanted), 0, -1):
+    for count in range(min(len(wanted), MAX_FINDINGS_ON_FAILURE) if report.verdict == "fail" else len(wanted), 0, -1):
         lines = [line for finding in wanted[:count] for line in _finding(finding, columns)]
         if count < len(wanted):
             lines.append([(f"  and {len(wanted) - count} more in the report", "dim")])
@@ -193,9 +193,9 @@ def _findings(report: Report, columns: int, room: int) -> list[Line]:
     return []
 
 
-def _unexplained(report: Report) -> list[Finding]:
+def _remaining_findings(report: Report) -> list[Finding]:
     """Return the actionable findings that are not already listed as part of a problem."""
-    shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MOST_EVIDENCE])]
+    shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MAX_EVIDENCE_LINES])]
     shown += [one.sentence for problem in report.problems for one in problem.findings if one.id.startswith("phase-")]
     return [one for one in report.findings if one.needs_action and not any(one.sentence in text for text in shown)]
 

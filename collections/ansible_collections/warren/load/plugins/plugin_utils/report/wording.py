@@ -25,11 +25,13 @@ __all__ = [
     "highest_rate_text",
     "host_text",
     "limit_text",
+    "objective_caveats",
     "program_text",
     "rate_text",
     "seconds_text",
     "shown",
     "touching",
+    "uncertainty_text",
     "value_text",
     "verdict_parts",
     "worth_text",
@@ -62,7 +64,7 @@ def value_text(entry: Judgement) -> str:
     return f"≥ {text}" if entry.get("at_least") else text
 
 
-def worth_text(entry: Judgement) -> str:
+def uncertainty_text(entry: Judgement) -> str:
     """Return a value as text with its confidence interval and effective sample size, or "" if it has neither.
 
     For example, ``164 ms (96 to –, worth 102 calls)`` has no upper bound and an effective sample size of 102.
@@ -134,7 +136,7 @@ def limit_text(entry: Judgement, level: str) -> str:
     return f"{sign} {number(limit)}"
 
 
-def touching(entry: Judgement) -> list[str]:
+def objective_caveats(entry: Judgement) -> list[str]:
     """Return the run's caveats to show next to an objective. "shared-host" is omitted, because the header shows it."""
     return [mark for mark in entry["marks"] if mark != "shared-host"]
 
@@ -217,3 +219,8 @@ def _dimension(unit: str) -> str:
         return dimension(unit)
     except KeyError:
         return ""
+
+
+# Deprecated aliases
+touching = objective_caveats
+worth_text = uncertainty_text

@@ -107,11 +107,11 @@ def _clock_uncertainty(environment: Row) -> float:
     return max((within for _ahead, within in known.values()), default=0.0)
 
 
-def _split_bounds(total: Span, most: t.Mapping[str, float]) -> dict[str, Span]:
+def _split_bounds(total: Span, max_durations: t.Mapping[str, float]) -> dict[str, Span]:
     """Return the (shortest, longest) possible duration of each stage, given their total and each stage's maximum."""
     low, high = (max(0.0, end) for end in total)
     found = {}
-    for name, limit in most.items():
-        others = sum(other for each, other in most.items() if each != name)
+    for name, limit in max_durations.items():
+        others = sum(other for each, other in max_durations.items() if each != name)
         found[name] = (min(max(0.0, low - others), limit), min(high, limit))
     return found

@@ -39,7 +39,7 @@ Step = tuple[float, int]  # (Unix time, container count), or (Unix time, change 
 
 REPORTED = "as Warren reports"
 STATUS_CHECK = 5.0  # a worker polls the state of its containers at this interval, in seconds
-NOTICED = STATUS_CHECK + HEARTBEAT  # maximum seconds that Warren takes to notice a dead container
+MAX_NOTICE_DELAY = STATUS_CHECK + HEARTBEAT  # maximum seconds that Warren takes to notice a dead container
 
 
 @dataclasses.dataclass(frozen=True)
@@ -56,7 +56,7 @@ class Life:
 
 
 @dataclasses.dataclass(frozen=True)
-class Duty:
+class ExpectedUptime:
     """The period, in Unix seconds, during which a service is expected to have ``wanted`` containers running."""
 
     wanted: int
@@ -73,7 +73,7 @@ class Duty:
         yield wanted, since, self.until
 
 
-def measured(
+def container_metrics(
     seen: t.Iterable[Told],
     run: Told,
     measurements: Told,
@@ -99,17 +99,17 @@ def measured(
     known["services"] = [row for row in known["services"] if not row.get("probe")]
     services = known["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
-    duties = _duties(known, measurements)
-    recorded = _recorded("ended", service_of, duties, known, measurements)
+    duties = _expected_uptimes(known, measurements)
+    recorded = _unexpected_changes("ended", service_of, duties, known, measurements)
     journal = [{**row, "host": generator} for row in known.get("unreadable") or []]
     damaged = ["unreadable records in the run's journal"] if journal else []
     if not hosts:
         found = {
-            "running": _least_running(None, duties, known, measurements),
+            "running": _min_running(None, duties, known, measurements),
             "died": len(recorded) if duties else None,
-            "came": len(_recorded("came", service_of, duties, known, measurements)) if duties else None,
+            "came": len(_unexpected_changes("came", service_of, duties, known, measurements)) if duties else None,
         }
-        gaps = {"running": _unrecovered(measurements)}
+        gaps = {"running": _no_recovery_caveat(measurements)}
         counts: Measurements = {
             name: _count(value, gaps.get(name, []) + damaged, source=REPORTED)
             for name, value in found.items()
@@ -130,12 +130,14 @@ def measured(
         life
         for life in lives
         if _is_unexplained(life.end, services[life.service]["deleted"], measurements)
-        and not _given_up(life, ended, measurements)
+        and not _written_off_during_fault(life, ended, measurements)
         and life.id not in services[life.service].get("retired", ())
     ]
     workers = {*workers, *hosts}
     first = min((duty.since for duty in duties.values()), default=math.inf)
-    partial = {host for host in workers if host not in hosts or not _saw_all(hosts[host], first + shift[host])}
+    partial = {
+        host for host in workers if host not in hosts or not _watched_throughout(hosts[host], first + shift[host])
+    }
     unwatched = [f"{some(sorted(partial), 1)} not watched throughout"] if partial else []
     unreadable = [{**row, "host": host} for host, watch in hosts.items() for row in watch.get("unreadable") or []]
     garbled = {text_at(row, "host") for row in unreadable}
@@ -149,17 +151,17 @@ def measured(
     filled = [life for life in lives if life.id in certain]
     filled += [Life(one, "", service_of[one], None, ended.get(one), None, False) for one in unseen]
     slack = 2 * max((within for _by, within in ahead.values()), default=0.0)
-    running = None if hollow else _least_running(filled, duties, known, measurements, slack)
+    running = None if hollow else _min_running(filled, duties, known, measurements, slack)
     removed = list(removed)
     cleaned = [result for result in removed if not result.get("skipped")]
-    silent = _silent(hosts, cleaned)
+    silent = _containerd_outages(hosts, cleaned)
     used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
     report: Measurements = {
         "hosts": sorted(hosts),
-        "running": _count(running, missed + _unrecovered(measurements)),
+        "running": _count(running, missed + _no_recovery_caveat(measurements)),
         "died": _count(len(deaths) + len(recorded & unseen), missed),
         "deaths": _deaths(deaths, _replacements(lives, services), ended),
-        "unnoticed": _unnoticed(lives, deaths, known),
+        "unnoticed": _count_unnoticed_deaths(lives, deaths, known),
         "silent": silent,
         "silent_hosts": _count(len({row["host"] for row in silent}), unwatched, "nodes"),
         "cold": sorted(host for host, at_hand in used.items() if at_hand is False),
@@ -188,7 +190,7 @@ def _unreadable_on(hosts: set[str]) -> list[str]:
     return [f"unreadable records on {some(sorted(hosts), 1)}"] if hosts else []
 
 
-def _saw_all(watch: Watch, first: float) -> bool:
+def _watched_throughout(watch: Watch, first: float) -> bool:
     """Return whether a host was monitored from ``first`` until the end of the run. ``first`` is on the host's clock."""
     return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
 
@@ -208,19 +210,19 @@ def _shifted(when: float | None, by: float) -> float | None:
     return None if when is None else when - by
 
 
-def _with_clock_uncertainty(spread: dict[str, Number], within: float | None) -> dict[str, Number]:
+def _with_clock_uncertainty(distribution: dict[str, Number], within: float | None) -> dict[str, Number]:
     """Widen each duration's confidence interval by ``within``, the uncertainty in seconds of the clock offset.
 
     If ``within`` is None, only note that the clocks were not compared.
     """
-    for one in spread.values():
+    for one in distribution.values():
         if one["value"] is not None:
             one["coverage"] = (
                 "clocks not compared" if within is None else f"clock offset known to within {number(within)} s"
             )
             one["low"] = None if one["low"] is None else max(0.0, one["low"] - (within or 0.0))
             one["high"] = None if one["high"] is None else one["high"] + (within or 0.0)
-    return spread
+    return distribution
 
 
 def _host(result: Told) -> str:
@@ -236,7 +238,7 @@ def _fault_period(measurements: Told) -> tuple[float, float]:
     return began, require(recovery, "ended") if faults and recovery.get("settled") else math.inf
 
 
-def _unrecovered(measurements: Told) -> list[str]:
+def _no_recovery_caveat(measurements: Told) -> list[str]:
     """Return ["only before the fault"] if the cluster never recovered from a fault, or else [].
 
     This caveat says that the container counts cover only the time up to the fault. The failure to recover is judged
@@ -252,7 +254,7 @@ def _is_unexplained(when: float | None, deleted: float | None, measurements: Tol
     return when is not None and (deleted is None or when < deleted) and not began <= when <= over
 
 
-def _given_up(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
+def _written_off_during_fault(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
     """Return whether Warren marked a container as ended during a fault, although it was still running.
 
     The worker stops such a container later, so its end is an effect of the fault.
@@ -261,7 +263,7 @@ def _given_up(life: Life, ended: t.Mapping[str, float], measurements: Told) -> b
     return life.id in ended and began <= ended[life.id] <= min(over, life.end or math.inf)
 
 
-def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
+def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, ExpectedUptime]:
     """Return, by service index, the period in which each service's containers should be running.
 
     The period lasts from the end of the await step until the service is deleted.
@@ -274,12 +276,12 @@ def _duties(run: RunContainers, measurements: Told) -> dict[int, Duty]:
         if wanted := min(most, row["replicas"] or most):
             since = next(at for at, count in row["running"] if count >= wanted)
             rollouts = tuple((began, end or math.inf, replicas) for began, end, replicas in row.get("rollouts", ()))
-            found[index] = Duty(wanted, max(since, awaited), until, rollouts)
+            found[index] = ExpectedUptime(wanted, max(since, awaited), until, rollouts)
     return found
 
 
-def _recorded(
-    what: str, service_of: dict[str, int], duties: dict[int, Duty], run: RunContainers, measurements: Told
+def _unexpected_changes(
+    what: str, service_of: dict[str, int], duties: dict[int, ExpectedUptime], run: RunContainers, measurements: Told
 ) -> set[str]:
     """Return the ids of the containers that unexpectedly appeared or ended after their service was fully running.
 
@@ -297,8 +299,12 @@ def _recorded(
     }
 
 
-def _least_running(
-    lives: list[Life] | None, duties: dict[int, Duty], run: RunContainers, measurements: Told, slack: float = 0.0
+def _min_running(
+    lives: list[Life] | None,
+    duties: dict[int, ExpectedUptime],
+    run: RunContainers,
+    measurements: Told,
+    slack: float = 0.0,
 ) -> int | None:
     """Return the minimum number of containers running at any moment.
 
@@ -310,7 +316,7 @@ def _least_running(
     if expected is None:
         return None
     fault = _fault_period(measurements)
-    missing = _most_missing({index: run["services"][index]["running"] for index in duties}, duties, fault)
+    missing = _max_missing({index: run["services"][index]["running"] for index in duties}, duties, fault)
     if lives is not None:
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
@@ -323,7 +329,7 @@ def _least_running(
                     start = begin
             steps[life.service].append((start, 1))
             steps[life.service].append((math.inf if life.end is None else life.end, -1))
-        missing = max(missing, _most_missing({index: _running_totals(steps[index]) for index in duties}, duties, fault))
+        missing = max(missing, _max_missing({index: _running_totals(steps[index]) for index in duties}, duties, fault))
     if not waited:
         return int(expected - missing)
     came_up = min(expected, sum(duty.wanted for duty in duties.values()))
@@ -331,7 +337,7 @@ def _least_running(
     return max(0, min(running, came_up - missing)) if missing else running
 
 
-def _most_missing(counts: dict[int, list[Step]], duties: dict[int, Duty], fault: tuple[float, float]) -> int:
+def _max_missing(counts: dict[int, list[Step]], duties: dict[int, ExpectedUptime], fault: tuple[float, float]) -> int:
     """Return the maximum number of containers missing at once. The time between a fault and the recovery is ignored.
 
     ``counts`` has each service's number of running containers over time.
@@ -407,14 +413,14 @@ def _pop_next_start(starts: list[float], end: float) -> float | None:
     return later
 
 
-def _unnoticed(lives: list[Life], deaths: list[Life], run: RunContainers) -> int:
+def _count_unnoticed_deaths(lives: list[Life], deaths: list[Life], run: RunContainers) -> int:
     """Count the containers that Warren still reported as running after it should have noticed that they had ended."""
     reported = {life.id: run["records"]["ran"].get(life.id, 0.0) for life in deaths}
     reported |= dict.fromkeys(run["running"], run["time"])
-    return sum(life.end is not None and life.end < reported.get(life.id, 0.0) - NOTICED for life in lives)
+    return sum(life.end is not None and life.end < reported.get(life.id, 0.0) - MAX_NOTICE_DELAY for life in lives)
 
 
-def _silent(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:
+def _containerd_outages(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Measurements]:
     """Return a row for each period in which containerd was unresponsive. ``seconds`` is None if it never recovered."""
     rows: list[Measurements] = [
         {"host": host, "seconds": None if end is None else round(end - start, 1), "reason": reason}
@@ -442,3 +448,9 @@ def _start_times(lives: list[Life], services: list[Service], measurements: Told)
         if life.start is not None and life.start <= since and (sent := services[life.service]["sent"]) is not None
         if all(life.start < began for began, _end, _replicas in services[life.service].get("rollouts", ()))
     ]
+
+
+# Deprecated aliases
+NOTICED = MAX_NOTICE_DELAY
+Duty = ExpectedUptime
+measured = container_metrics

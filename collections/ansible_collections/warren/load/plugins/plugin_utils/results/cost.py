@@ -32,15 +32,15 @@ FIGURES = {
     "allocated_per_call": ("allocated", "allocation counter", "KB", 1 / 1024),
 }
 # The minimum number of calls between two counter readings. It keeps the error from calls in flight to about 1 %.
-FEWEST_CALLS = 100
+MIN_CALLS = 100
 LONGEST_GAP = 2.5  # maximum unsampled time at the start or end of the load, in sampling intervals
 
 
-class Unknown(Exception):
+class CostUnavailableError(Exception):
     """Raised if a per-call cost cannot be computed. The message gives the reason."""
 
 
-def measured(
+def cost_per_call(
     steps: Sequence[Measurements], managers: Sequence[Measurements], expected: int, offsets: Offsets
 ) -> Measurements:
     """Return the managers' CPU time and allocated bytes per call over all steps, or {} if no step recorded its replies.
@@ -57,12 +57,12 @@ def measured(
     for name, (counter, words, unit, factor) in FIGURES.items():
         try:
             if len(managers) < max(1, expected):
-                raise Unknown(
+                raise CostUnavailableError(
                     f"{len(managers)} of {expected} managers were sampled" if managers else "nothing was sampled"
                 )
             value, calls = _per_call(_answers(recorded), managers, counter, words, offsets)
             found[name] = number(factor * value, unit, round(calls))
-        except Unknown as error:
+        except CostUnavailableError as error:
             found[name], unknown[name] = number(None, unit, 0), str(error)
     return found | {"unknown": unknown}
 
@@ -71,11 +71,11 @@ def _answers(recorded: Sequence[object]) -> list[Answers]:
     try:
         return [Answers(tree_at(one)) for one in recorded]
     except (KeyError, TypeError, ValueError):
-        raise Unknown("a step did not record when its calls were answered") from None
+        raise CostUnavailableError("a step did not record when its calls were answered") from None
 
 
 def _per_call(
-    steps: Sequence[Answers], managers: Sequence[Measurements], counter: str, words: str, offsets: Offsets
+    steps: Sequence[Answers], managers: Sequence[Measurements], counter: str, counter_label: str, offsets: Offsets
 ) -> tuple[float, float]:
     """Return (increase of a counter per call, number of calls that this is based on).
 
@@ -86,20 +86,22 @@ def _per_call(
     weights = [sum(step.between(*window) for step in steps) for window in windows]
     total, counted = 0.0, []
     for manager in managers:
-        lives, margin = _readings(manager, counter, words, offsets)
+        lives, margin = _readings(manager, counter, counter_label, offsets)
         calls = 0.0
         for (start, end), weight in zip(windows, weights, strict=True):
-            (first, before), (last, after) = _ends(
-                lives, (start + margin, end - margin), text_at(manager, "name"), words
+            (first, before), (last, after) = _first_and_last_reading(
+                lives, (start + margin, end - margin), text_at(manager, "name"), counter_label
             )
             answered = sum(step.between(first, last) for step in steps)
-            if answered < FEWEST_CALLS:
-                raise Unknown(f"fewer than {FEWEST_CALLS} calls were answered between two readings of the {words}")
+            if answered < MIN_CALLS:
+                raise CostUnavailableError(
+                    f"fewer than {MIN_CALLS} calls were answered between two readings of the {counter_label}"
+                )
             total += (after - before) / answered * weight / sum(weights)
             calls += answered
         counted.append(calls)
     if total <= 0:
-        raise Unknown(f"the {words} did not advance")
+        raise CostUnavailableError(f"the {counter_label} did not advance")
     return total, min(counted)
 
 
@@ -112,7 +114,9 @@ def _windows(steps: Sequence[Answers]) -> list[Span]:
     return windows
 
 
-def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets) -> tuple[list[list[Span]], float]:
+def _readings(
+    manager: Measurements, counter: str, counter_label: str, offsets: Offsets
+) -> tuple[list[list[Span]], float]:
     """Return (a counter's readings, uncertainty of their times in seconds).
 
     The readings are on the generator's clock, in one list for each lifetime of the process between restarts.
@@ -122,25 +126,27 @@ def _readings(manager: Measurements, counter: str, words: str, offsets: Offsets)
     except ValueError:
         lives = []
     if not lives:
-        raise Unknown(f"the {words} of {manager['name']} could not be read")
+        raise CostUnavailableError(f"the {counter_label} of {manager['name']} could not be read")
     if manager["host"] not in offsets:
-        raise Unknown(f"the clock of {manager['host']} was not compared with the generator's")
+        raise CostUnavailableError(f"the clock of {manager['host']} was not compared with the generator's")
     ahead, within = offsets[text_at(manager, "host")]
     # Do not correct a clock offset smaller than its uncertainty: the host may share the generator's clock.
     shift = ahead if abs(ahead) > within else 0.0
     return [[(when - shift, value) for when, value in life] for life in lives], within
 
 
-def _ends(lives: Sequence[Sequence[Span]], window: Span, name: str, words: str) -> tuple[Span, Span]:
+def _first_and_last_reading(
+    lives: Sequence[Sequence[Span]], window: Span, name: str, counter_label: str
+) -> tuple[Span, Span]:
     """Return the first and last reading within a window. Raises Unknown unless the readings cover the window."""
     start, end = window
     inside = [points for life in lives if (points := [one for one in life if start <= one[0] <= end])]
     if len(inside) > 1:
-        raise Unknown(f"{name} was restarted during the calls")
+        raise CostUnavailableError(f"{name} was restarted during the calls")
     if not inside or len(inside[0]) < 2:
-        raise Unknown(f"the {words} of {name} was not read twice during the calls")
+        raise CostUnavailableError(f"the {counter_label} of {name} was not read twice during the calls")
     first, last = inside[0][0], inside[0][-1]
     usual = statistics.median(later[0] - one[0] for life in lives for one, later in itertools.pairwise(life))
     if max(first[0] - start, end - last[0]) > LONGEST_GAP * usual:
-        raise Unknown(f"the {words} of {name} was read during only a part of the calls")
+        raise CostUnavailableError(f"the {counter_label} of {name} was read during only a part of the calls")
     return first, last

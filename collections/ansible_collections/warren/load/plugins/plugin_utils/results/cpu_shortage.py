@@ -25,14 +25,14 @@ from .model import Measurements
 STARVED = 0.5
 
 
-def marked(
+def mark_cpu_shortages(
     measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
     """Return a copy of the measurements in which phases and steps that lacked CPU have the key ``cpu_shortage``.
 
     ``clocks`` has each host's clock offset from the generator, and its uncertainty.
     """
-    waits = cpu_waits.of_rows([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
+    waits = cpu_waits.process_waits([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
 
     def mark(phase: object) -> object:
         shortage = _shortage(tree_at(phase), waits)
@@ -47,7 +47,7 @@ def marked(
 def by_phase(measurements: Measurements) -> dict[str, str]:
     """Return the evidence of a CPU shortage for each phase or step that has any, keyed by its name.
 
-    The evidence is the text that marked() stored under ``cpu_shortage``.
+    The evidence is the text that mark_cpu_shortages() stored under ``cpu_shortage``.
     """
     steps = measurements.get("steps")
     phases = {**measurements, **(steps if isinstance(steps, Mapping) else {})}
@@ -58,7 +58,7 @@ def by_phase(measurements: Measurements) -> dict[str, str]:
     }
 
 
-def _unfinished(phase: Measurements) -> cpu_waits.Span | None:
+def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
     """Return the (start, end) of an await, rollout or cleanup phase if it left work unfinished, or else None."""
     start, end, duration = phase.get("started", phase.get("first_delete")), phase.get("ended"), phase.get("duration")
     left = phase.get("settled") is False or any(map(phase.get, ("unconverged", "services_left", "containers_left")))
@@ -70,7 +70,7 @@ def _unfinished(phase: Measurements) -> cpu_waits.Span | None:
 
 
 def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
-    window = _unfinished(phase)
+    window = _unfinished_phase_span(phase)
     if window is None:
         return ""
     # A brief CPU shortage can take workers down permanently, even if the host is idle afterwards.

@@ -76,7 +76,7 @@ class Waits:
         self._asleep = [float(word[1:]) - shift for word in series.split() if word.startswith("@")]
         self._slack = SLACK + within
 
-    def _slept(self, span: SlowSpan) -> bool:
+    def _was_idle(self, span: SlowSpan) -> bool:
         """Return whether the process was idle at some point in the span, which rules out CPU starvation."""
         first = bisect.bisect_left(self._asleep, span["start"] + self._slack)
         return first < bisect.bisect_right(self._asleep, span["end"] - self._slack)
@@ -104,7 +104,7 @@ class Waits:
         ends = [end for end in self._times[1:] if self._times[0] + seconds <= end <= until] or [until]
         return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
 
-    def of_tail(self, window: Span, spans: Sequence[SlowSpan]) -> float | None:
+    def tail_wait_fraction(self, window: Span, spans: Sequence[SlowSpan]) -> float | None:
         """Return the median fraction of a slow call's duration that is due to CPU waits, or None if unknown.
 
         ``spans`` are the periods of the slow calls. The rest of ``window`` provides the baseline of normal waiting.
@@ -126,16 +126,16 @@ class Waits:
                 # Divide the extra wait by the part of the call's duration that normal waiting does not already use.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
-            shares += [0.0 if self._slept(span) else share] * span.get("calls", 1)
+            shares += [0.0 if self._was_idle(span) else share] * span.get("calls", 1)
         return float(statistics.median_low(shares))
 
 
-def of_managers(resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
+def manager_waits(resources: Measurements, clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
     """Return each sampled manager's CPU waits, by name. ``clocks`` has each host's clock offset and uncertainty."""
-    return of_rows(rows_at(resources, "managers"), clocks)
+    return process_waits(rows_at(resources, "managers"), clocks)
 
 
-def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
+def process_waits(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, float]]) -> dict[str, Waits]:
     """Return each process's CPU waits, by name. Processes without a ``cpu_wait`` series are skipped."""
     return {
         text_at(row, "name"): Waits(text_at(row, "cpu_wait"), *clocks.get(text_at(row, "host"), (0.0, 0.0)))
@@ -144,7 +144,7 @@ def of_rows(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float, floa
     }
 
 
-def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
+def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
     """Return a copy of the measurements in which times and rates have a ``starved`` key.
 
     ``starved`` is the fraction of the value that managers spent waiting for a CPU. A fraction of 0 is omitted unless
@@ -159,11 +159,11 @@ def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: b
             return [walk(item, context) for item in node]
         if not isinstance(node, dict):
             return node
-        context = _narrowed(context, node, first_sent)
+        context = _child_context(context, node, first_sent)
         timed = {key: value for key, value in node.items() if key in TIMED and isinstance(value, Mapping)}
         found = {key: value if key in timed else walk(value, context) for key, value in node.items()}
         if timed and "window" in context:
-            mean, tail = _shares(context, waits)
+            mean, tail = _wait_fractions(context, waits)
             for key, value in timed.items():
                 if "value" in value:
                     found[key] = mark(value, mean)
@@ -188,13 +188,13 @@ def annotated(measurements: Measurements, waits: Mapping[str, Waits], *, busy: b
         for name, figure in figures.items():
             if seconds := value_at(figure):
                 figures[name] = mark(figure, min(1.0, share) * min(1.0, work / seconds))
-    if (explained := _of_probe_creates(found, waits)) is not None:
+    if (explained := _probe_create_wait_fraction(found, waits)) is not None:
         create = tree_at(found, "create")
         create["overall_rate"] = mark(create["overall_rate"], explained)
     return found
 
 
-def _of_probe_creates(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
+def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
     """Return the fraction of the probe services' create time that the managers spent waiting for a CPU.
 
     Return None unless the run's overall create rate was taken from the probe services. For the manager that also served
@@ -232,7 +232,7 @@ def _scheduler_work(measurements: Measurements) -> float | None:
     return float(4 * placing + (value_at(measurements, "latency.response_time.max") or 0.0) / 1e3)
 
 
-def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -> _Context:
+def _child_context(context: _Context, node: Measurements, first_sent: float | None) -> _Context:
     """Return the context (time window, slow periods and manager) of a node in the measurement tree.
 
     A node without its own time window inherits its parent's context.
@@ -255,7 +255,7 @@ def _narrowed(context: _Context, node: Measurements, first_sent: float | None) -
     return found
 
 
-def _shares(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
+def _wait_fractions(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None, float | None]:
     """Return two fractions of time spent waiting for a CPU: overall, and during the slowest calls.
 
     Each is the maximum over the managers that served the calls.
@@ -263,5 +263,5 @@ def _shares(context: _Context, waits: Mapping[str, Waits]) -> tuple[float | None
     managers = [waits[context["manager"]]] if context.get("manager") in waits else waits.values()
     means = [share for one in managers if (share := one.mean(context["window"])) is not None]
     spans = context.get("spans", ())
-    tails = [share for one in managers if (share := one.of_tail(context["window"], spans)) is not None]
+    tails = [share for one in managers if (share := one.tail_wait_fraction(context["window"], spans)) is not None]
     return max(means, default=None), max(tails or means, default=None)

@@ -16,7 +16,7 @@ from .model import Results
 from .rounds import in_rounds
 from .run_folders import run_folder, runs_in
 
-LOOKED_AT = 20  # maximum number of recent runs to search
+MAX_RUNS_SEARCHED = 20  # maximum number of recent runs to search
 TAKEN = 3
 
 
@@ -28,7 +28,7 @@ def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> 
     """
     found: list[dict[str, float]] = []
     home = run_folder(results_dir, "")
-    for name in reversed(runs_in(home)[-LOOKED_AT:]):
+    for name in reversed(runs_in(home)[-MAX_RUNS_SEARCHED:]):
         try:
             document = load(home / name / "results.json", masked=False)  # masking is slow, and no text is used
         except ResultsError:
@@ -54,3 +54,7 @@ def _row(document: Results, cluster: str, at_hand: bool | None) -> dict[str, flo
         "cleanup": value_at(measured, "cleanup.duration"),
     }
     return {name: value for name, value in row.items() if value} if row["containers"] and row["await"] else {}
+
+
+# Deprecated aliases
+LOOKED_AT = MAX_RUNS_SEARCHED

@@ -15,10 +15,14 @@ class ResultsError(Exception):
 
 
 @contextlib.contextmanager
-def whole(*paths: Path) -> t.Iterator[None]:
+def reporting_damaged_results(*paths: Path) -> t.Iterator[None]:
     """Convert the exceptions that a damaged results file causes into a ResultsError that names ``paths``."""
     try:
         yield
     except (KeyError, TypeError, ValueError, AttributeError, IndexError, ArithmeticError) as error:
         names = " or ".join(str(path) for path in paths)
         raise ResultsError(f"{names} is damaged ({type(error).__name__}: {error}): name another run.") from error
+
+
+# Deprecated aliases
+whole = reporting_damaged_results

@@ -13,8 +13,8 @@ from __future__ import annotations
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_WITHIN
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
-from ansible_collections.warren.load.plugins.module_utils.stats.outages import elected
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.stats.outages import first_new_leader
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
 from .fault_records import Fault, Outage, OutagePolls, Recovery
@@ -34,8 +34,8 @@ if t.TYPE_CHECKING:
     Row = Mapping[str, object]
 
 # Tolerance in seconds for an unknown clock offset: an outage that ends this long before a fault may still be due to it.
-BEFORE = 0.5
-SOON = 2.0  # an outage is attributed to the loss of a manager only if it starts within this many seconds
+UNKNOWN_OFFSET_TOLERANCE = 0.5
+MAX_OUTAGE_DELAY = 2.0  # an outage is attributed to the loss of a manager only if it starts within this many seconds
 
 
 def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, float]]:
@@ -80,7 +80,7 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
     ``wrong_target``: 1 if the fault was meant for the leader but missed it, because the leadership had just moved.
     """
     was, since = str(fault["target"]), float(fault["start"])
-    seen = elected(((view["time"], view["manager"], view["leader"]) for view in probe["views"]), was, since)
+    seen = first_new_leader(((view["time"], view["manager"], view["leader"]) for view in probe["views"]), was, since)
     after = [term for term in probe["terms"] if term["leader"] != was and term["end"] >= since]
     worst = float(probe["resolution"]["value"] or 0.0) / 1e3
     caused, later = _split_outages(fault, probe["writes"]["outages"], worst)
@@ -115,11 +115,17 @@ def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tu
     """Return two lists: the outages that the fault caused, and later outages with another cause.
 
     A fault that makes a manager unresponsive causes an outage immediately or not at all. Only outages that start within
-    SOON seconds are therefore attributed to such a fault.
+    MAX_OUTAGE_DELAY seconds are therefore attributed to such a fault.
     """
     since, within = float(fault["start"]), fault.get("uncertainty")
-    begin = since - (BEFORE if within is None else within + finest)
-    last = since + SOON if fault["kind"] in SILENCING else float("inf") if fault["end"] is None else fault["end"]
+    begin = since - (UNKNOWN_OFFSET_TOLERANCE if within is None else within + finest)
+    last = (
+        since + MAX_OUTAGE_DELAY
+        if fault["kind"] in UNRESPONSIVE_KINDS
+        else float("inf")
+        if fault["end"] is None
+        else fault["end"]
+    )
     after = [one for one in outages if one["end"] is None or one["end"] >= begin]
     return [one for one in after if one["start"] <= last], [one for one in after if one["start"] > last]
 
@@ -137,7 +143,7 @@ def _leader_at(probe: OutagePolls, moment: float) -> str:
     return str(max(claims, default=(0.0, ""))[1])
 
 
-def measured(
+def fault_metrics(
     faults: Sequence[Row],
     probe: Row | None = None,
     hosts: Sequence[Row] = (),
@@ -185,7 +191,7 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
     silent = [
         str(fault["target"])
         for fault in faults
-        if fault["kind"] in SILENCING
+        if fault["kind"] in UNRESPONSIVE_KINDS
         and fault["target"] not in managers
         and (fault["end"] is None or fault["end"] - fault["start"] >= NODE_DOWN_WITHIN)
     ]
@@ -221,7 +227,7 @@ def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | No
     (start, uncertainty), or None if the polls do not improve the estimate.
     """
     within = fault["uncertainty"]
-    if fault["kind"] not in SILENCING or within == 0.0:
+    if fault["kind"] not in UNRESPONSIVE_KINDS or within == 0.0:
         return None
     manager = next(one for one in probe["managers"] if one["name"] == fault["target"])
     found = sorted(manager["outages"], key=lambda one: abs(one["start"] - fault["start"]))
@@ -246,3 +252,7 @@ def _duration_with_bounds(seconds: float | None, finest: float, uncertainty: flo
 
 def _half_width(offset: Value) -> float:
     return 0.0 if offset.low is None or offset.high is None else (offset.high - offset.low) / 2
+
+
+# Deprecated aliases
+measured = fault_metrics

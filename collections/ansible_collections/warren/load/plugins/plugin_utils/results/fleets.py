@@ -17,7 +17,7 @@ from .model import Measurements
 TOTALS = (*COUNTERS, "nodes", "registered", "containers", "states", "rss_bytes")
 
 
-def merged(fleets: Sequence[Mapping[str, object]]) -> Measurements:
+def merge_stats(fleets: Sequence[Mapping[str, object]]) -> Measurements:
     """Merge the stats of all hollow worker processes.
 
     Counters are summed. All other values come from the process that missed the most heartbeat deadlines.

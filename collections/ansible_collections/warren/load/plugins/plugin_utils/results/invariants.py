@@ -11,7 +11,7 @@ from .measurement import count_at, tree_at
 from .model import Measurements, Record
 
 
-def measured(records: Iterable[Record], measurements: Measurements) -> Measurements:
+def invariant_metrics(records: Iterable[Record], measurements: Measurements) -> Measurements:
     """Return the counts of lost writes and unexpectedly changed containers, or {} if the run did not check them.
 
     Each check covers the run from its start, so the last check is used.

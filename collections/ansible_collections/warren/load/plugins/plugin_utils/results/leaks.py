@@ -43,7 +43,7 @@ Row = Measurements
 Points = list[tuple[int, float]]
 
 
-class Thing(t.NamedTuple):
+class ResourceKind(t.NamedTuple):
     """A kind of resource, such as heap or open files, that the ``footprint`` module measures for each process.
 
     A raw reading is divided by ``size`` to convert it to ``unit``. ``grain`` is the smallest possible change, such as
@@ -57,16 +57,16 @@ class Thing(t.NamedTuple):
 
 
 HELD = (
-    Thing("heap", "KB", 1024, 0),
-    Thing("private", "KB", 1024, 0),
-    Thing("rss", "KB", 1024, 0),
-    Thing("goroutines", "goroutines", 1, 1),
-    Thing("open_files", "files", 1, 1),
-    Thing("database", "KB", 1024, 4),
-    Thing("raft_log", "KB", 1024, 4),
-    Thing("log", "KB", 1024, 0),
-    Thing("containers", "containers", 1, 1),
-    Thing("containers_known", "containers", 1, 1),
+    ResourceKind("heap", "KB", 1024, 0),
+    ResourceKind("private", "KB", 1024, 0),
+    ResourceKind("rss", "KB", 1024, 0),
+    ResourceKind("goroutines", "goroutines", 1, 1),
+    ResourceKind("open_files", "files", 1, 1),
+    ResourceKind("database", "KB", 1024, 4),
+    ResourceKind("raft_log", "KB", 1024, 4),
+    ResourceKind("log", "KB", 1024, 0),
+    ResourceKind("containers", "containers", 1, 1),
+    ResourceKind("containers_known", "containers", 1, 1),
 )
 # These resources are counted exactly instead of fitted to a trend, because a container lives as long as its record.
 COUNTED = ("containers", "containers_known")
@@ -80,10 +80,10 @@ JUDGED = {
 }
 ALARM = 0.01  # the accepted chance of a false alarm, for each kind of resource
 # Growth counts as a leak only if the slope over the later rounds is at least this fraction of the earlier slope.
-LATE = 0.6
+MIN_LATE_SLOPE_RATIO = 0.6
 # Candidate rates for fitting exp(-rate * fraction of the run), the curve by which a filling cache is recognized.
 FILLING = (1, 1.5, 2, 3, 4, 6, 10)
-WARM = 4  # in runs with at least this many rounds, the first round is ignored as warm-up
+MIN_ROUNDS_FOR_WARMUP = 4  # in runs with at least this many rounds, the first round is ignored as warm-up
 
 
 def leaks(
@@ -126,7 +126,7 @@ def leaks(
             unavailable.append(f"{key[1]} cannot be checked for leaks: it was restarted between the measurements.")
         else:
             processes[key] = seen
-    found["held"] = held = list(_held(processes))
+    found["held"] = held = list(_growth_rows(processes))
     expected = _expected(footprints, moments)
     found["unreadable"] = unreadable = [
         {**row, "host": text_at(result, "item.host")}
@@ -186,12 +186,12 @@ def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], footprints: int
     )
 
 
-def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Iterator[Row]:
+def _growth_rows(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Iterator[Row]:
     """Yield a row with the growth of each resource in each process, if it was measured at least twice."""
     points = {(key, thing): _points(seen, thing) for key, seen in processes.items() for thing in HELD}
     points = {of: found for of, found in points.items() if len(found) > 1 and found[0][0] != found[-1][0]}
     for (key, thing), found in points.items():
-        used = found[1:] if found[0][0] == 0 and len(found) > WARM else found
+        used = found[1:] if found[0][0] == 0 and len(found) > MIN_ROUNDS_FOR_WARMUP else found
         services = used[-1][0] - used[0][0]
         if thing.name in COUNTED:
             figure = _exact(found[-1][1] - found[0][1], found[-1][0] - found[0][0], thing.unit)
@@ -215,7 +215,7 @@ def _held(processes: t.Mapping[tuple[str, str], list[tuple[int, Row]]]) -> t.Ite
         }
 
 
-def _points(seen: list[tuple[int, Row]], thing: Thing) -> Points:
+def _points(seen: list[tuple[int, Row]], thing: ResourceKind) -> Points:
     return [(total, require(row, thing.name) / thing.size) for total, row in seen if row.get(thing.name) is not None]
 
 
@@ -223,20 +223,20 @@ def _slope(points: Points, confidence: float = 0.95, grain: float = 0.0) -> tupl
     return slope([x for x, _y in points], [y for _x, y in points], confidence, grain)
 
 
-def _trend(points: Points, thing: Thing, series: int) -> str:
+def _trend(points: Points, thing: ResourceKind, process_count: int) -> str:
     """Classify a resource's trend as ``grows`` (a leak), ``fills up`` (slowing growth), or "".
 
-    ``series`` is the number of processes that are tested for this resource.
+    ``process_count`` is the number of processes that are tested for this resource.
     """
     # Over two rounds a filling cache can look linear; only a third round shows whether it levels off.
     if len(points) < 3 + (not thing.grain):
         return ""
-    sure = 1 - 2 * ALARM / series
+    sure = 1 - 2 * ALARM / process_count
     low = _slope(points, sure, thing.grain)[1]
-    rises = low is not None and low > 0 and _drifts(points, sure, thing.grain)
+    rises = low is not None and low > 0 and _rises_steadily(points, sure, thing.grain)
     middle = (len(points) + 1) // 2
     early, late = _slope(points[:middle])[0], _slope(points[-middle:])[0]
-    if late >= LATE * early:
+    if late >= MIN_LATE_SLOPE_RATIO * early:
         return "grows" if rises else ""
     return "fills up" if rises or (early > 0 and not thing.grain and _levels_off(points)) else ""
 
@@ -255,7 +255,7 @@ def _levels_off(points: Points) -> bool:
     return freedom > 0 and (unexplained(shares) - best) * freedom > quantile(1 - ALARM, freedom) ** 2 * best
 
 
-def _drifts(points: Points, confidence: float, grain: float) -> bool:
+def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
     """Return whether the mean increase from one round to the next is significantly positive.
 
     This rules out a random walk, which can have a significant slope by chance.
@@ -297,3 +297,9 @@ def _worst(rows: list[Row]) -> Row | None:
 
 def _exact(count: float, services: int, unit: str) -> Row:
     return dict(number(count / services, unit, services, count / services, count / services))
+
+
+# Deprecated aliases
+Thing = ResourceKind
+WARM = MIN_ROUNDS_FOR_WARMUP
+LATE = MIN_LATE_SLOPE_RATIO

@@ -46,10 +46,10 @@ def load(path: Path, *, masked: bool = True) -> Results:
     missing = [name for name, kind in kinds.items() if not isinstance(document.get(name), kind)]
     if missing or not isinstance(document["judgement"].get("objectives"), list):
         raise ResultsError(f"{path} lacks {', '.join(missing or ['objectives'])}: name a complete results.json.")
-    return _completed(t.cast("Results", document))
+    return _with_defaults(t.cast("Results", document))
 
 
-def _completed(stored: Results) -> Results:
+def _with_defaults(stored: Results) -> Results:
     """Add defaults for the required keys that a stored document lacks. Optional keys are not added."""
     stored.setdefault("plan", {})
     stored.setdefault("audit", {})
@@ -65,7 +65,7 @@ def _completed(stored: Results) -> Results:
     return stored
 
 
-def moment(value: object) -> datetime.datetime | None:
+def parse_timestamp(value: object) -> datetime.datetime | None:
     """Parse a timestamp given as ISO 8601 text or Unix seconds. Return None if it is neither."""
     try:
         if isinstance(value, (int, float)) and not isinstance(value, bool):
@@ -77,3 +77,7 @@ def moment(value: object) -> datetime.datetime | None:
     except (ValueError, OverflowError, OSError):
         return None
     return found if found.tzinfo else found.replace(tzinfo=datetime.UTC)
+
+
+# Deprecated aliases
+moment = parse_timestamp

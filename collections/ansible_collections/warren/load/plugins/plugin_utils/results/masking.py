@@ -66,7 +66,7 @@ def _field(name: str, secrets: Secrets) -> str:
     return name if _NAME.fullmatch(name) else secrets.out_of(name)
 
 
-def cleared(name: str, content: bytes, secrets: Secrets) -> bytes:
+def mask_file_content(name: str, content: bytes, secrets: Secrets) -> bytes:
     """Return the content of a samples file or journal with secrets masked. Content without secrets is not changed.
 
     Raises untrusted.TooLarge, zlib.error or EOFError if the content cannot be decompressed.
@@ -97,3 +97,7 @@ def _event(line: str, secrets: Secrets) -> str:
 def encode(document: Mapping[str, object]) -> bytes:
     """Encode a document as indented, strict JSON in UTF-8."""
     return (json.dumps(document, indent=1, ensure_ascii=False, allow_nan=False) + "\n").encode("utf-8", "replace")
+
+
+# Deprecated aliases
+cleared = mask_file_content

@@ -13,7 +13,7 @@ import copy
 import typing as t
 from collections.abc import Iterable
 
-from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
+from ansible_collections.warren.load.plugins.module_utils.phases.await_report import add_tick_intervals
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
 from .measurement import (
@@ -28,13 +28,13 @@ from .model import Measurements
 from .rounds import rank, with_gaps
 
 
-def of_steps(steps: Iterable[Measurements]) -> list[Measurements]:
+def probe_metrics(steps: Iterable[Measurements]) -> list[Measurements]:
     """Return the probe services' metrics from each step that created probe services."""
     probed = (tree_at(step, "planned.probes") or tree_at(step, "probes") for step in steps)
     return [one for one in probed if one.get("sent")]
 
 
-def added_to_creates(create: Measurements, probed: list[Measurements]) -> Measurements:
+def with_overall_rates(create: Measurements, probed: list[Measurements]) -> Measurements:
     """Return the create step's measurements with the ``overall_*`` rates added.
 
     The overall rate is the main load's create rate or the probe services' create rate, whichever is lower.
@@ -58,7 +58,7 @@ def _times(rate: Measurements, factor: int) -> Measurements:
     return dict(number(value, text_at(rate, "unit"), int(require(rate, "n")), low, high))
 
 
-def added_to_waits(waited: Measurements, probed: list[Measurements], *, with_burst: bool = False) -> Measurements:
+def with_overall_latency(waited: Measurements, probed: list[Measurements], *, with_burst: bool = False) -> Measurements:
     """Return the await step's measurements with ``overall_scheduling_latency`` added.
 
     This is normally the scheduling latency of the probe services, which are created one at a time. The main load's
@@ -72,7 +72,7 @@ def added_to_waits(waited: Measurements, probed: list[Measurements], *, with_bur
     longest = max(value_at(one, "scheduling_latency.max") or 0.0 for one in probed)
     for figure in own.values():
         coverage = figure.get("coverage")
-        by_ticks({"": figure}, figure.get("effective", 1), period or longest)
+        add_tick_intervals({"": figure}, figure.get("effective", 1), period or longest)
         if coverage is not None and (not period or figure.get("complete") is False):
             figure["coverage"] = coverage
     latencies = [tree_at(one, "scheduling_latency") for one in probed]

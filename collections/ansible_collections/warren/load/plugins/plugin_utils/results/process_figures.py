@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, IN_MANAGER, LOG
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, IN_MANAGER, LOG_SOURCE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
@@ -75,7 +75,7 @@ def merged(
     }
     for kind, count in expected.items():
         resources[f"{kind}_rss_max"] = _largest(found[f"{kind}s"], count, kind, share)
-    resources["container_memory"] = _of_containers(found["workers"])
+    resources["container_memory"] = _container_memory_peak(found["workers"])
     gone = sum(bool(row["ended"] or row["restarts"]) for row in own + found["others"])
     coverage = _coverage(len(own), sum(expected.values()), "process", share)
     resources["ended"] = {"value": gone, "unit": "processes", **coverage} if own else None
@@ -92,7 +92,7 @@ def merged(
     _mark_gaps(resources, lost)
     # A sampler that started late was not interrupted: either the run was resumed, or the host's clock is ahead.
     died = share is not None and share < 1 and any(row.get("missed") for row in found["sampler"])
-    if interrupted or died or any(gap["source"] != LOG for gap in unreadable):
+    if interrupted or died or any(gap["source"] != LOG_SOURCE for gap in unreadable):
         resources["interrupted"] = True
     return resources
 
@@ -131,7 +131,7 @@ def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
 
 def _affected_data(gap: Row, row: Row) -> str:
     """Return which kind of a process's data is affected by an unreadable record: "log", "metrics" or "samples"."""
-    if gap["source"] == LOG:
+    if gap["source"] == LOG_SOURCE:
         return "log"
     # If a process is sampled only through its metrics page, a damaged page affects all of its samples.
     return "metrics" if gap["source"] in (PAGE, FILES["metrics"]) and row.get("source") != "metrics" else "samples"
@@ -164,16 +164,16 @@ def _largest(rows: list[Row], expected: int, kind: str, share: float | None) -> 
     return found | ({"at": most["rss_peak_at"]} if most.get("rss_peak_at") else {})
 
 
-def _coverage(seen: int, expected: int, what: str, share: float | None) -> Measurements:
+def _coverage(sampled_count: int, expected: int, what: str, share: float | None) -> Measurements:
     """Return the ``coverage`` text and the ``complete`` flag of a measurement.
 
-    ``seen`` and ``expected`` are numbers of processes.
+    ``sampled_count`` and ``expected`` are numbers of processes.
     ``share`` is the fraction of the load's duration that was sampled.
     """
-    text = f"{seen} of {many(expected, what, 'processes' if what == 'process' else '')}"
+    text = f"{sampled_count} of {many(expected, what, 'processes' if what == 'process' else '')}"
     if share is not None and share < 1:
         text += f", {100 * share:.0f} % of the load"
-    return {"coverage": text, "complete": seen >= expected and (share is None or share >= 1)}
+    return {"coverage": text, "complete": sampled_count >= expected and (share is None or share >= 1)}
 
 
 def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None]) -> float | None:
@@ -191,7 +191,7 @@ def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None]) -> fl
     return min(0.99, max(0.0, min(last, until) - max(first, begin)) / max(until - begin, SLACK))
 
 
-def _of_containers(rows: list[Row]) -> Measurements | None:
+def _container_memory_peak(rows: list[Row]) -> Measurements | None:
     """Return the peak memory of all workers' containers, including their shims, or None if none were sampled."""
     seen = [tree_at(row, "containers") for row in rows if row.get("containers")]
     if not seen:

@@ -26,7 +26,7 @@ from .measurement import (
 from .model import Measurements
 
 
-def measured(measurements: Measurements) -> dict[str, Measurements]:
+def published_target_metrics(measurements: Measurements) -> dict[str, Measurements]:
     """Return the metrics to compare with Warren's published targets. Those that the run did not measure are omitted."""
     resources = tree_at(measurements, "resources")
     managers = rows_at(resources, "managers")

@@ -14,7 +14,7 @@ import typing as t
 
 from ansible.template import Templar
 
-from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinct, is_secret
+from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, Secrets, is_distinctive, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 
 from .measurement import tree_at
@@ -61,7 +61,7 @@ def _collect_texts(value: object, found: list[str]) -> None:
     elif isinstance(value, (list, tuple)):
         for entry in value:
             _collect_texts(entry, found)
-    elif isinstance(value, str) or (isinstance(value, int) and is_distinct(str(value))):
+    elif isinstance(value, str) or (isinstance(value, int) and is_distinctive(str(value))):
         found.append(str(value))
 
 

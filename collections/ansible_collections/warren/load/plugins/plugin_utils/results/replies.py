@@ -18,7 +18,7 @@ from .model import Measurements, Record
 MAX_EXAMPLES = 5
 
 
-def measured(records: Iterable[Record]) -> Measurements:
+def reply_totals(records: Iterable[Record]) -> Measurements:
     """Count the checked and the wrong replies over all steps and rounds. Return {} if no step checked replies."""
     parts = [part for record in records for part in (*_summaries(record.get("measurements")), *_wrong_polls(record))]
     if not parts:

@@ -54,7 +54,7 @@ def over_rounds(results: t.Sequence[Record]) -> Record:
         **measured[-1],
         "measurements": _measurements([one["measurements"] for one in measured]),
         "stopped": "; ".join(early),
-        "problems": _numbered([one.get("problems") or [] for one in measured]),
+        "problems": _prefix_with_round([one.get("problems") or [] for one in measured]),
         "retries": dict(sum((Counter(one.get("retries") or {}) for one in measured), Counter()).most_common()),
     }
 
@@ -65,7 +65,7 @@ def in_rounds(measurements: object) -> bool:
     return "settle" in found or (isinstance(found.get("create"), dict) and "round_times" in found["create"])
 
 
-def _numbered(sentences: list[list[str]]) -> list[str]:
+def _prefix_with_round(sentences: list[list[str]]) -> list[str]:
     """Join the messages of all rounds into one list, each prefixed with its round's number."""
     numbered = [f"Round {place}: {text}" for place, texts in enumerate(sentences, 1) for text in texts]
     return numbered[:MOST_SENTENCES]
@@ -92,7 +92,7 @@ def _measurements(rounds: list[Row]) -> Row:
             found[name] = max(resolutions, key=rank)
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
-        found["missing"] = _numbered([texts_at(one, "missing") for one in rounds])
+        found["missing"] = _prefix_with_round([texts_at(one, "missing") for one in rounds])
         found["last_running"] = None  # the time until the last container ran is meaningless across rounds
         duration = value_at(found, "duration")
         found["poll_share"] = 100 * require(found, "poll_time") / duration if duration else None
@@ -124,7 +124,7 @@ def _rates(rounds: list[Row]) -> Row:
 
 def _reads(rounds: list[Row]) -> Row:
     """Merge all rounds' metrics of the reads that ran alongside writes. Each statistic comes from its worst round."""
-    found = dict(max(rounds, key=lambda one: _slowest(tree_at(one, "response_time"))))
+    found = dict(max(rounds, key=lambda one: _slowness_key(tree_at(one, "response_time"))))
     for spread in ("response_time", "server_time"):
         figures = {name: _subtrees(rounds, f"{spread}.{name}") for name in tree_at(found, spread)}
         found[spread] = {name: with_gaps(max(own, key=rank), own) for name, own in figures.items()}
@@ -134,7 +134,7 @@ def _reads(rounds: list[Row]) -> Row:
 
 def _worst(spreads: list[Row]) -> Row:
     """Return the distribution of the slowest round, flagged as incomplete if any round's data is incomplete."""
-    worst = max(spreads, key=_slowest)
+    worst = max(spreads, key=_slowness_key)
     return {name: with_gaps(tree_at(one), _subtrees(spreads, name)) for name, one in worst.items()}
 
 
@@ -159,7 +159,7 @@ def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
     return figure
 
 
-def _slowest(spread: Row) -> list[float]:
+def _slowness_key(spread: Row) -> list[float]:
     """Return a sort key for a distribution: its p99, with its maximum as a fallback for small samples."""
     return [rank(spread[name]) for name in ("p99", "max")]
 

@@ -9,11 +9,11 @@ import typing as t
 from collections import Counter
 from collections.abc import Iterable
 
-from ansible_collections.warren.load.plugins.module_utils.api.call_times import milliseconds
+from ansible_collections.warren.load.plugins.module_utils.api.call_times import bucket_to_ms
 from ansible_collections.warren.load.plugins.module_utils.api.errors import is_from_handler
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import nearest_rank
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import PERCENTILES, supports
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import PERCENTILES, has_enough_samples
 
 from .measurement import counts_at, tree_at
 from .model import Measurements
@@ -36,7 +36,7 @@ class RpcRow(t.TypedDict):
     max: float | None
 
 
-def measured(
+def rpc_totals(
     records: Iterable[object], hollow: Measurements, *, faults: bool = False, strict: bool = False
 ) -> Measurements:
     """Return a row for each RPC and caller, and the number of refused calls. Return {} if no call was counted.
@@ -76,7 +76,7 @@ def _rows(caller: str, tables: list[Measurements], *, strict: bool) -> Iterable[
             "refused": refused.total(),
             "errors": dict([*refused.most_common(), *failed.most_common()]),
             "p50": _quantile(answered, PERCENTILES["p50"]),
-            "p99": _quantile(answered, PERCENTILES["p99"]) if supports(count, PERCENTILES["p99"]) else None,
+            "p99": _quantile(answered, PERCENTILES["p99"]) if has_enough_samples(count, PERCENTILES["p99"]) else None,
             "max": _quantile(answered, 1.0),
         }
 
@@ -86,5 +86,5 @@ def _quantile(histogram: Counter[str], q: float) -> float | None:
     for bucket in sorted(histogram, key=int):
         left -= histogram[bucket]
         if left <= 0:
-            return milliseconds(bucket)
+            return bucket_to_ms(bucket)
     return None

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
 from .errors import ResultsError
-from .loader import load, moment
+from .loader import load, parse_timestamp
 
 RUN_ID = re.compile(r"\d{8}-\d{6}-[0-9a-f]{4}")
 
@@ -95,7 +95,7 @@ def _time_and_id(folder: Path) -> tuple[str, str]:
     if not RUN_ID.fullmatch(own):
         with contextlib.suppress(ResultsError, RecursionError):
             run = load(folder / "results.json", masked=False)["run"]
-            own, started = run_id(run), moment(run.get("started"))
+            own, started = run_id(run), parse_timestamp(run.get("started"))
     if started and not RUN_ID.fullmatch(own):
         return f"{started.astimezone(datetime.UTC):%Y%m%d-%H%M%S}", own
     return own[:15], own
@@ -122,7 +122,7 @@ def write(path: Path, content: bytes) -> None:
         ) from error
 
 
-def part_with_earlier(home: Path, *, junit: bool) -> list[str]:
+def unlink_previous_results(home: Path, *, junit: bool) -> list[str]:
     """Remove the ``latest`` link and, if ``junit`` is true, the previous run's junit.xml. Return the removed names.
 
     If they were kept and the new run ended without results, they could be mistaken for its results. Raises ResultsError
@@ -161,3 +161,7 @@ def point_latest(folder: Path, name: str = "latest") -> bool:
     except OSError:
         return False
     return True
+
+
+# Deprecated aliases
+part_with_earlier = unlink_previous_results

@@ -16,11 +16,11 @@ from .model import FindingRow, Results, Truncation
 
 LIMIT = 1_000_000  # the maximum size of results.json, in bytes
 
-_CUT_LEAST = 40  # a mapping or a list of measurements is truncated only if it has more entries than this
+_TRUNCATION_THRESHOLD = 40  # a mapping or a list of measurements is truncated only if it has more entries than this
 _Container = dict[str, object] | list[object]
 
 
-def bounded(document: Results, limit: int = LIMIT) -> Results:
+def truncate_to_fit(document: Results, limit: int = LIMIT) -> Results:
     """Truncate the document's longest lists and mappings until it fits in ``limit`` bytes.
 
     Measurements are truncated first, and other parts only if that is not enough. The truncations are listed under the
@@ -31,13 +31,13 @@ def bounded(document: Results, limit: int = LIMIT) -> Results:
     document = copy.deepcopy(document)
     cuts: dict[str, Truncation] = {}
     measured = ("measurements", "audit", "cleanup", "plan")
-    for parts, least in ((measured, _CUT_LEAST), (tuple(document), 4)):
+    for parts, least in ((measured, _TRUNCATION_THRESHOLD), (tuple(document), 4)):
         while len(encode(_with_cuts(document, cuts))) > limit:
             found = [
                 entry
                 for part in parts
                 for entry in _containers(document.get(part), part)
-                if len(entry[1]) > (least if isinstance(entry[1], list) else _CUT_LEAST)
+                if len(entry[1]) > (least if isinstance(entry[1], list) else _TRUNCATION_THRESHOLD)
             ]
             longest = max((len(entry) for _path, entry in found), default=0)
             if not longest:
@@ -85,3 +85,7 @@ def _cut(value: _Container, kept: int) -> None:
     else:
         for name in list(value)[kept:]:
             del value[name]
+
+
+# Deprecated aliases
+bounded = truncate_to_fit

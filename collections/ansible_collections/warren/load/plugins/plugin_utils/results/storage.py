@@ -5,30 +5,30 @@
 
 from __future__ import annotations
 
-from .errors import ResultsError, whole
-from .loader import SCHEMA, load, moment
-from .masking import SAMPLES, cleared, encode, plain
-from .run_folders import find_run, part_with_earlier, point_latest, prepare, run_folder, run_id, runs_in, write
-from .size_limit import LIMIT, bounded
+from .errors import ResultsError, reporting_damaged_results
+from .loader import SCHEMA, load, parse_timestamp
+from .masking import SAMPLES, encode, mask_file_content, plain
+from .run_folders import find_run, point_latest, prepare, run_folder, run_id, runs_in, unlink_previous_results, write
+from .size_limit import LIMIT, truncate_to_fit
 
 __all__ = [
     "LIMIT",
     "SAMPLES",
     "SCHEMA",
     "ResultsError",
-    "bounded",
-    "cleared",
     "encode",
     "find_run",
     "load",
-    "moment",
-    "part_with_earlier",
+    "mask_file_content",
+    "parse_timestamp",
     "plain",
     "point_latest",
     "prepare",
+    "reporting_damaged_results",
     "run_folder",
     "run_id",
     "runs_in",
-    "whole",
+    "truncate_to_fit",
+    "unlink_previous_results",
     "write",
 ]

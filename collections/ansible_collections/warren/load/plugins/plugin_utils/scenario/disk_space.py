@@ -10,7 +10,7 @@ import math
 PROFILE = 500_000  # estimated bytes for one set of profiles of one process, at the highest sampling rate
 
 
-def room(services: int, replicas: int, calls: int) -> int:
+def run_space_mb(services: int, replicas: int, calls: int) -> int:
     """Return the MB of disk space that a run needs.
 
     The estimate allows one sample for each call, service and container, plus the journal and a safety margin.
@@ -19,7 +19,7 @@ def room(services: int, replicas: int, calls: int) -> int:
     return 20 + samples // 1_000_000
 
 
-def room_held(seconds: float, replaced: float, processes: int, profiled: int) -> int:
+def hold_space_mb(seconds: float, replaced: float, processes: int, profiled: int) -> int:
     """Return the extra MB of disk space needed to keep the load running for ``seconds``.
 
     The estimate covers the processes' samples and profiles, and the journal entries for replacing services.
@@ -27,3 +27,8 @@ def room_held(seconds: float, replaced: float, processes: int, profiled: int) ->
     """
     samples = processes * min(seconds, 7200.0) * 150  # bytes of samples, including the managers' metrics
     return math.ceil((samples + profiled * 30 * PROFILE + replaced * 700) / 1_000_000) if seconds else 0
+
+
+# Deprecated aliases
+room_held = hold_space_mb
+room = run_space_mb

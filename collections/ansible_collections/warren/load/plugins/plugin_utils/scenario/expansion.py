@@ -56,8 +56,8 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
         if measured and measured.exclusive and (reason := _phase(entry).interference(measured, own)):
             raise scenario.error(entry.source, "beside", reason)
         steps[step["key"]] = step
-    _link(list(steps.values()))
-    for step in _probing(list(steps.values())):
+    _set_cross_step_fields(list(steps.values()))
+    for step in _steps_with_probes(list(steps.values())):
         step["probes"] = True
     return list(steps.values())
 
@@ -129,7 +129,7 @@ def _attach(step: Step, anchor: Step) -> None:
         anchor["touches"].append(phase.watches)
 
 
-def _link(steps: list[Step]) -> None:
+def _set_cross_step_fields(steps: list[Step]) -> None:
     """Fill in the two fields of each step that depend on the other steps.
 
     `separate` says whether the step's measurements are reported on their own. `touches` lists the files that the step
@@ -149,7 +149,7 @@ def _link(steps: list[Step]) -> None:
             next(one for one in steps if one["phase"] == other)["touches"].append(f"{step['id']}/{file}")
 
 
-def _probing(steps: list[Step]) -> list[Step]:
+def _steps_with_probes(steps: list[Step]) -> list[Step]:
     """Return the steps that create probe services: extra one-replica services that time the scheduler.
 
     A scenario that creates no services gets no probes, so that it stays read-only.

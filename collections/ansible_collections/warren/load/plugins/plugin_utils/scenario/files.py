@@ -40,7 +40,7 @@ SETTINGS = sorted(
     | {"all_targets"}
     | {"profile", "profile_seconds", "profile_interval", "memory_profile_rate"}
 )
-DEEPEST = 3  # maximum nesting depth of steps
+MAX_DEPTH = 3  # maximum nesting depth of steps
 MOST_STEPS = 2000
 
 
@@ -86,7 +86,7 @@ class Scenario:
     def error(self, container: object, key: object, problem: str) -> ScenarioError:
         return ScenarioError(untrusted.line(f"{self.place(container, key)}: {problem}"))
 
-    def beside_file(self, path: str) -> str:
+    def resolve_path(self, path: str) -> str:
         """Resolve ``path`` against the scenario file's folder."""
         return os.path.normpath(os.path.join(os.path.dirname(self.path), os.path.expanduser(path)))
 
@@ -148,11 +148,11 @@ def parse(text: str, path: str) -> Scenario:
             remedy = suggest(name, SETTINGS)
             raise scenario.error(scenario.settings, name, f"a scenario cannot set {name!r}: {remedy}")
         if name.endswith("_file"):
-            scenario.settings[name] = scenario.beside_file(str(value))
+            scenario.settings[name] = scenario.resolve_path(str(value))
     scenario.steps = _entries(scenario, top, 1)
     _assign_ids(scenario)
     rows = _list(scenario, top, "objectives", "- {id: ..., path: ..., unit: ..., limits: {target: ...}}")
-    scenario.objectives = [objectives_file.normalized(row, path) for row in rows]
+    scenario.objectives = [objectives_file.normalize_row(row, path) for row in rows]
     implied = next(filter(None, (PHASES[one.phase].judge_as for one in scenario.each_step() if not one.tasks)), DEFAULT)
     scenario.judge_as = _text(scenario, top, "judge_as").lower() or implied
     if scenario.judge_as not in SCENARIOS:
@@ -181,9 +181,9 @@ def _entries(scenario: Scenario, parent: dict[str, object], depth: int) -> list[
 def _group(scenario: Scenario, item: dict[str, object], depth: int) -> Entry:
     _check_keys(scenario, item, ("repeat", "steps"), "a group of steps")
     _check_repeat(scenario, item)
-    if depth == DEEPEST:
+    if depth == MAX_DEPTH:
         raise scenario.error(
-            item, None, f"groups are nested more than {DEEPEST - 1} deep: list the steps with fewer nested groups."
+            item, None, f"groups are nested more than {MAX_DEPTH - 1} deep: list the steps with fewer nested groups."
         )
     return Entry(item, steps=_entries(scenario, item, depth + 1))
 
@@ -196,7 +196,7 @@ def _step(scenario: Scenario, item: dict[str, object]) -> Entry:
     if bool(phase) == bool(tasks):
         raise scenario.error(item, None, f"a step needs either `phase` ({', '.join(PHASES)}) or `tasks` (a task file).")
     if tasks:
-        path = scenario.beside_file(tasks)
+        path = scenario.resolve_path(tasks)
         if not os.path.isfile(path):
             raise scenario.error(item, "tasks", f"{path} is not a file: give a path relative to the scenario file.")
         return Entry(item, _text(scenario, item, "id"), TASKS, path)
@@ -217,7 +217,7 @@ def _match_case(settings: dict[str, object], known: Collection[str]) -> None:
     """Normalise the letter case of setting names, and of values that must be one of several choices."""
     user_yaml.match_keys(settings, known)
     for name in settings.keys() & declarations.SETTINGS.keys():
-        settings[name] = user_yaml.keyword(settings[name], declarations.SETTINGS[name].choices)
+        settings[name] = user_yaml.match_keyword(settings[name], declarations.SETTINGS[name].choices)
 
 
 def _assign_ids(scenario: Scenario) -> None:
@@ -248,7 +248,7 @@ def _assign_ids(scenario: Scenario) -> None:
 
 def _check_repeat(scenario: Scenario, item: dict[str, object]) -> None:
     if "repeat" in item:
-        item["repeat"] = user_yaml.keyword(item["repeat"], [ROUNDS])
+        item["repeat"] = user_yaml.match_keyword(item["repeat"], [ROUNDS])
     repeat = item.get("repeat", 1)
     if repeat != ROUNDS and (isinstance(repeat, bool) or not isinstance(repeat, int) or repeat < 1):
         remedy = f"give a whole number of 1 or more, or `{ROUNDS}` for the setting warren_load_rounds."

@@ -29,7 +29,7 @@ from .schedule import Schedule
 HEAVY_NODE = 1000
 """Above this many containers on one node, a heartbeat may miss its 5 s deadline: each container costs a Raft commit."""
 # (low, high) estimate of the extra seconds that multiple generators need to synchronise and to deliver their samples.
-SHARING = (5.0, 15.0)
+COORDINATION_SECONDS = (5.0, 15.0)
 SHARP_P99 = 3000
 
 
@@ -110,7 +110,7 @@ class Plan:
             if estimate := phase_of(step).estimate(options):
                 low, high = estimate
                 if options["shared"] and len(options["generators"]) > 1:
-                    low, high = low + SHARING[0], high + SHARING[1]
+                    low, high = low + COORDINATION_SECONDS[0], high + COORDINATION_SECONDS[1]
                 own[step["key"]] = low, high
                 covered, before = own.get(step["beside"], (0.0, 0.0)), spans.get(step["id"], (0.0, 0.0))
                 low, high = sorted((max(0.0, low - covered[0]), max(0.0, high - covered[1])))
@@ -146,7 +146,7 @@ class Plan:
             return
         fewest, options = min(counts, key=lambda pair: pair[0])
         exact = bool(row.get("exact"))
-        for method, share in (_shares(options, row["each"]) if row.get("each") else {"": 1.0}).items():
+        for method, share in (_rpc_shares(options, row["each"]) if row.get("each") else {"": 1.0}).items():
             count = round(share * fewest)
             yield {
                 "id": f"{name}-{method.lower()}" if method else name,
@@ -226,13 +226,13 @@ class Plan:
         needs = "{needed} MB for containers on {name}, which has {available} MB"
         facts = [
             ("Cluster", f"{name}{managers}, {workers}"),
-            ("Steps", _order(self.schedule)),
+            ("Steps", _format_step_order(self.schedule)),
             ("Image", "" if run["kinds_shown"] else run["image"]),
             *self._step_lines,
             ("Needs", needs.format(**run["memory"]) if run["memory"] else ""),
             ("Profiles", _profiles(self.profiling)),
             ("Duration", f"about {span_text(seconds['total'])}: {parts}"),
-            ("Assumes", _assumed(run)),
+            ("Assumes", _describe_assumptions(run)),
             ("Assumed timers", ", ".join(periods)),
             *((entry["label"], _sample_text(entry)) for entry in data["samples"]),
             ("Results", self.results_path),
@@ -240,7 +240,7 @@ class Plan:
         return [(label, text) for label, text in facts if text and label != NOTE]
 
 
-def _shares(options: Options, each: str) -> dict[str, float]:
+def _rpc_shares(options: Options, each: str) -> dict[str, float]:
     """Return the fraction of the step's calls that goes to each RPC, by RPC name.
 
     The result covers the write RPCs if ``each`` is "write", and the read RPCs otherwise. If it covers only one RPC, the
@@ -252,7 +252,7 @@ def _shares(options: Options, each: str) -> dict[str, float]:
     return wanted if len(wanted) != 1 else {"": sum(wanted.values())}
 
 
-def _order(schedule: Schedule) -> str:
+def _format_step_order(schedule: Schedule) -> str:
     """Format the sequence of steps as one line of the plan. Return "" if no step is reported separately."""
     names = [
         step["id"]
@@ -264,7 +264,7 @@ def _order(schedule: Schedule) -> str:
     return ", ".join(names) if any(step["separate"] for step in schedule.steps) else ""
 
 
-def _assumed(options: RunOptions) -> str:
+def _describe_assumptions(options: RunOptions) -> str:
     """Describe the speed of real workers that the duration estimate assumes. Return "" if the run has none."""
     if not options["real_workers"]:
         return ""

@@ -47,7 +47,7 @@ class Schedule:
         return list(dict.fromkeys(step["phase"] for step in self.steps))
 
     @property
-    def absent(self) -> list[str]:
+    def absent_measurements(self) -> list[str]:
         """The names of the measurements that will be absent from the results, because no step produces them."""
         keys = {name: {name, *phase.yields} for name, phase in PHASES.items()}
         filled = {key for name in self.phases for key in keys.get(name, ())}
@@ -88,14 +88,14 @@ class Schedule:
         return float(phase_of(step).deadline(self.options(step)))
 
     @property
-    def longest(self) -> float:
+    def max_seconds(self) -> float:
         """The longest possible duration of the steps in seconds, reached if each one runs until its deadline."""
         seconds = {step["key"]: self.deadline(step) for step in self.steps}
         main = (step for step in self.steps if not step["beside"])
         return sum(max(seconds[key] for key in (step["key"], *step["companions"])) for step in main)
 
     @property
-    def judged_apart(self) -> list[dict[str, object]]:
+    def separately_judged_steps(self) -> list[dict[str, object]]:
         """The steps that are judged separately, formatted for the `steps` option of the `judge` module."""
         return [
             {
@@ -109,7 +109,7 @@ class Schedule:
         ]
 
     @property
-    def resumable(self) -> list[dict[str, object]]:
+    def resume_steps(self) -> list[dict[str, object]]:
         """The data needed to resume each step, formatted for the `steps` option of the `resume` module."""
         return [
             {

@@ -40,7 +40,7 @@ def prepare(
     """Expand the scenario and check its objectives. Raises ScenarioError."""
     steps = expand(scenario, settings, derive)
     faults = next((one for one in scenario.each_step() if not one.tasks and PHASES[one.phase].injects_fault), None)
-    if faults and not (settings["fault"] and scenario.judge_as in _fault_objectives(built_in_objectives)):
+    if faults and not (settings["fault"] and scenario.judge_as in _scenarios_with_write_audit(built_in_objectives)):
         remedy = (
             "add `settings: {fault_target: leader}` and `judge_as: leader-loss`; for a worker fault, use the values "
             "`worker` and `worker-loss`."
@@ -56,7 +56,7 @@ def prepare(
     return json.loads(json.dumps(prepared, default=str))  # the round trip strips Ansible's data tags
 
 
-def unused(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> Iterator[str]:
+def unused_setting_warnings(scenario: Scenario, typed: t.Collection[str], *, from_file: bool) -> Iterator[str]:
     """Yield a warning for each `repeat` key and each command-line setting that has no effect in the scenario.
 
     ``typed`` holds the unprefixed names of the settings that were given with -e.
@@ -97,7 +97,7 @@ def _repeats(entries: list[files.Entry]) -> bool:
     return any(one.source.get("repeat") == files.ROUNDS or _repeats(one.steps) for one in entries)
 
 
-def _fault_objectives(rows: list[t.Any]) -> set[str]:
+def _scenarios_with_write_audit(rows: list[t.Any]) -> set[str]:
     """Return the names of the scenarios that have an objective for writes lost during a fault."""
     return {name for row in rows if row["path"].startswith("audit_writes.") for name in row.get("scenarios", ())}
 

@@ -16,9 +16,9 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 )
 
 LINES = 10
-LEAST_FACTS = 5  # minimum number of lines that describe the run, however many warnings there are
+MIN_PLAN_LINES = 5  # minimum number of lines that describe the run, however many warnings there are
 # The labels of the plan lines that may appear in the summary, in order of priority.
-RANKS = (
+LABELS_BY_PRIORITY = (
     "Cluster",
     "Duration",
     "Steps",
@@ -35,12 +35,16 @@ RANKS = (
 
 
 def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) -> list[Line]:
-    """Return a summary of the plan as terminal lines. Warnings that do not fit are omitted; see overflow()."""
+    """Return a summary of the plan as terminal lines. Warnings that do not fit are omitted; see overflow_warnings()."""
     below = [line for warning in warnings[: _count_fitting(warnings)] for line in _warning_lines(warning)]
     room = LINES - 1 - len(below)
     kinds = [label.partition(" (")[0] for label, _text in facts]
     # Several lines can share a label. Rank the first line of every label ahead of any label's second line.
-    ranked = sorted((kinds[:at].count(kind), RANKS.index(kind), at) for at, kind in enumerate(kinds) if kind in RANKS)
+    ranked = sorted(
+        (kinds[:at].count(kind), LABELS_BY_PRIORITY.index(kind), at)
+        for at, kind in enumerate(kinds)
+        if kind in LABELS_BY_PRIORITY
+    )
     chosen = [at for _nth, _rank, at in ranked[:room]]
     indent = min(WIDTH // 3, max((width(facts[at][0]) for at in chosen), default=0) + 2)
     spare = room - len(chosen)
@@ -59,7 +63,7 @@ def short_plan(facts: list[tuple[str, str]], warnings: list[str], title: str) ->
     return [heading, *([(row, "")] for at in sorted(rows) for row in rows[at]), *below]
 
 
-def overflow(warnings: list[str]) -> list[Line]:
+def overflow_warnings(warnings: list[str]) -> list[Line]:
     """Return the lines of the warnings that do not fit into short_plan()."""
     return [line for warning in warnings[_count_fitting(warnings) :] for line in wrapped(warning, "Warning: ", "  ")]
 
@@ -69,7 +73,7 @@ def _warning_lines(text: str) -> list[Line]:
 
 
 def _count_fitting(warnings: list[str]) -> int:
-    room = LINES - 1 - LEAST_FACTS
+    room = LINES - 1 - MIN_PLAN_LINES
     for count, warning in enumerate(warnings):
         room -= len(_warning_lines(warning))
         if room < 0:

@@ -15,13 +15,13 @@ from ansible.utils.display import Display
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
-from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME, Board, Row
+from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import NAME_WIDTH, Board, Row
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 
 if t.TYPE_CHECKING:
     from .driver import Progress
 
-QUIET = 120  # seconds without output before a progress line is printed, when the output is not a terminal
+PROGRESS_INTERVAL = 120  # seconds without output before a progress line is printed, when the output is not a terminal
 _STEP = re.compile(rf"(?:{'|'.join([*PHASES, 'cleanup'])})\S* +\S.*")
 
 
@@ -39,7 +39,7 @@ class SeriesDisplay:
 
     def say(self, text: str) -> None:
         self._last_output, self._step = time.monotonic(), ""
-        self._display.display(f"{self._name:<{NAME}} {clean(text)}")
+        self._display.display(f"{self._name:<{NAME_WIDTH}} {clean(text)}")
 
     def on_output(self, progress: Progress, line: str) -> None:
         """Update the progress from a line of the run's output. Raises Ended if the parent playbook was killed."""
@@ -52,11 +52,13 @@ class SeriesDisplay:
         text = f"{progress.name()}: {self._step or 'starting'}"
         if Board.active:
             percent = 100 * (progress.number - 1) // progress.total
-            left = progress.left() or f"{clock(now - progress.begun)} so far"
+            left = progress.format_time_left() or f"{clock(now - progress.begun)} so far"
             self._display.display(Row(self._name, text, percent, left).encode(), screen_only=True)
-        elif now - self._last_output > QUIET:
+        elif now - self._last_output > PROGRESS_INTERVAL:
             self._last_output = now
-            self._display.display(f"{self._name:<{NAME}} " + ", ".join(filter(None, (text, progress.left()))))
+            self._display.display(
+                f"{self._name:<{NAME_WIDTH}} " + ", ".join(filter(None, (text, progress.format_time_left())))
+            )
 
     def close(self) -> None:
         if Board.active:

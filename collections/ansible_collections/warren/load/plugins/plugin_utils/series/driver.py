@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 
 # The series stops after this many consecutive errors on one side (base or new) of a comparison.
 # A side that has never had a successful run is allowed one error fewer.
-IN_A_ROW = 3
+MAX_CONSECUTIVE_ERRORS = 3
 
 
 class Progress(t.NamedTuple):
@@ -46,7 +46,7 @@ class Progress(t.NamedTuple):
     def name(self) -> str:
         return f"{self.unit} {self.number} of {self.total}" + (f" ({self.side})" if self.side else "")
 
-    def left(self) -> str:
+    def format_time_left(self) -> str:
         """Format the remaining time, such as ``12:30 left``. Empty during the first run."""
         if self.each is None:
             return ""
@@ -54,7 +54,7 @@ class Progress(t.NamedTuple):
         return f"{clock(seconds)} left"
 
 
-class Start(t.NamedTuple):
+class RunSpec(t.NamedTuple):
     """The parameters of a run: the side that it tests (such as base or new), its extra variables and its log file."""
 
     side: str
@@ -68,7 +68,7 @@ class Driver:
 
     series: Series
     programs: Mapping[str, Program]
-    play: Callable[[list[Start], Progress], list[int]]
+    play: Callable[[list[RunSpec], Progress], list[int]]
     say: Callable[[str], None]
 
     def run(self) -> str:
@@ -91,12 +91,12 @@ class Driver:
                 side = attempt.side
                 failed[side] = failed[side] + 1 if attempt.error else 0
                 worked = any(one.side == side and not one.error for one in series.attempts)
-                if failed[side] >= IN_A_ROW - (not worked):
+                if failed[side] >= MAX_CONSECUTIVE_ERRORS - (not worked):
                     runs = f"{side} runs".strip()
                     return f"Stopped because {failed[side]} {runs} in a row ended with an error: {attempt.error}"
         return ""
 
-    def _next_starts(self) -> list[Start]:
+    def _next_starts(self) -> list[RunSpec]:
         series, made, starts = self.series, len(self.series.attempts), []
         for number, side in enumerate(series.order()[made : made + _at_once(series)], made + 1):
             variables: dict[str, object] = {
@@ -106,10 +106,10 @@ class Driver:
             }
             variables |= self.programs[side].variables() if side in self.programs else {}
             log = series.folder / "logs" / (f"{number:02d}-{side}".rstrip("-") + ".log")
-            starts.append(Start(side, variables, log))
+            starts.append(RunSpec(side, variables, log))
         return starts
 
-    def _execute(self, starts: list[Start], progress: Progress) -> list[tuple[Attempt, str]]:
+    def _execute(self, starts: list[RunSpec], progress: Progress) -> list[tuple[Attempt, str]]:
         """Execute the given runs concurrently. Return an (Attempt, verdict or error message) pair for each."""
         prepare(self.series.folder / "logs")
         before = {one.side: runs_in(self.series.folder / one.side) for one in starts}
@@ -127,7 +127,7 @@ class Driver:
         name = progress._replace(total=len(self.series.order()) // len(ended)).name()
         texts = sorted(f"{attempt.side} {text}" if len(ended) > 1 else text for attempt, text in ended)
         coming = _progress(self.series)
-        self.say(", ".join(filter(None, (f"{name}: {', '.join(texts)}", coming and coming.left()))))
+        self.say(", ".join(filter(None, (f"{name}: {', '.join(texts)}", coming and coming.format_time_left()))))
 
 
 def _at_once(series: Series) -> int:
@@ -136,7 +136,7 @@ def _at_once(series: Series) -> int:
 
 def _progress(series: Series) -> Progress | None:
     """Return the progress at the start of the next run or round, or None if the series is complete."""
-    order, made, each = series.order(), len(series.attempts), series.each
+    order, made, each = series.order(), len(series.attempts), series.mean_run_seconds
     if made >= len(order):
         return None
     if series.method == SIDE_BY_SIDE:
@@ -147,7 +147,7 @@ def _progress(series: Series) -> Progress | None:
 def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:
     """Return (verdict, "") for a run that reached a verdict, or ("", error message) for one that did not."""
     if not run:
-        return "", _refusal(junit) or f"ansible-playbook ended with exit code {code} and no results."
+        return "", _junit_error(junit) or f"ansible-playbook ended with exit code {code} and no results."
     try:
         found = read_set([folder / run / "results.json"])
     except ResultsError as error:
@@ -155,7 +155,7 @@ def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:
     return ("", found.errors[0]) if found.errors else (found.documents[0]["judgement"]["verdict"], "")
 
 
-def _refusal(junit: Path) -> str:
+def _junit_error(junit: Path) -> str:
     """Return the error message in the JUnit report of a run that has no results."""
     with contextlib.suppress(OSError, ET.ParseError):
         for node in ET.parse(junit).iter():

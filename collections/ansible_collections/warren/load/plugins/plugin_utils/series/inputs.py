@@ -41,7 +41,7 @@ def inputs(
     if cluster["scenario_file"] and (own or playbook == "warren.load.scenario"):
         variables = {**variables, "load_scenario": ""}
         cluster = cluster_lookup.derive(variables, templar, loader)
-    run = recorded.of_run(variables, templar, loader, cluster)
+    run = recorded.settings_and_digests(variables, templar, loader, cluster)
     digests = {PREFIX + name: digest for name, digest in run["digests"].items()}
     if own:
         digests |= recorded.digests_of({"playbook": playbook})

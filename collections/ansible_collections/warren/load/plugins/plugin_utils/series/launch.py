@@ -51,7 +51,7 @@ _PROMPTS = {
 }
 
 
-def inherited(options: Mapping[str, object]) -> list[str]:
+def inherited_arguments(options: Mapping[str, object]) -> list[str]:
     """Return the command-line arguments that give a child run the parent's inventory, credentials and variables.
 
     Raises ResultsError if an option would prompt the user, for example for a password.
@@ -68,19 +68,21 @@ def inherited(options: Mapping[str, object]) -> list[str]:
     return arguments + ["--verbose"] * (count_at(options, "verbosity") or 0)
 
 
-def run(job: supervisor.Job, on_output: Callable[[str], None], held: Sequence[int] = ()) -> int:
+def run(job: supervisor.Job, on_output: Callable[[str], None], keep_open_fds: Sequence[int] = ()) -> int:
     """Run a job under the supervisor and return its exit code.
 
     ``on_output`` is called with each line of output, and with "" after each idle second. If it raises, the supervisor
-    stops the run and cleans up in the background. The supervisor keeps the descriptors in ``held`` open until it exits.
+    stops the run and cleans up in the background. The supervisor keeps the descriptors in ``keep_open_fds`` open until it exits.
     """
-    return run_together([job], on_output, held)[0]
+    return run_together([job], on_output, keep_open_fds)[0]
 
 
-def run_together(jobs: Sequence[supervisor.Job], on_output: Callable[[str], None], held: Sequence[int]) -> list[int]:
+def run_together(
+    jobs: Sequence[supervisor.Job], on_output: Callable[[str], None], keep_open_fds: Sequence[int]
+) -> list[int]:
     """Run several jobs at the same time, each as run() does, and return their exit codes."""
     with contextlib.ExitStack() as stack:
-        processes = [_start(job, held, stack) for job in jobs]
+        processes = [_start(job, keep_open_fds, stack) for job in jobs]
         unfinished = {t.cast("t.IO[bytes]", process.stdout).fileno(): b"" for process in processes}
         while unfinished:
             ready = select.select(list(unfinished), [], [], 1)[0]

@@ -40,7 +40,7 @@ _PHASES = ("create", "await", "latency", "settle")
 RATE = 100
 # Seconds of calls per round. Calls start once the containers run, and continue past 30 s of manager uptime.
 SECONDS = 25
-MOST_CONTAINERS, MOST_WORKERS = 300, 10
+MAX_CONTAINERS, MAX_WORKERS = 300, 10
 HEAP_SAMPLE = 65536  # bytes per heap sample; Go's default yields too few samples to detect a small increase
 
 
@@ -100,10 +100,10 @@ def _obstacles(run: Run, public: Public) -> Iterator[str]:
         yield "the cluster has several managers or a fault target"
     if len(settings["generators"]) > 1:
         yield "several generators send the calls"
-    if schedule.demand.services > QUICK_SERVICES or schedule.demand.containers > MOST_CONTAINERS:
-        yield f"two clusters with over {QUICK_SERVICES} services or {MOST_CONTAINERS} containers would slow each other"
-    if not 0 < settings["hollow_workers"] <= MOST_WORKERS:
-        yield f"each side must have 1 to {MOST_WORKERS} workers"
+    if schedule.demand.services > QUICK_SERVICES or schedule.demand.containers > MAX_CONTAINERS:
+        yield f"two clusters with over {QUICK_SERVICES} services or {MAX_CONTAINERS} containers would slow each other"
+    if not 0 < settings["hollow_workers"] <= MAX_WORKERS:
+        yield f"each side must have 1 to {MAX_WORKERS} workers"
     for step in schedule.steps:
         options = schedule.options(step)
         if options["latency_concurrency"] or options["create_concurrency"] > 1:

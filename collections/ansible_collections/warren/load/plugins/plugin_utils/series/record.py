@@ -20,18 +20,18 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     encode,
     point_latest,
     prepare,
-    whole,
+    reporting_damaged_results,
     write,
 )
 
 SCHEMA = 1
 FILE = "series.json"
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
-SEEDS = 10**9  # exclusive upper bound of warren_load_seed
-RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
-MOST_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
+SEED_LIMIT = 10**9  # exclusive upper bound of warren_load_seed
+DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
+MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
 # Default limits of a side-by-side comparison. The time budget, in seconds, excludes 10 s for set-up and the report.
-FEWEST_ROUNDS, MOST_ROUNDS, ROUNDS_BUDGET = 4, 8, 285.0
+MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 4, 8, 285.0
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 
@@ -70,7 +70,7 @@ class Series:
     @classmethod
     def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, object]) -> Series:
         name = f"{kind}-{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
-        return cls(home / name, kind, runs, secrets.randbelow(SEEDS) if seed is None else seed, identity)
+        return cls(home / name, kind, runs, secrets.randbelow(SEED_LIMIT) if seed is None else seed, identity)
 
     @classmethod
     def find(cls, home: Path, kind: str, name: str) -> Series:
@@ -85,7 +85,7 @@ class Series:
             content = untrusted.read_file(path)
         except OSError as error:
             raise ResultsError(f"{path} cannot be read ({error.strerror}): leave out resume.") from error
-        with whole(path):
+        with reporting_damaged_results(path):
             saved = untrusted.load_json(content)
             if (saved["schema"], saved["kind"]) != (SCHEMA, kind):
                 raise ResultsError(
@@ -105,7 +105,7 @@ class Series:
         point_latest(self.folder, f"latest-{self.kind}")
 
     @property
-    def each(self) -> float | None:
+    def mean_run_seconds(self) -> float | None:
         """The mean seconds per run, or None until a run has ended with a verdict."""
         times = [one.seconds for one in self.attempts if not one.error]
         return statistics.fmean(times) if times else None
@@ -114,11 +114,11 @@ class Series:
     def runs(self) -> int:
         """The number of runs per side. The default depends only on how long runs take, never on their results."""
         rounds = self.method == SIDE_BY_SIDE
-        least, most, budget = (FEWEST_ROUNDS, MOST_ROUNDS, ROUNDS_BUDGET) if rounds else (RUNS, MOST_RUNS, BUDGET)
-        if self.given_runs or self.kind != "ab" or not self.each:
+        least, most, budget = (MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET) if rounds else (DEFAULT_RUNS, MAX_RUNS, BUDGET)
+        if self.given_runs or self.kind != "ab" or not self.mean_run_seconds:
             return self.given_runs or least
         made = len(self.attempts)
-        fit = made + max(0, int((budget - sum(one.seconds for one in self.attempts)) / self.each))
+        fit = made + max(0, int((budget - sum(one.seconds for one in self.attempts)) / self.mean_run_seconds))
         return max(least, min(most, fit // 2), (made + 1) // 2)
 
     def order(self) -> list[str]:
@@ -137,7 +137,7 @@ class Series:
 
     def next_seed(self) -> int:
         """Return the next run's random seed. Both runs of an A/B pair share a seed, so their call schedules match."""
-        return (self.seed + len(self.attempts) // len(SIDES[self.kind])) % SEEDS
+        return (self.seed + len(self.attempts) // len(SIDES[self.kind])) % SEED_LIMIT
 
     def results(self, side: str) -> RunSet:
         """Load the runs of one side. A run whose files are missing or damaged counts as an error."""

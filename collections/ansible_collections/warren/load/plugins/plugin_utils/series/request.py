@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import programs as binaries
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FEWEST
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import MIN_RUNS
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import built_in_names
@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
-MOST_RUNS = 1000
+MAX_RUNS = 1000
 # The quick scenario is used for up to QUICK_SERVICES services. With more, its call rate would be too high.
 QUICK, QUICK_SERVICES = "quick", 50
 SIMULATOR = "simulator"
@@ -50,11 +50,11 @@ class Program:
             return SIMULATOR
         return ",".join(file["sha256"] for file in self._find(Path(os.devnull), only_look=True).values())
 
-    def on_this_machine(self, downloads: Path) -> str:
+    def local_binary(self, downloads: Path) -> str:
         """Return the program's local path (or "simulator"), for a run without network access. Raises ResultsError."""
         if self.source == SIMULATOR:
             return SIMULATOR
-        files, own = self._find(downloads, only_look=False), binaries.own_architecture()
+        files, own = self._find(downloads, only_look=False), binaries.local_architecture()
         if file := files.get(own) or files.get(binaries.ANY):
             return file["path"]
         raise ResultsError(f"{self.option} has no program for this machine: give one that was built for linux/{own}.")
@@ -66,22 +66,24 @@ class Program:
             raise ResultsError(str(error).replace("warren_load_binary", self.option)) from error
 
 
-def same_managers(programs: Iterable[Program], typed: object, downloads: Path) -> dict[str, int]:
+def manager_count_override(programs: Iterable[Program], user_managers: object, downloads: Path) -> dict[str, int]:
     """Return variables that limit both programs to one manager, if only one of the two supports several managers.
 
-    ``typed`` is the number of managers that the user set, if any. In that case no variables are returned.
+    ``user_managers`` is the number of managers that the user set, if any. In that case no variables are returned.
     """
     limited = {program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs}
-    return {"warren_load_managers": 1} if typed is None and len(limited) > 1 else {}
+    return {"warren_load_managers": 1} if user_managers is None and len(limited) > 1 else {}
 
 
-def runs_of(given: object) -> int | None:
+def parse_runs(given: object) -> int | None:
     """Parse the number of runs, or return None if it was not given. Raises ResultsError."""
     if given in (None, ""):
         return None
     text = str(given).strip()
-    if not (text.isascii() and text.isdigit() and FEWEST <= int(text) <= MOST_RUNS):
-        raise ResultsError(f"runs is {untrusted.lines(text)[:40]!r}: give a whole number from {FEWEST} to {MOST_RUNS}.")
+    if not (text.isascii() and text.isdigit() and MIN_RUNS <= int(text) <= MAX_RUNS):
+        raise ResultsError(
+            f"runs is {untrusted.lines(text)[:40]!r}: give a whole number from {MIN_RUNS} to {MAX_RUNS}."
+        )
     return int(text)
 
 

@@ -22,7 +22,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.node import commands, state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import signals_raise
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import raise_on_signals
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
 from . import supervisor
@@ -32,7 +32,7 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-    from .driver import Start
+    from .driver import RunSpec
 
 PLAYBOOK = "warren.load._side"
 ENTER = [
@@ -48,17 +48,17 @@ ENTER = [
 ]
 _HIDDEN = re.compile(r"(?:^|[=@\s\"'])(?:/var)?/run/")
 _LOCK_EXPIRY = 3600.0  # seconds; for display only, because a local lock is held until its process exits
-_TRIAL_TIMEOUT = 30.0  # timeout in seconds for the check that namespaces can be created
+_PROBE_TIMEOUT = 30.0  # timeout in seconds for the check that namespaces can be created
 
 
-def obstacle(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]) -> str:
+def unsupported_reason(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]) -> str:
     """Return the reason why this machine cannot run two clusters side by side, or "" if it can.
 
     ``sources`` are the locations of the Warren programs. ``arguments`` is the command line that the runs inherit.
     """
     if sys.platform != "linux" or not state_folder.is_root():
         return "network namespaces need root on Linux"
-    if error := commands.run([*ENTER, "true"], _TRIAL_TIMEOUT)[1]:
+    if error := commands.run([*ENTER, "true"], _PROBE_TIMEOUT)[1]:
         return f"this machine cannot create namespaces ({error})"
     paths = [cluster["state_dir"], cluster["results_dir"], sys.executable, COLLECTION, os.curdir, *sources]
     if any(_HIDDEN.search(text) for text in (*map(os.path.realpath, paths), *arguments)):
@@ -70,13 +70,13 @@ def obstacle(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]
 def sandbox_locked(cluster: Settings, series: str) -> Iterator[None]:
     """Hold the sandbox's lock, so that no other load test runs during the comparison. Raises ResultsError."""
     path, now = cluster["lock_file"], lock.uptime()
-    with signals_raise():
+    with raise_on_signals():
         try:
             lock.acquire(path, lock.new_lock(cluster["name"], series, _LOCK_EXPIRY, now, os.getpid()), now)
         except (lock.Locked, state_folder.StateFolderError) as error:
             raise ResultsError(str(error)) from error
         except OSError as error:
-            raise ResultsError(state_folder.not_written("The lock", path, error)) from error
+            raise ResultsError(state_folder.write_error_message("The lock", path, error)) from error
         try:
             yield
         finally:
@@ -97,7 +97,7 @@ class Rounds:
     binaries: Mapping[str, str]
     job: Callable[[str, dict[str, object], Path], supervisor.Job]
 
-    def jobs(self, starts: list[Start], number: int) -> list[supervisor.Job]:
+    def jobs(self, starts: list[RunSpec], number: int) -> list[supervisor.Job]:
         """Return the two jobs of round ``number``, after creating a temporary folder for each. Raises ResultsError."""
         folders = [f"{self.cluster['state_dir']}/{self.series}-{start.side}" for start in starts]
         jobs = []
@@ -127,5 +127,5 @@ class Rounds:
         except state_folder.StateFolderError as error:
             raise ResultsError(str(error)) from error
         except OSError as error:
-            raise ResultsError(state_folder.not_written("A round's state", folder, error)) from error
+            raise ResultsError(state_folder.write_error_message("A round's state", folder, error)) from error
         return path

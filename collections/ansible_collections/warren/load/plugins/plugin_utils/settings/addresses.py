@@ -13,12 +13,12 @@ from ansible_collections.warren.load.plugins.module_utils.node import ports
 
 from .inventory import Surroundings
 from .model import Manager
-from .values import Public, shown
+from .values import Public, truncated_text
 
-PORTS = 10  # ports reserved for each node of the sandbox
+PORTS_PER_NODE = 10  # ports reserved for each node of the sandbox
 ADDRESS = re.compile(r"(\[[^\s/\[\]]+\]|[^\s:/\[\]]+):[0-9]+")
 ADDRESS_FORM = "host:port, with a port from 1 to 65535"
-OF_MANAGERS = ("api_address", "raft_address", "http_address")
+MANAGER_ADDRESS_SETTINGS = ("api_address", "raft_address", "http_address")
 
 
 def read_endpoint(public: Public) -> str:
@@ -29,7 +29,7 @@ def read_endpoint(public: Public) -> str:
     return endpoint
 
 
-def of_manager(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> Manager:
+def manager_addresses(public: Public, around: Surroundings, host: str, port: int | None, real: bool) -> Manager:
     """Return a manager's API, Raft and HTTP addresses.
 
     Addresses set in the host's variables override the defaults. In the sandbox, the defaults are consecutive loopback
@@ -42,10 +42,10 @@ def of_manager(public: Public, around: Surroundings, host: str, port: int | None
     if port is not None:
         defaults = [f"127.0.0.1:{number}" for number in (port, port + 1, 9090 if real else port + 2)]
     found = {"name": host}
-    for name, default in zip(OF_MANAGERS, defaults, strict=True):
-        given = around.of(host).get(f"warren_load_{name}")
+    for name, default in zip(MANAGER_ADDRESS_SETTINGS, defaults, strict=True):
+        given = around.variables_of(host).get(f"warren_load_{name}")
         if given and not _is_address(str(given)):
-            public.errors.append(f"warren_load_{name} of {host} is {shown(given)!r}: give {ADDRESS_FORM}.")
+            public.errors.append(f"warren_load_{name} of {host} is {truncated_text(given)!r}: give {ADDRESS_FORM}.")
         found[name] = str(given or default)
     return t.cast("Manager", found)
 
@@ -55,21 +55,21 @@ def free_port_base(first: int, nodes: int) -> int:
 
     The search begins at ``first`` and goes up in steps of 100. Returns ``first`` if no range is free.
     """
-    count = PORTS * nodes
+    count = PORTS_PER_NODE * nodes
     bases = range(first, 65536 - count, 100)
     return next(
-        (base for base in bases if not any(ports.taken(f"127.0.0.1:{base + n}") for n in range(count))),
+        (base for base in bases if not any(ports.is_in_use(f"127.0.0.1:{base + n}") for n in range(count))),
         first,
     )
 
 
-def names_for_addresses(around: Surroundings, hosts: list[str]) -> t.Iterator[str]:
+def raft_hostname_errors(around: Surroundings, hosts: list[str]) -> t.Iterator[str]:
     """Yield an error for each manager whose Raft address is a host name instead of an IP address.
 
     Warren needs an IP address both for a manager's certificate and to determine whether the manager is the leader.
     """
     for host in hosts:
-        given = str(around.of(host).get("warren_load_raft_address") or "")
+        given = str(around.variables_of(host).get("warren_load_raft_address") or "")
         raft = given or _node_address(around, host)
         if not _is_ip(raft.rpartition(":")[0] if given else raft):
             yield (
@@ -79,11 +79,15 @@ def names_for_addresses(around: Surroundings, hosts: list[str]) -> t.Iterator[st
 
 
 def _node_address(around: Surroundings, host: str) -> str:
-    return str(around.of(host).get("warren_load_node_address") or around.of(host).get("ansible_host") or host)
+    return str(
+        around.variables_of(host).get("warren_load_node_address")
+        or around.variables_of(host).get("ansible_host")
+        or host
+    )
 
 
 def _is_address(text: str) -> bool:
-    return bool(ADDRESS.fullmatch(text)) and ports.well_formed(text)
+    return bool(ADDRESS.fullmatch(text)) and ports.has_valid_port(text)
 
 
 def _is_ip(text: str) -> bool:

@@ -12,13 +12,13 @@ import os
 import typing as t
 from dataclasses import replace
 
-from ansible_collections.warren.load.plugins.module_utils.untrusted import address
+from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 
 from . import fault_plans, folders, inventory, load_plan, processes
 from .declarations import HOST_CREATION, PER_HOST, SETTINGS
 from .declared import Declared
 from .folders import path_setting
-from .inventory import NAMESPACES, Surroundings
+from .inventory import NETNS_CONNECTION, Surroundings
 from .model import (
     ApiSettings,
     FaultPlan,
@@ -35,8 +35,8 @@ from .topology import WORDS, Cluster
 from .values import Public
 
 # The settings that derive() passes through unchanged, unless it computes a value of its own for them.
-PLAIN = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
-CREATES_AT_ONCE = 16  # minimum concurrency of creates in a fault run
+PASS_THROUGH = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
+MIN_FAULT_CONCURRENCY = 16  # minimum concurrency of creates in a fault run
 OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "warren_load_host_id"}
 SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give its path in warren_load_binary."
 
@@ -45,7 +45,7 @@ def derive(public: Public, around: Surroundings) -> Settings:
     """Return all settings that the roles and playbooks read. `errors` has one message per invalid setting."""
     cluster = Cluster(public, around)
     # Skip port_base, which Cluster has already parsed because its maximum depends on the cluster.
-    declared = t.cast(Declared, {name: public.get(name) for name in PLAIN if name != "port_base"})
+    declared = t.cast(Declared, {name: public.get(name) for name in PASS_THROUGH if name != "port_base"})
     settings: Settings = {
         **declared,
         **_nodes(cluster),
@@ -76,7 +76,7 @@ def _nodes(cluster: Cluster) -> NodeSettings:
         "found": cluster.found,
         "hollow_hosts": cluster.hollow_hosts,
         "generators": cluster.generators,
-        "program": os.path.basename(address(cluster.binary)) or "warren",
+        "program": os.path.basename(displayable_url(cluster.binary)) or "warren",
         "environment": {"GODEBUG": f"memprofilerate={rate}"} if rate else {},
         "kept_nodes": [node["node"] for node in cluster.running if node["labels"].get("run", "") != "yes"],
         "lost_nodes": around.lost(cluster.dir) if cluster.sandbox and not cluster.found else [],
@@ -96,12 +96,12 @@ def _hosts(cluster: Cluster) -> HostSettings:
     # A cloud host that hosts-up created is recognised by the variable warren_load_host_id, which no other host has.
     # A Lima VM that hosts-up created is recognised by the variable lima_owner. The inventory also lists other VMs.
     mark = OWNER_MARKS.get(public.get("provider"))
-    created_by_us = bool(mark and around.of(around.host).get(mark))
+    created_by_us = bool(mark and around.variables_of(around.host).get(mark))
     # The nodes of an externally managed cluster need no root access, because we only read their memory usage.
-    need_root = inventory.logins(around) if cluster.ours else [cluster.generator]
+    need_root = inventory.hosts_to_check(around) if cluster.ours else [cluster.generator]
     return {
         "local": around.local,
-        "logins": inventory.logins(around, root_too=not public.get("state_dir")),
+        "logins": inventory.hosts_to_check(around, include_root=not public.get("state_dir")),
         "refusals": list(inventory.login_errors(around, need_root)),
         # The run's lock is stored on a manager host, where all controllers can see it even if Warren is down.
         # lock_host is empty if we do not log in to any manager.
@@ -111,7 +111,7 @@ def _hosts(cluster: Cluster) -> HostSettings:
         "workers_to_spare": int(len(cluster.workers) * public.get("missing_workers") / 100),
         "worker_kind": cluster.kinds.get(around.host, ""),
         "install_runtime": public.get("install_runtime", created_by_us),
-        "python": str(around.of(cluster.generator).get("generator_python") or around.playbook_python),
+        "python": str(around.variables_of(cluster.generator).get("generator_python") or around.playbook_python),
     }
 
 
@@ -120,7 +120,7 @@ def _folders(cluster: Cluster) -> PathSettings:
     controller = replace(around, local=True)  # the controller's paths, whichever host runs the lookup
     state_dir, controller_state = folders.state_dir(public, around), folders.state_dir(public, controller)
     controller_dir = folders.cluster_dir(public, controller, cluster.name)
-    sees_controller = around.local or around.of(around.host).get("ansible_connection") == NAMESPACES
+    sees_controller = around.local or around.variables_of(around.host).get("ansible_connection") == NETNS_CONNECTION
     # Hollow workers in network namespaces use the generator's Python, but cannot see the generator's state folder.
     # Use the libraries in the controller's state folder on every host that can see the controller's files.
     libraries_dir = f"{controller_state if sees_controller else state_dir}/libraries"
@@ -160,7 +160,7 @@ def _connection(cluster: Cluster) -> ApiSettings:
     public, managers = cluster.public, cluster.managers
     # The paths of the TLS files refer to the generator's file system.
     # Make TLS paths on the controller absolute, because modules run in the playbook's folder and not in the user's.
-    sender = cluster.around if inventory.is_here(cluster.around, cluster.generator) else None
+    sender = cluster.around if inventory.is_controller(cluster.around, cluster.generator) else None
     ca_file = path_setting(public, sender, "ca_file")
     cert_file, key_file = (
         path_setting(public, sender, "client_cert_file"),
@@ -170,7 +170,7 @@ def _connection(cluster: Cluster) -> ApiSettings:
         own = f"{cluster.dir}/{cluster.hosts[0]}/home/.warren/certs/manager-{cluster.hosts[0]}/ca.crt"
         folder = cluster.dir_on(cluster.generator)
         # Keep the CA file in the controller's folder, so that hollow workers in other namespaces can read it.
-        if cluster.around.of(cluster.generator).get("ansible_connection") == NAMESPACES:
+        if cluster.around.variables_of(cluster.generator).get("ansible_connection") == NETNS_CONNECTION:
             folder = folders.cluster_dir(public, replace(cluster.around, local=True), cluster.name)
         ca_file = own if cluster.sandbox else f"{folder}/ca.crt"
     files = {"ca_file": ca_file, "client_cert_file": cert_file, "client_key_file": key_file}
@@ -202,7 +202,7 @@ def _processes(cluster: Cluster) -> MonitoringSettings:
     return {
         "samplers": samplers,
         "shares_host": shares_host,
-        "generators_beside_managers": [cluster.generator] * shares_host + processes.others_beside_managers(cluster),
+        "generators_beside_managers": [cluster.generator] * shares_host + processes.colocated_extra_generators(cluster),
         "container_hosts": [
             one["host"] for one in samplers if any(row["kind"] == "worker" for row in one["processes"])
         ],
@@ -219,7 +219,7 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
     rate, concurrency = public.get("create_rate"), public.get("create_concurrency")
     # In a fault run, pace the creates to span the fault, and send them concurrently because some may hang.
     if fault:
-        rate, concurrency = fault["create_rate"], max(concurrency, CREATES_AT_ONCE)
+        rate, concurrency = fault["create_rate"], max(concurrency, MIN_FAULT_CONCURRENCY)
     return {
         **size,
         **load_plan.deadlines(public, size["services"], size["containers"], rate),
@@ -249,7 +249,7 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
     fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
     # Refuse a fault that also hits the generator's host, except in the sandbox, where all nodes share that host.
     if not cluster.sandbox:
-        public.errors.extend(fault_plans.unfair(fault, cluster.generator))
+        public.errors.extend(fault_plans.generator_host_errors(fault, cluster.generator))
     return fault
 
 

@@ -18,10 +18,10 @@ from ansible_collections.warren.load.plugins.module_utils.units import duration_
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 
 PREFIX = "warren_load_"
-MOST = 1e9  # exclusive upper bound of every numeric setting
+NUMBER_LIMIT = 1e9  # exclusive upper bound of every numeric setting
 UNITS = {"milliseconds": 0.001, "seconds": 1.0, "hours": 3600.0}
 # Matches the type and range at the end of a setting's description. The syntax is documented in argument_specs.yml.
-FORM = re.compile(
+TYPE_PATTERN = re.compile(
     r"(?: (?P<kind>Boolean|Integer|Number|Duration|List|One of)(?: in (?P<unit>\w+))?"
     r"(?:, (?P<minimum>\S+) (?:or more|to (?P<maximum>\S+))| (?P<choices>V\([^.]+\))|, or separated by commas)?\.)?"
     r"(?: Short name C\((?P<short>\w+)\)\.)?$"
@@ -68,10 +68,10 @@ class Setting:
     def _parse_duration(self, text: str) -> float:
         unit = UNITS[self.unit]
         seconds = duration_seconds(text, unit)
-        if self.minimum * unit <= seconds < MOST and seconds <= self.maximum * unit:
+        if self.minimum * unit <= seconds < NUMBER_LIMIT and seconds <= self.maximum * unit:
             return seconds / unit
         least = self._format_duration(self.minimum) if self.minimum else "0"
-        most = self._format_duration(self.maximum) if self.maximum < MOST else "30 years"
+        most = self._format_duration(self.maximum) if self.maximum < NUMBER_LIMIT else "30 years"
         bare = "90" if self.unit == "seconds" else f"90 ({self.unit})"
         raise ValueError(f"give a time from {least} to {most}, such as {bare}, 15m or 1h30m")
 
@@ -84,10 +84,10 @@ class Setting:
             number = float(text)
         except ValueError:
             number = math.nan
-        if self.minimum <= number <= self.maximum and number < MOST and (number.is_integer() or not whole):
+        if self.minimum <= number <= self.maximum and number < NUMBER_LIMIT and (number.is_integer() or not whole):
             return int(number) if whole else number
-        allowed = f"less than {MOST:.0f}" if number >= MOST else f"{self.minimum:g} or more"
-        if self.maximum < MOST:
+        allowed = f"less than {NUMBER_LIMIT:.0f}" if number >= NUMBER_LIMIT else f"{self.minimum:g} or more"
+        if self.maximum < NUMBER_LIMIT:
             allowed = f"{self.minimum:g} to {self.maximum:g}"
         raise ValueError(f"it must be {'a whole number' if whole else 'a number'}, {allowed}")
 
@@ -104,7 +104,9 @@ def as_text(value: object) -> str:
 
 def _parse_option(name: str, section: str, option: _Option) -> Setting:
     description = option["description"]
-    form = t.cast("re.Match[str]", FORM.search(description if isinstance(description, str) else description[-1]))
+    form = t.cast(
+        "re.Match[str]", TYPE_PATTERN.search(description if isinstance(description, str) else description[-1])
+    )
     kind = form["kind"] or "Text"
     return Setting(
         name=name,
@@ -115,7 +117,7 @@ def _parse_option(name: str, section: str, option: _Option) -> Setting:
         choices=tuple(re.findall(r"V\((.+?)\)", form["choices"] or "")),
         unit=form["unit"] or "",
         minimum=float(form["minimum"] or 0),
-        maximum=float(form["maximum"] or MOST),
+        maximum=float(form["maximum"] or NUMBER_LIMIT),
     )
 
 

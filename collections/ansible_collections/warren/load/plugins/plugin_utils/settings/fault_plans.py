@@ -19,28 +19,28 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
     WORKER_POLL,
 )
-from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, SILENCING
-from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import LONGEST
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
+from ansible_collections.warren.load.plugins.module_utils.faults.watchdog import MAX_DURATION
 
 from .model import FaultPlan, FaultTarget, Manager, Sampler
 from .values import Public
 
 # Default delay in seconds from the first create to the fault, by target. Taken from Warren's load testing guide.
-AFTER = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
+DEFAULT_DELAYS = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
 MARGIN = 20.0  # seconds for which creates continue after the fault
-SILENT = 90.0  # default seconds for which a worker is paused or isolated; enough to be marked down
-KNOWN = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
-LATER = (
+DEFAULT_OUTAGE = 90.0  # default seconds for which a worker is paused or isolated; enough to be marked down
+DETECTION_SECONDS = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
+REPLACEMENT_SECONDS = (
     RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
 )  # seconds from the detection of a lost node until the replacement containers are running
-OF_THE_HOST = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults that affect the whole host
+HOST_WIDE_FAULTS = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults that affect the whole host
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
 
 def fault_plan(
     public: Public,
     role: str,
-    there: int,
+    node_count: int,
     services: int,
     create_rate: float,
     endpoint: str,
@@ -48,16 +48,16 @@ def fault_plan(
 ) -> FaultPlan:
     """Return the plan of a run's fault, without its candidate nodes. Invalid settings are added to ``public.errors``.
 
-    ``role`` is the target: leader, follower or worker. ``there`` is the number of workers for a worker fault, and of
+    ``role`` is the target: leader, follower or worker. ``node_count`` is the number of workers for a worker fault, and of
     managers otherwise. If ``create_rate`` is 0, a rate is chosen so that the creates span the fault.
     ``single_manager`` means that the Warren version under test supports only one manager.
     """
     kind = public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
     factor = public.get("clock_factor")
-    if role == "worker" and kind in SILENCING and kind not in FATAL and public.given("fault_seconds") is None:
-        seconds = SILENT / factor
-    after = public.get("fault_after") or AFTER[role]
+    if role == "worker" and kind in UNRESPONSIVE_KINDS and kind not in FATAL and public.given("fault_seconds") is None:
+        seconds = DEFAULT_OUTAGE / factor
+    after = public.get("fault_after") or DEFAULT_DELAYS[role]
     anyway = public.get("fault_anyway")
     # Repeated faults start at intervals of `seconds`. Each lasts for one interval, but a kill is instantaneous.
     last = after + (count - 1 if kind in FATAL else count) * seconds
@@ -67,11 +67,11 @@ def fault_plan(
             "A fault needs access to the target hosts, but warren_load_endpoint is only an address: give an inventory "
             "with the managers and workers."
         )
-    elif kind in SILENCING and not anyway:
-        public.errors.extend(_refusals(role, kind, there, count, single_manager))
-    if seconds > LONGEST:
+    elif kind in UNRESPONSIVE_KINDS and not anyway:
+        public.errors.extend(_refusals(role, kind, node_count, count, single_manager))
+    if seconds > MAX_DURATION:
         public.errors.append(
-            f"warren_load_fault_seconds is {seconds:g}, but a fault can last at most {LONGEST:g} s: use a shorter time."
+            f"warren_load_fault_seconds is {seconds:g}, but a fault can last at most {MAX_DURATION:g} s: use a shorter time."
         )
     if role == "leader" and count > 1:
         public.errors.append(
@@ -109,15 +109,15 @@ def fault_plan(
     }
 
 
-def recovering(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
+def estimate_recovery(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
     """Estimate the (minimum, maximum) seconds from the last create until the recovery succeeds or fails."""
-    silent = fault["kind"] in SILENCING
+    silent = fault["kind"] in UNRESPONSIVE_KINDS
     hit = fault["after"] + (fault["count"] - 1) * fault["seconds"]  # when the last fault starts
-    known = hit + (KNOWN / factor if silent else 0.0) - fault["span"]
-    return max(0.0, known), max(0.0, known) + LATER / factor + scheduling
+    known = hit + (DETECTION_SECONDS / factor if silent else 0.0) - fault["span"]
+    return max(0.0, known), max(0.0, known) + REPLACEMENT_SECONDS / factor + scheduling
 
 
-def what(fault: FaultPlan) -> str:
+def describe_fault(fault: FaultPlan) -> str:
     """Describe the fault's kind, target, start and duration, for the plan."""
     targets = {"leader": "the leader", "follower": "a follower", "worker": "the worker with the most containers"}
     one = targets[fault["role"]]
@@ -127,21 +127,21 @@ def what(fault: FaultPlan) -> str:
     return f"{fault['kind']} of {one}, {fault['after']:g} s after the first create, {lasts}"
 
 
-def meaning(fault: FaultPlan) -> list[str]:
+def explain_effects(fault: FaultPlan) -> list[str]:
     """Return notes for the user on how the fault affects the cluster and how it is reverted."""
     found = []
-    if fault["role"] == "leader" and fault["kind"] in SILENCING:
+    if fault["role"] == "leader" and fault["kind"] in UNRESPONSIVE_KINDS:
         found.append(
             "The cluster refuses writes until another manager leads. In Warren up to v1.6.0 the election takes 1 to 3 "
             "s, and workers stay connected to the old leader: 30 to 40 s later all workers are marked down, their "
             "containers fail, and nothing replaces them."
         )
-    elif fault["role"] == "worker" and fault["kind"] in SILENCING and not fault["noticed"]:
+    elif fault["role"] == "worker" and fault["kind"] in UNRESPONSIVE_KINDS and not fault["noticed"]:
         found.append(
             "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and may not notice such a short "
             "fault: raise warren_load_fault_seconds to see how Warren reacts."
         )
-    elif fault["role"] == "worker" and fault["kind"] in SILENCING:
+    elif fault["role"] == "worker" and fault["kind"] in UNRESPONSIVE_KINDS:
         found.append(
             "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and places containers on it until "
             "then; the worker's replicas run elsewhere after 30 to 53 s."
@@ -194,10 +194,10 @@ def candidates(
     return found
 
 
-def unfair(fault: FaultPlan, generator: str) -> t.Iterator[str]:
+def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:
     """Yield an error if the fault would also hit the generator's host, which would distort the measurements."""
     names = [one["name"] for one in fault["candidates"] if one["host"] == generator]
-    if names and fault["kind"] in OF_THE_HOST and not fault["anyway"]:
+    if names and fault["kind"] in HOST_WIDE_FAULTS and not fault["anyway"]:
         yield (
             f"The load is sent from the host of {' and '.join(names)}, which the fault `{fault['kind']}` would hit as "
             f"well: put another host into the group `generators`, or {ANYWAY}."

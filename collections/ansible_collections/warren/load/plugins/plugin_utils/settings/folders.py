@@ -15,11 +15,11 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import c
 
 from . import former_state
 from .declared import TextName
-from .inventory import FLEETS, NAMESPACES, Surroundings, is_here, login_of, machine_id
+from .inventory import HOLLOW_GROUP, NETNS_CONNECTION, Surroundings, is_controller, login_of, machine_id
 from .values import Public
 
 # Matches the reserved names in the state folder, which a cluster's folder must not use.
-OF_STATE_DIR = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")
+RESERVED_NAMES = re.compile(r"host|libraries|packed|programs|known_hosts|lima-.*")
 
 
 def controller_state_dir(public: Public, environment: t.Mapping[str, str]) -> str:
@@ -37,7 +37,7 @@ def downloads_dir(public: Public, around: Surroundings) -> str:
 
 def cluster_dir_on(public: Public, around: Surroundings, cluster: str, host: str) -> str:
     """Return the cluster's folder on ``host``. State folders differ between hosts."""
-    return cluster_dir(public, replace(around, host=host, local=is_here(around, host)), cluster)
+    return cluster_dir(public, replace(around, host=host, local=is_controller(around, host)), cluster)
 
 
 def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
@@ -49,60 +49,62 @@ def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
     if public.get("state_dir"):
         return current
     if around.local:
-        former = absolute(around, f"{former_state.OF_ROOT}/{cluster}")
-        moved = current == f"{state_folder.OF_ROOT}/{cluster}"
+        former = absolute_path(around, f"{former_state.ROOT_STATE_DIR}/{cluster}")
+        moved = current == f"{state_folder.ROOT_STATE_DIR}/{cluster}"
         return former if moved and around.stays(former, current) else current
-    own = around.of(around.host)
-    if own.get("ansible_connection") == NAMESPACES:
+    own = around.variables_of(around.host)
+    if own.get("ansible_connection") == NETNS_CONNECTION:
         network = f"{public.get('netns_directory')}/{public.get('netns_name')}"
-        stays = around.is_folder(f"{network}/hosts/{around.host}{former_state.OF_HOSTS}")
+        stays = around.is_folder(f"{network}/hosts/{around.host}{former_state.HOST_STATE_DIR}")
     else:
         stays = cluster in login_of(own).get("former_clusters", ())
-    return f"{former_state.OF_HOSTS}/{cluster}" if stays else current
+    return f"{former_state.HOST_STATE_DIR}/{cluster}" if stays else current
 
 
 def state_dir(public: Public, around: Surroundings) -> str:
     given = public.get("state_dir")
-    own = around.of(around.host)
+    own = around.variables_of(around.host)
     if given and not around.local:
-        if given.partition("/")[0] == "~" and own.get("ansible_connection") != NAMESPACES:
+        if given.partition("/")[0] == "~" and own.get("ansible_connection") != NETNS_CONNECTION:
             # Fall back to /root, because the `login` module reports no home directory when the login user is root.
             given = str(login_of(own).get("home") or "/root") + given[1:]
         # Use one subfolder per machine, because network namespaces and NFS hosts share the folder.
         # The subfolder's name must have no colons, because colons separate the entries of PYTHONPATH.
-        return f"{absolute(around, given)}/{machine_id(own, around.host).replace(':', '-')}"
+        return f"{absolute_path(around, given)}/{machine_id(own, around.host).replace(':', '-')}"
     if given:
-        return absolute(around, given)
-    if not around.local and own.get("ansible_connection") == NAMESPACES:
-        return state_folder.OF_NAMESPACES
+        return absolute_path(around, given)
+    if not around.local and own.get("ansible_connection") == NETNS_CONNECTION:
+        return state_folder.NAMESPACE_STATE_DIR
     if not around.local and own.get("ansible_user") == "root":
-        return state_folder.OF_ROOT
+        return state_folder.ROOT_STATE_DIR
     if not around.local:
-        return str(login_of(own).get("state_dir") or state_folder.OF_ROOT)
+        return str(login_of(own).get("state_dir") or state_folder.ROOT_STATE_DIR)
     state = around.environment.get("XDG_STATE_HOME")
     if not state and around.root:
-        return state_folder.OF_ROOT
-    return absolute(around, f"{state or '~/.local/state'}/warren-load")
+        return state_folder.ROOT_STATE_DIR
+    return absolute_path(around, f"{state or '~/.local/state'}/warren-load")
 
 
 def path_setting(public: Public, around: Surroundings | None, name: TextName) -> str:
     """Return a path setting as an absolute path. If ``around`` is None, the path is remote and stays as given."""
     given = public.get(name)
-    return absolute(around, given) if given and around else given
+    return absolute_path(around, given) if given and around else given
 
 
-def absolute(around: Surroundings, path: str) -> str:
+def absolute_path(around: Surroundings, path: str) -> str:
     """Expand `~` in ``path``, and resolve it against the folder in which the playbook was started."""
     home = around.environment.get("HOME")
     path = home + path[1:] if home and (path == "~" or path.startswith("~/")) else os.path.expanduser(path)
     return os.path.normpath(os.path.join(around.folder, path))
 
 
-def wrong_names(cluster: str, network: str, around: Surroundings) -> t.Iterator[str]:
+def folder_name_errors(cluster: str, network: str, around: Surroundings) -> t.Iterator[str]:
     """Yield an error for each cluster, network or host name that cannot be used as a folder name."""
-    if OF_STATE_DIR.fullmatch(cluster):
+    if RESERVED_NAMES.fullmatch(cluster):
         yield f"warren_load_cluster is {cluster!r}, which is a reserved name in the state folder: choose another name."
     named = [("warren_load_netns_name", network)] if network else []
-    hosts = dict.fromkeys(name for group in ("managers", "workers", FLEETS) for name in around.groups.get(group, []))
+    hosts = dict.fromkeys(
+        name for group in ("managers", "workers", HOLLOW_GROUP) for name in around.groups.get(group, [])
+    )
     named += [("warren_load_cluster", cluster), *(("The name of a host of the inventory", host) for host in hosts)]
     yield from filter(None, (state_folder.name_error(variable, name) for variable, name in named))

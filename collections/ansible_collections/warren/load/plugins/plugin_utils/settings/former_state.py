@@ -15,33 +15,33 @@ import os
 
 from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder
 
-OF_ROOT = "~/.local/state/warren-load"  # root's former state folder on the controller
-OF_HOSTS = "/var/tmp/warren-load"
+ROOT_STATE_DIR = "~/.local/state/warren-load"  # root's former state folder on the controller
+HOST_STATE_DIR = "/var/tmp/warren-load"
 MARK = "--warren.load.former--"
 
 
 @functools.cache  # cached, so that the result does not change while a playbook stops the cluster
-def stays(former: str, current: str) -> bool:
+def keeps_former_folder(former: str, current: str) -> bool:
     """Return whether a cluster should keep using its old folder, ``former``, instead of ``current``.
 
     We must own the old folder. In addition, either ``current`` must not exist, or only the old folder may have running
     nodes.
     """
     try:
-        if not (state_folder.check(former) and state_folder.made_here(former)):
+        if not (state_folder.check(former) and state_folder.created_by_us(former)):
             return False
         return not os.path.lexists(current) or (_has_running_nodes(former) and not _has_running_nodes(current))
     except (state_folder.StateFolderError, OSError):
         return False
 
 
-def kept_file(former: str, current: str) -> str:
+def choose_file(former: str, current: str) -> str:
     """Choose between a file's old and new path.
 
     Return ``former`` if the file exists only there and its folder is safe. Otherwise return ``current``.
     """
     try:
-        return former if not os.path.lexists(current) and state_folder.has(former) else current
+        return former if not os.path.lexists(current) and state_folder.has_file(former) else current
     except (state_folder.StateFolderError, OSError):
         return current
 
@@ -50,11 +50,11 @@ def _has_running_nodes(folder: str) -> bool:
     return any(map(identity.running_record, glob.glob(f"{glob.escape(folder)}/*/pid.json")))
 
 
-def listing(former: str = OF_HOSTS) -> str:
+def listing_script(former: str = HOST_STATE_DIR) -> str:
     """Return a shell script that lists the clusters that still use the old state folder, ``former``.
 
     The script expects the current state folder in $state, and prints each cluster's name after a fixed prefix. It uses
-    the same rule as stays(), except that a node counts as running if its pid file exists. Modules check the folder
+    the same rule as keeps_former_folder(), except that a node counts as running if its pid file exists. Modules check the folder
     again before they use it.
     """
     return (

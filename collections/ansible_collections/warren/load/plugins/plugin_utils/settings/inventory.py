@@ -14,10 +14,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 
 from .model import RunningNode
 
-NAMESPACES = "warren.load.netns"  # the connection plugin for network namespaces
-FLEETS = "hollow_workers"  # the inventory group of the hosts that run hollow workers
-NEAR = re.compile(r"(127\.|localhost:|\[::1\])")  # matches a loopback address
-NAMED = 5  # maximum number of host names in a message
+NETNS_CONNECTION = "warren.load.netns"  # the connection plugin for network namespaces
+HOLLOW_GROUP = "hollow_workers"  # the inventory group of the hosts that run hollow workers
+LOOPBACK = re.compile(r"(127\.|localhost:|\[::1\])")  # matches a loopback address
+MAX_NAMES_SHOWN = 5  # maximum number of host names in a message
 
 
 class Login(t.TypedDict, total=False):
@@ -56,58 +56,62 @@ class Surroundings:
     services_file: t.Callable[[str], str] = lambda path: ""  # returns the text of a services file
     cpus: int | None = None  # the number of CPUs on the controller, if known
 
-    def of(self, host: str) -> Variables:
+    def variables_of(self, host: str) -> Variables:
         """Return the variables of a host."""
         return self.host_vars.get(host, {})
 
     def shares_kernel(self, host: str) -> bool:
         """Return whether a host runs on the controller's kernel."""
-        return self.of(host).get("ansible_connection") in ("local", NAMESPACES)
+        return self.variables_of(host).get("ansible_connection") in ("local", NETNS_CONNECTION)
 
 
-def is_here(around: Surroundings, host: str) -> bool:
+def is_controller(around: Surroundings, host: str) -> bool:
     """Return whether ``host`` is the controller."""
     if host == around.host:
         return around.local
     known = host in around.groups.get("all", around.host_vars)
-    return not known or around.of(host).get("ansible_connection") == "local"
+    return not known or around.variables_of(host).get("ansible_connection") == "local"
 
 
-def login_of(own: Variables) -> Login:
+def login_of(host_variables: Variables) -> Login:
     """Return the `login` module's result from a host's variables, or {} if the module has not run on that host."""
-    return t.cast("Login", own.get("cluster_login") or {})
+    return t.cast("Login", host_variables.get("cluster_login") or {})
 
 
-def machine_id(own: Variables, host: str) -> str:
+def machine_id(host_variables: Variables, host: str) -> str:
     """Return `address:port`, which is the same for all inventory names of one machine."""
-    return f"{own.get('ansible_host') or host}:{own.get('ansible_port') or 22}"
+    return f"{host_variables.get('ansible_host') or host}:{host_variables.get('ansible_port') or 22}"
 
 
 def machine_of(around: Surroundings, host: str) -> str:
     """Return the machine_id() of an inventory host, or "local" for the controller."""
-    return "local" if is_here(around, host) else machine_id(around.of(host), host)
+    return "local" if is_controller(around, host) else machine_id(around.variables_of(host), host)
 
 
-def some(names: t.Sequence[str]) -> str:
+def abbreviate_names(names: t.Sequence[str]) -> str:
     """Join the first few names for a message, and append a count of the rest."""
-    return ", ".join(names[:NAMED]) + (f" and {len(names) - NAMED} others" if len(names) > NAMED else "")
+    return ", ".join(names[:MAX_NAMES_SHOWN]) + (
+        f" and {len(names) - MAX_NAMES_SHOWN} others" if len(names) > MAX_NAMES_SHOWN else ""
+    )
 
 
-def logins(around: Surroundings, root_too: bool = False) -> list[str]:
+def hosts_to_check(around: Surroundings, include_root: bool = False) -> list[str]:
     """Return the remote hosts on which to test privilege escalation, to detect a wrong or missing sudo password.
 
-    ``root_too`` also includes hosts whose login user is root, because they may have a cluster in the old state folder.
+    ``include_root`` also includes hosts whose login user is root, because they may have a cluster in the old state folder.
     """
-    hosts = (host for group in ("managers", "workers", FLEETS, "generators") for host in around.groups.get(group, []))
-    remote = (host for host in dict.fromkeys(hosts) if not (around.shares_kernel(host) or is_here(around, host)))
-    return [host for host in remote if root_too or around.of(host).get("ansible_user") != "root"]
+    hosts = (
+        host for group in ("managers", "workers", HOLLOW_GROUP, "generators") for host in around.groups.get(group, [])
+    )
+    remote = (host for host in dict.fromkeys(hosts) if not (around.shares_kernel(host) or is_controller(around, host)))
+    return [host for host in remote if include_root or around.variables_of(host).get("ansible_user") != "root"]
 
 
 def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str]:
     """Yield one error for each reason why privilege escalation failed, with the affected hosts."""
     found: dict[tuple[str, ...], list[str]] = {}
     for host in hosts:
-        own = around.of(host)
+        own = around.variables_of(host)
         reason = str(login_of(own).get("refused") or "")
         if reason:
             user, other = own.get("ansible_user") or "the user who logs in", own.get("ansible_become_user") or "root"
@@ -122,4 +126,4 @@ def login_errors(around: Surroundings, hosts: t.Iterable[str]) -> t.Iterator[str
             remedy = "raise ansible_ssh_timeout if the host is slow, or choose another ansible_become_method"
         elif "not found" in reason:
             remedy = "install it, or choose another ansible_become_method"
-        yield f"On {some(names)}, {user} cannot become {other} ({reason}): {remedy}."
+        yield f"On {abbreviate_names(names)}, {user} cannot become {other} ({reason}): {remedy}."

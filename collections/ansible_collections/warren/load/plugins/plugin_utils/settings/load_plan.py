@@ -8,9 +8,9 @@ from __future__ import annotations
 import json
 import math
 
-from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
+from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.api.timers import window
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import lasting, mean_share
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
 
@@ -21,8 +21,8 @@ from .topology import Cluster
 from .values import Public
 
 FEW_CALLS, MANY_CALLS = 1000, 3000  # default latency call counts; larger scales use more for a more precise p99
-BEFOREHAND = 2.0  # maximum seconds for a latency test's warm-up, and for its calibration
-ARCHIVED = "127.0.0.1:5000/archived:latest"  # any name works, because our local registry has only one image
+MAX_WARM_UP = 2.0  # maximum seconds for a latency test's warm-up, and for its calibration
+ARCHIVE_IMAGE = "127.0.0.1:5000/archived:latest"  # any name works, because our local registry has only one image
 # The settings that size the latency test. Any two of them determine the third.
 LATENCY_PLAN = ("latency_calls", "latency_rate", "latency_seconds")
 
@@ -59,8 +59,8 @@ def workload(cluster: Cluster) -> WorkloadSettings:
 def _kinds(cluster: Cluster) -> list[Kind]:
     """Return the kinds of service in the user's services file, or one default kind if there is no file."""
     public, around = cluster.public, cluster.around
-    image = public.get("image", ARCHIVED if public.get("image_archive") else None)
-    if cluster.workers and (wrong := unfit(image)):
+    image = public.get("image", ARCHIVE_IMAGE if public.get("image_archive") else None)
+    if cluster.workers and (wrong := image_name_error(image)):
         public.errors.append(wrong)
     replicas, path = public.get("replicas", cluster.scale["replicas"]), path_setting(public, around, "services_file")
     if not path:
@@ -111,8 +111,8 @@ def latency_plan(public: Public, scale: str, clock_factor: float) -> LatencySett
     rate = public.get("latency_rate", calls / seconds / share)
     if public.given("latency_rate") is not None and public.given("latency_calls") is None:
         calls = max(1, round(rate * share * seconds))
-    seconds = lasting(arrivals, rate, calls)
-    beforehand = min(BEFOREHAND, seconds / 20)
+    seconds = schedule_duration(arrivals, rate, calls)
+    beforehand = min(MAX_WARM_UP, seconds / 20)
     return {
         "latency_arrivals": arrivals,
         "latency_calls": calls,

@@ -72,7 +72,7 @@ def missing_prefixes(
             yield Problem(f"{variable} is not a setting: did you mean {PREFIX}{name}?", fatal)
 
 
-def near_own_variables(playbook: str, typed: Iterable[str], variables: Collection[str]) -> Iterator[Problem]:
+def misspelt_arguments(playbook: str, typed: Iterable[str], variables: Collection[str]) -> Iterator[Problem]:
     """Report likely misspellings of playbook arguments and of the variables of host provisioning roles."""
     candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in typed]
     for defaults in Path(COLLECTION, "roles").glob("*_hosts/defaults/main.yml") if playbook == "hosts-up" else ():
@@ -83,7 +83,7 @@ def near_own_variables(playbook: str, typed: Iterable[str], variables: Collectio
             yield Problem(f"{variable} has no effect: did you mean {near}?")
 
 
-def overridden(typed: Mapping[str, object]) -> Iterator[Problem]:
+def ineffective_settings(typed: Mapping[str, object]) -> Iterator[Problem]:
     """Report -e settings that are empty, or that are given under both their short and their full name."""
     for variable in sorted(filter(setting_of, typed)):
         long = SHORT_NAMES.get(variable, variable)
@@ -95,7 +95,7 @@ def overridden(typed: Mapping[str, object]) -> Iterator[Problem]:
             )
 
 
-def cut_short(options: Iterable[str]) -> Iterator[Problem]:
+def dropped_words(options: Iterable[str]) -> Iterator[Problem]:
     """Report words that Ansible silently drops from -e options, such as `30m` in ``-e "hold=1h 30m"``."""
     for option in (one for one in options if one[:1] not in "@[{"):
         variable = ""

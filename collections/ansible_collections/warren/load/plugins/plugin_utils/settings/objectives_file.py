@@ -17,7 +17,14 @@ from ansible_collections.warren.load.plugins.module_utils.units import UNITS
 from . import user_yaml
 
 Row = dict[str, t.Any]
-LOWER_CASE = ("id", "statistic", "direction", "each", "marks", "scenarios")  # keys whose values are lower-case words
+LOWER_CASE_KEYS = (
+    "id",
+    "statistic",
+    "direction",
+    "each",
+    "marks",
+    "scenarios",
+)  # keys whose values are lower-case words
 
 
 def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
@@ -33,7 +40,7 @@ def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
         raise ObjectiveError(f"warren_load_objectives_file {error}") from None
 
 
-def normalized(given: Row, path: str) -> Row:
+def normalize_row(given: Row, path: str) -> Row:
     """Convert a parsed objective to plain data, normalise its letter case, and record its source file and line.
 
     Raises YamlError.
@@ -41,14 +48,14 @@ def normalized(given: Row, path: str) -> Row:
     _lower_keys(given)
     row = {**given, "origin": f"{path}, line {user_yaml.line_of(given)}"}
     for key, value in given.items():
-        if key in LOWER_CASE:
+        if key in LOWER_CASE_KEYS:
             row[key] = [_lower(word) for word in value] if isinstance(value, list) else _lower(value)
         elif key == "unit":
-            row[key] = user_yaml.keyword(value, UNITS)
+            row[key] = user_yaml.match_keyword(value, UNITS)
     return dict(json.loads(json.dumps(row)))
 
 
-def unused(changes: list[Row], merged: list[Row], scale: str, scenario: str) -> Iterator[str]:
+def unused_change_warnings(changes: list[Row], merged: list[Row], scale: str, scenario: str) -> Iterator[str]:
     """Yield a warning for each of the user's objective ``changes`` that has no effect in this run.
 
     ``merged`` holds all objectives, with the changes applied.
@@ -76,7 +83,7 @@ def _rows(document: object, path: str) -> Iterator[Row]:
         if not isinstance(item, dict):
             place = f"{path}, line {user_yaml.line_of(document, position)}"
             raise user_yaml.YamlError(f"{place}: this is not a list of objectives: write '- id: ...' for each.")
-        yield normalized(item, path)
+        yield normalize_row(item, path)
 
 
 def _lower(value: object) -> object:

@@ -10,7 +10,7 @@ import re
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
-from .inventory import NAMESPACES, NEAR, is_here, machine_id, machine_of
+from .inventory import LOOPBACK, NETNS_CONNECTION, is_controller, machine_id, machine_of
 from .model import Locators, Process, Profiler, Sampler
 from .topology import Cluster
 
@@ -28,7 +28,7 @@ def samplers(cluster: Cluster) -> list[Sampler]:
         return around.host_vars.get(host, {}) if host in around.groups.get("all", around.host_vars) else {}
 
     def machine(host: str) -> tuple[Sampler, str]:
-        key = "local" if is_here(around, host) else machine_id(variables(host), host)
+        key = "local" if is_controller(around, host) else machine_id(variables(host), host)
         if key not in machines:
             folders[key] = cluster.dir_on(host)
             machines[key] = {"host": host, "dir": f"{folders[key]}/runs/sampler", "processes": []}
@@ -48,7 +48,7 @@ def samplers(cluster: Cluster) -> list[Sampler]:
     for manager in cluster.managers:
         name, api = manager["name"], manager["api_address"]
         if cluster.endpoint:
-            near = NEAR.match(api)
+            near = LOOPBACK.match(api)
             page = f"http://{'127.0.0.1' if near else api.rpartition(':')[0]}:9090/metrics"
             locators: Locators = _manager_match(api) if near else {}
             sampler, _folder = machine(cluster.generator)
@@ -91,25 +91,27 @@ def profilers(samplers: list[Sampler]) -> list[Profiler]:
 def shares_host(cluster: Cluster, samplers: list[Sampler]) -> bool:
     """Return whether the first generator shares a machine with a manager, including through network namespaces."""
     if cluster.endpoint:
-        return bool(NEAR.match(cluster.endpoint))
+        return bool(LOOPBACK.match(cluster.endpoint))
     own = next(row for row in samplers if row["host"] == cluster.generator)
-    inside = any(cluster.around.of(host).get("ansible_connection") == NAMESPACES for host in cluster.hosts)
+    inside = any(
+        cluster.around.variables_of(host).get("ansible_connection") == NETNS_CONNECTION for host in cluster.hosts
+    )
     beside = any(row["kind"] == "manager" for row in own["processes"])
     return beside or (inside and _on_controller(cluster, cluster.generator))
 
 
-def others_beside_managers(cluster: Cluster) -> list[str]:
+def colocated_extra_generators(cluster: Cluster) -> list[str]:
     """Return the generators, other than the first, that share a machine with a manager."""
     around, others = cluster.around, cluster.generators[1:]
     if cluster.endpoint or not others:
-        return others if NEAR.match(cluster.endpoint) else []
+        return others if LOOPBACK.match(cluster.endpoint) else []
     machines = {machine_of(around, host) for host in cluster.hosts}
     here = any(_on_controller(cluster, host) for host in cluster.hosts)
     return [host for host in others if machine_of(around, host) in machines or (here and _on_controller(cluster, host))]
 
 
 def _on_controller(cluster: Cluster, host: str) -> bool:
-    return is_here(cluster.around, host) or cluster.around.shares_kernel(host)
+    return is_controller(cluster.around, host) or cluster.around.shares_kernel(host)
 
 
 def node_processes(cluster: Cluster, host: str) -> list[Process]:
@@ -134,7 +136,7 @@ def node_processes(cluster: Cluster, host: str) -> list[Process]:
 def _manager_match(api_address: str) -> Locators:
     """Return the patterns by which node/identity.py finds the manager with this API address."""
     given = rf".* --api-addr[= ]{_listen_pattern(api_address)}(?!\S)"
-    default = NEAR.match(api_address) and api_address.endswith(":8080")
+    default = LOOPBACK.match(api_address) and api_address.endswith(":8080")
     ways = rf"({given}|(?!.* --api-addr\b))" if default else given
     return {
         "match": rf"^(\S*python\S* (-S )?)?\S*warren\S* (cluster init|manager join)\b{ways}",
@@ -156,6 +158,6 @@ def _listen_pattern(address: str) -> str:
     For a non-loopback address only the port is compared, because the host may be behind address translation.
     """
     host, _colon, port = address.rpartition(":")
-    if NEAR.match(address):
+    if LOOPBACK.match(address):
         return rf"({re.escape(host)}|localhost|0\.0\.0\.0|\[::\]|):{port}"
     return rf"(?!127\.|localhost|\[::1\])\S*:{port}"

@@ -31,7 +31,7 @@ SERIES_ARGUMENTS = (
 )
 PYTHON = "ansible_python_interpreter"
 # Ansible options that break a run and that a play cannot override, as (constant name, ansible.cfg key, reason).
-UNFIT = (
+INCOMPATIBLE_OPTIONS = (
     ("DEFAULT_PRIVATE_ROLE_VARS", "private_role_vars", "the roles of a load test share variables"),
     ("TASK_TIMEOUT", "task_timeout", "a task timeout could interrupt a phase or the cleanup"),
 )
@@ -91,7 +91,7 @@ def public_variables(
     public.errors.extend(
         f"Ansible's setting {setting} is {value}, but {why}: remove the setting (ANSIBLE_{setting.upper()} in the "
         "environment)."
-        for option, setting, why in UNFIT
+        for option, setting, why in INCOMPATIBLE_OPTIONS
         if (value := constants.config.get_config_value(option))
     )
     return public
@@ -106,3 +106,7 @@ def host_settings(raw: Variables, template: t.Callable[[object], object]) -> dic
         except AnsibleError:
             continue  # skip a value that cannot be templated yet: it may need facts from a later play
     return {name: value for name, value in found.items() if value not in EMPTY}
+
+
+# Deprecated aliases
+UNFIT = INCOMPATIBLE_OPTIONS

@@ -16,7 +16,7 @@ import typing as t
 from collections.abc import Iterator, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
+from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.masking import is_secret
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
 
@@ -70,7 +70,7 @@ def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool 
     for line, given in _load(text, path)[0]:
         arguments: _KindArguments = {"image": image, "replicas": replicas, **given}
         kinds.append(Kind(**arguments))
-        if whole_names and (wrong := unfit(kinds[-1].image, "image")):
+        if whole_names and (wrong := image_name_error(kinds[-1].image, "image")):
             raise _error(path, line, wrong)
     return kinds
 
@@ -188,7 +188,7 @@ def _validate_entry(entry: Entry, path: str) -> _KindArguments:
 
 
 def _image(value: object, name: str) -> str:
-    text = _text(value, name)
+    text = _validate_text(value, name)
     if not text.isprintable() or " " in text:
         raise ValueError(f"{name} is {_describe(value)}: give the full name of an image, such as {IMAGE}.")
     return str(value)
@@ -206,7 +206,7 @@ def _env(value: object, name: str) -> dict[str, str]:
         if not key or "=" in key or not key.isprintable():
             shown = _describe(re.sub(r"(?s)=.+", "=…", key))
             raise ValueError(f"{name} contains {shown}, which is not a valid variable name: correct it.")
-    return {key: _text(one, f"{name}.{key}") for key, one in value.items()}
+    return {key: _validate_text(one, f"{name}.{key}") for key, one in value.items()}
 
 
 def _env_from_pairs(pairs: list[Entry]) -> Entry:
@@ -228,7 +228,7 @@ def _env_from_pairs(pairs: list[Entry]) -> Entry:
 def _command(value: object, name: str) -> list[str]:
     if not isinstance(value, list):
         raise ValueError(f"{name} is {_describe(value, secret=True)}: give a list of words, such as [sleep, 1h].")
-    return [_text(word, name) for word in value]
+    return [_validate_text(word, name) for word in value]
 
 
 def _whole_number(value: object, name: str) -> int:
@@ -237,7 +237,7 @@ def _whole_number(value: object, name: str) -> int:
     raise ValueError(f"{name} is {_describe(value)}: give a whole number from 1 to {MOST[name]}.")
 
 
-def _text(value: object, name: str) -> str:
+def _validate_text(value: object, name: str) -> str:
     """Return ``value`` if it is a string that can be sent in a request. Raises ValueError otherwise."""
     if not isinstance(value, str):
         raise ValueError(f"{name} is {_describe(value)}: give a string.")

@@ -11,11 +11,11 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.untrusted import address
+from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, dialect_of, is_url
 
 from . import addresses, folders
-from .inventory import FLEETS, NEAR, Surroundings, is_here, machine_of
+from .inventory import HOLLOW_GROUP, LOOPBACK, Surroundings, is_controller, machine_of
 from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
@@ -65,8 +65,10 @@ class Cluster:
         self.tls: str = public.get("tls")
         if self.tls == "auto" and self.ours:
             self.tls = {"containers": "tls", "tasks": "plaintext"}.get(self.dialect, "auto")
-        highest = 65536 - addresses.PORTS * max(5, len(self.hosts))
-        free = around.of(self.generator).get("bring_up_port_base") if self.sandbox and not self.found else None
+        highest = 65536 - addresses.PORTS_PER_NODE * max(5, len(self.hosts))
+        free = (
+            around.variables_of(self.generator).get("bring_up_port_base") if self.sandbox and not self.found else None
+        )
         chosen = None if free is None else str(free)
         self.port_base = int(public.get("port_base", self.found.get("port_base", chosen), maximum=highest))
         self.managers = self._managers()
@@ -74,8 +76,8 @@ class Cluster:
         self.hollow = int(
             public.get("workers", self.found.get("workers", self.scale["workers"]) if self.sandbox else 0)
         )
-        self.apart = self._workers_apart()
-        self.fleet_hosts = [] if self.sandbox else list(around.groups.get(FLEETS, []))
+        self.apart = self._standalone_workers()
+        self.fleet_hosts = [] if self.sandbox else list(around.groups.get(HOLLOW_GROUP, []))
         self.fleets = self._fleets()
         self.kinds = {host: self._worker_kind(host) for host in self.workers if self.ours}
         self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
@@ -118,7 +120,7 @@ class Cluster:
         if network and not (self.endpoint or self.sandbox):
             name = f"netns-{network}"  # every netns network has a manager-1, so name the cluster after the network
         name = self.public.get("cluster", name)
-        wrong = list(folders.wrong_names(name, network, self.around))
+        wrong = list(folders.folder_name_errors(name, network, self.around))
         self.public.errors += wrong
         return "none" if wrong else name  # never build paths from an invalid name
 
@@ -155,13 +157,13 @@ class Cluster:
 
         Every real manager runs the scheduler's scans, which take most of a CPU at the `medium` scale and above.
         """
-        cpus = self.around.cpus if is_here(self.around, self.generator) else None
+        cpus = self.around.cpus if is_controller(self.around, self.generator) else None
         heavy = self.public.get("scale") in HEAVY and not self.public.get("fault_target")
         return bool(self.sandbox and self.binary and heavy and cpus and cpus < self.default_managers)
 
     def _detected_dialect(self) -> str:
         """Return the API dialect that the `binary` role detected on the first manager, or "" if it has not run yet."""
-        program = self.around.of(self.inventory[0]).get("binary_program") if self.inventory else None
+        program = self.around.variables_of(self.inventory[0]).get("binary_program") if self.inventory else None
         return str(program.get("dialect", "")) if isinstance(program, t.Mapping) else ""
 
     def _manager_count(self) -> int:
@@ -189,9 +191,12 @@ class Cluster:
     def _managers(self) -> list[Manager]:
         if self.endpoint:
             return [{"name": self.endpoint, "api_address": self.endpoint, "raft_address": None, "http_address": None}]
-        ports = (self.port_base + addresses.PORTS * index if self.sandbox else None for index in range(len(self.hosts)))
+        ports = (
+            self.port_base + addresses.PORTS_PER_NODE * index if self.sandbox else None
+            for index in range(len(self.hosts))
+        )
         return [
-            addresses.of_manager(self.public, self.around, host, port, bool(self.binary))
+            addresses.manager_addresses(self.public, self.around, host, port, bool(self.binary))
             for host, port in zip(self.hosts, ports, strict=True)
         ]
 
@@ -206,11 +211,11 @@ class Cluster:
         if self.generator not in self.inventory:
             left_out += self.inventory
         others = [host for host in around.groups.get("generators", [])[1:] if host not in left_out]
-        if others and any(NEAR.match(row["api_address"]) for row in self.managers):
+        if others and any(LOOPBACK.match(row["api_address"]) for row in self.managers):
             others = [host for host in others if machine_of(around, host) == machine_of(around, self.generator)]
         return [self.generator, *others]
 
-    def _workers_apart(self) -> list[str]:
+    def _standalone_workers(self) -> list[str]:
         """Return the names of the sandbox's hollow workers if each has its own process, or else an empty list.
 
         Separate processes allow a fault to hit a single worker.
@@ -232,7 +237,7 @@ class Cluster:
     def _worker_kind(self, host: str) -> str:
         if self.simulated:
             return "hollow"
-        return str(self.around.of(host).get("warren_load_worker_kind") or self.public.get("worker_kind"))
+        return str(self.around.variables_of(host).get("warren_load_worker_kind") or self.public.get("worker_kind"))
 
     def _start_errors(self) -> t.Iterator[str]:
         if not self.managers and self.public.get("provider"):
@@ -250,11 +255,11 @@ class Cluster:
         binary = self.binary
         if binary and not (is_url(binary) or PLACE in binary or self.around.is_file(os.path.expanduser(binary))):
             yield (
-                f"warren_load_binary is {address(binary)!r}, which is not a file on the controller: give the path of "
+                f"warren_load_binary is {displayable_url(binary)!r}, which is not a file on the controller: give the path of "
                 f"a Warren program, or {'leave it out' if self.sandbox else f'say {SIMULATOR}'} to use the simulator."
             )
         if not self.sandbox:
-            yield from addresses.names_for_addresses(self.around, self.hosts)
+            yield from addresses.raft_hostname_errors(self.around, self.hosts)
         if self.simulated and not self.sandbox and not all(map(self.around.shares_kernel, self.hosts)):
             yield (
                 "warren_load_binary is simulator, but the simulator runs only in the sandbox and in network "

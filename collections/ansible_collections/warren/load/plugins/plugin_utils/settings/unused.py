@@ -11,9 +11,9 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from .addresses import OF_MANAGERS
+from .addresses import MANAGER_ADDRESS_SETTINGS
 from .declarations import HOST_CREATION, PER_HOST, PREFIX, SETTINGS, in_sections
-from .inventory import some
+from .inventory import abbreviate_names
 from .model import Settings
 
 ALL = frozenset(SETTINGS)
@@ -24,7 +24,7 @@ CLUSTER = (
 )
 HOSTS = {"provider", "cluster", "state_dir", "confirm", "netns_name", "netns_directory"}
 # hosts-up reads these settings to check that cloud machines suit the planned cluster and load.
-TO_COME = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
+SIZING_SETTINGS = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
 # The settings that each playbook reads. The keys are the values of the `settings_playbook` variable.
 USED: dict[str, Collection[str]] = {
     **dict.fromkeys(("run", "ab", "repeat"), ALL - HOST_CREATION - {"orphans"} | {"ssh_public_key"}),
@@ -34,7 +34,7 @@ USED: dict[str, Collection[str]] = {
     "diagnose": CLUSTER - {"wipe"},
     "cleanup": CLUSTER - {"wipe"} | {"cleanup_deadline", "orphans"},
     "capture-profiles": CLUSTER - {"wipe"} | {"profile_seconds"},
-    "hosts-up": HOSTS | HOST_CREATION | PER_HOST | TO_COME - {"scenario_file"} | {"hold", "settle"},
+    "hosts-up": HOSTS | HOST_CREATION | PER_HOST | SIZING_SETTINGS - {"scenario_file"} | {"hold", "settle"},
     "hosts-down": HOSTS | {"owner", "all_regions"},
     "hosts-list": HOSTS | {"all_regions"},
     "report": {"results_dir"},
@@ -62,33 +62,36 @@ FAULT_KINDS = {
     "memory_pressure": ("fault_memory",),
     "slow_disk": ("fault_disk_rate", "fault_disk_iops"),
 }
-INSTEAD = {"manager_hosts": "managers", "worker_hosts": "workers"}  # maps a setting to the one it is mistaken for
+CONFUSED_WITH = {"manager_hosts": "managers", "worker_hosts": "workers"}  # maps a setting to the one it is mistaken for
 
 Reasons = Iterable[tuple[Collection[str], str]]
 """Pairs of setting names and the reason why those settings have no effect."""
 
 
-def by_playbook(playbook: str, provider: str) -> Reasons:
+def unused_by_playbook(playbook: str, provider: str) -> Reasons:
     """Yield the settings that a playbook does not read, with the reason."""
     used = USED.get(playbook, ALL)
-    for name, other in INSTEAD.items():
+    for name, other in CONFUSED_WITH.items():
         if name not in used and other in used:
             yield [name], f"only hosts-up reads it. Did you mean {PREFIX}{other}?"
     yield ALL.difference(used), "this playbook does not use it."
     if playbook == "hosts-up" and provider not in CLOUDS:
         yield (
-            TO_COME - {"binary", "worker_kind", "dialect"} | {"hold", "settle"},
+            SIZING_SETTINGS - {"binary", "worker_kind", "dialect"} | {"hold", "settle"},
             "this playbook uses it only with a cloud provider.",
         )
     if playbook.startswith("hosts-"):
         yield [name for name, those in PROVIDERS.items() if provider not in those], f"the provider is {provider}."
 
 
-def by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> Reasons:
+def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: bool) -> Reasons:
     """Yield the settings that have no effect on this kind of cluster or run, with the reason."""
     hollow = cluster["hollow_workers"] or cluster["hollow_hosts"]
     if cluster["endpoint"]:
-        yield ("binary", "binary_sha256", "sandbox", *OF_MANAGERS), f"{PREFIX}endpoint names a running cluster."
+        yield (
+            ("binary", "binary_sha256", "sandbox", *MANAGER_ADDRESS_SETTINGS),
+            f"{PREFIX}endpoint names a running cluster.",
+        )
     if not cluster["ours"]:
         started = ("managers", "wipe", "worker_kind", "install_runtime", "memory_profile_rate", "image_archive")
         yield started, "these playbooks do not start this cluster."
@@ -138,7 +141,7 @@ def _plural(reason: str) -> str:
     return re.sub(r"\bit\b", "them", reason.replace("it is", "they are"))
 
 
-def misplaced(
+def misplaced_warnings(
     hosts: Mapping[str, Mapping[str, object]], reader: str, managers: Collection[str], used: Collection[str]
 ) -> Iterator[str]:
     """Yield a warning for each setting that is set on hosts that do not read it.
@@ -147,13 +150,13 @@ def misplaced(
     """
     for name in sorted(used):
         having = [host for host, own in hosts.items() if name in own]
-        if name in OF_MANAGERS and having and not set(having) & set(managers):
-            yield f"{PREFIX}{name} has no effect on {some(having)}: set it for hosts of the group managers."
+        if name in MANAGER_ADDRESS_SETTINGS and having and not set(having) & set(managers):
+            yield f"{PREFIX}{name} has no effect on {abbreviate_names(having)}: set it for hosts of the group managers."
         # Per-node settings may differ between hosts. So may the Warren binary, because hosts may need different builds.
         elif name in OF_NODES or (name == "binary" and reader in having):
             continue
         elif others := [host for host in having if str(hosts[host][name]) != str(hosts[reader].get(name))]:
             yield (
-                f"{PREFIX}{name} is set for {some(others)}, but only the value of {reader} is used: set it for the "
+                f"{PREFIX}{name} is set for {abbreviate_names(others)}, but only the value of {reader} is used: set it for the "
                 "group all, or with -e."
             )

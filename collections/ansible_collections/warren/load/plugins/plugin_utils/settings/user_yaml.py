@@ -32,7 +32,7 @@ _WORDS |= {"false": False, "no": False, "off": False}
 _NUMBER = re.compile(
     r"[-+]?(?!0\d)(?:(?P<whole>\d+(?:_\d+)*)|(?:\d+(?:_\d+)*\.?\d*|\.\d+)(?:e[-+]?\d+)?)", re.IGNORECASE | re.ASCII
 )
-_CAUSES = {  # maps a regex for the start of a line to a hint about that common syntax error
+_SYNTAX_HINTS = {  # maps a regex for the start of a line to a hint about that common syntax error
     r"[ -]*\t": "YAML does not allow tabs here: indent with spaces.",
     r"[ -]*([\w.-]+:)?\xa0": "this line has a non-breaking space: replace it with an ordinary one.",
     r"```": "this is a Markdown fence: remove the line.",
@@ -97,7 +97,9 @@ def parse(text: str, name: str, *, typed: bool = True) -> list[object]:
         lines = text.splitlines() or [""]
         line = min(error.problem_mark.line + 1 if error.problem_mark else 1, len(lines))
         for number in range(line, max(0, line - 2), -1):  # the parser may report an error one line too late
-            if cause := next((message for form, message in _CAUSES.items() if re.match(form, lines[number - 1])), None):
+            if cause := next(
+                (message for form, message in _SYNTAX_HINTS.items() if re.match(form, lines[number - 1])), None
+            ):
                 raise _error(name, number, cause) from None
         start = f" ({error.context} that starts in line {error.context_mark.line + 1})" if error.context_mark else ""
         raise _error(name, line, f"{error.problem}{start}: correct the YAML.") from None
@@ -108,7 +110,7 @@ def line_of(container: object, key: object = None) -> int:
     return container.lines.get(key, container.line) if isinstance(container, _Located) else 1
 
 
-def keyword(value: _Value, known: Iterable[str]) -> str | _Value:
+def match_keyword(value: _Value, known: Iterable[str]) -> str | _Value:
     """Return the word in ``known`` that matches ``value`` case-insensitively, or ``value`` if there is none."""
     return next((word for word in known if word.lower() == str(value).lower()), value)
 
@@ -116,7 +118,7 @@ def keyword(value: _Value, known: Iterable[str]) -> str | _Value:
 def match_keys(mapping: t.Any, known: Iterable[str]) -> None:
     """Respell the keys of a parsed mapping to match the letter case in ``known``. Raises YamlError on duplicates."""
     for key in list(mapping):
-        if (word := keyword(key, known)) != key:
+        if (word := match_keyword(key, known)) != key:
             if word in mapping:
                 raise _duplicate(mapping.name, word, mapping.lines[word], mapping.lines[key])
             mapping[word], mapping.lines[word] = mapping.pop(key), mapping.lines.pop(key)

@@ -13,7 +13,7 @@ from .declarations import PREFIX, SETTINGS, SHORT_NAMES, as_text
 from .declared import BoolName, FloatName, IntName, ListName, OptionalFloatName, OptionalIntName, TextName
 
 EMPTY = (None, "", "None")
-SHOWN = 100  # maximum characters of a value in a message
+MAX_SHOWN_LENGTH = 100  # maximum characters of a value in a message
 # Factories for the empty value of an unset setting without a default, by type. Other types get None.
 UNSET = {"Boolean": bool, "List": list, "Text": str, "One of": str}
 
@@ -24,19 +24,23 @@ class Public:
     """Typed access to the public `warren_load_*` settings in a set of variables.
 
     Methods take setting names without the prefix. An invalid value is recorded in `errors` and treated as unset. If
-    ``known`` is given, a prefixed variable that it does not list is also an error. ``said`` lists the variables that
+    ``known`` is given, a prefixed variable that it does not list is also an error. ``extra_var_names`` lists the variables that
     were given with -e.
     """
 
     def __init__(
-        self, values: t.Mapping[str, object], known: t.Collection[str] = (), said: t.Collection[str] = ()
+        self, values: t.Mapping[str, object], known: t.Collection[str] = (), extra_var_names: t.Collection[str] = ()
     ) -> None:
         self._values = {name: value for name, value in values.items() if value not in EMPTY}
         # Accept short names only from -e, because unrelated group variables may be called `services` or `profile`.
         for short, name in SHORT_NAMES.items():
-            if short in said and short in self._values and not (name in said and name in self._values):
+            if (
+                short in extra_var_names
+                and short in self._values
+                and not (name in extra_var_names and name in self._values)
+            ):
                 self._values[name] = self._values[short]
-        self.errors: list[str] = list(_misspelt(values, known, said)) if known else []
+        self.errors: list[str] = list(_misspelling_errors(values, known, extra_var_names)) if known else []
 
     def given(self, name: str) -> object:
         """Return a setting's unparsed value, or None if it is missing or empty."""
@@ -81,13 +85,13 @@ class Public:
 
     def refuse(self, name: str, value: object, remedy: str) -> None:
         """Record an error that quotes the setting's invalid value and says how to fix it."""
-        self.errors.append(f"{PREFIX}{name} is {shown(value)!r}: {remedy}.")
+        self.errors.append(f"{PREFIX}{name} is {truncated_text(value)!r}: {remedy}.")
 
 
-def shown(value: object) -> str:
+def truncated_text(value: object) -> str:
     """Return ``value`` as text for a message, truncated if it is long."""
     text = as_text(value)
-    return text if len(text) <= SHOWN else f"{text[:SHOWN]}…"
+    return text if len(text) <= MAX_SHOWN_LENGTH else f"{text[:MAX_SHOWN_LENGTH]}…"
 
 
 def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
@@ -95,7 +99,9 @@ def closest(name: str, names: t.Iterable[str], cutoff: float) -> str:
     return next(iter(difflib.get_close_matches(name, names, 1, cutoff)), "")
 
 
-def _misspelt(values: t.Iterable[str], known: t.Collection[str], said: t.Iterable[str]) -> t.Iterator[str]:
+def _misspelling_errors(
+    values: t.Iterable[str], known: t.Collection[str], extra_var_names: t.Iterable[str]
+) -> t.Iterator[str]:
     """Yield an error for each unknown `warren_load_*` variable, and for each misspelt short name of a setting."""
     for name in sorted(name for name in values if name.startswith(PREFIX) and name not in known):
         # Compare the names without `warren_load_`, because the shared prefix would make all names look similar.
@@ -104,6 +110,6 @@ def _misspelt(values: t.Iterable[str], known: t.Collection[str], said: t.Iterabl
             f"did you mean {PREFIX}{near}?" if near else "`ansible-doc -t role warren.load.cluster` lists all of them."
         )
         yield f"There is no variable {name}: {hint}"
-    for name in sorted(name for name in said if not name.startswith(PREFIX) and name not in SHORT_NAMES):
+    for name in sorted(name for name in extra_var_names if not name.startswith(PREFIX) and name not in SHORT_NAMES):
         if near := closest(name, SHORT_NAMES, 0.8):
             yield f"There is no variable {name}: did you mean {near}?"

@@ -24,7 +24,7 @@ import tarfile
 PROGRAM = "/bin/busybox"
 COMMAND = "exec sleep 2147483647"
 ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
-INTERPRETER = 3  # the type of the ELF program header that names the dynamic linker
+PT_INTERP = 3  # the type of the ELF program header that names the dynamic linker
 
 
 class ImageError(Exception):
@@ -37,7 +37,7 @@ def is_static(program: bytes) -> bool:
         return False
     (table,) = struct.unpack_from("<Q", program, 32)
     size, count = struct.unpack_from("<HH", program, 54)
-    return all(struct.unpack_from("<I", program, table + size * index)[0] != INTERPRETER for index in range(count))
+    return all(struct.unpack_from("<I", program, table + size * index)[0] != PT_INTERP for index in range(count))
 
 
 def write_image(path: str, command: str = COMMAND, program: str = PROGRAM) -> None:

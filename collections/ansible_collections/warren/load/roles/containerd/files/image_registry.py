@@ -37,9 +37,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.bounded_http impor
 )
 
 OCI = "application/vnd.oci.image."
-LARGEST = 4 << 20  # maximum bytes of a manifest or an index; registries reject larger ones
-FILES = 100_000  # maximum number of files in an archive
-DEPTH = 4  # maximum nesting depth of image indexes
+MAX_MANIFEST_BYTES = 4 << 20  # maximum bytes of a manifest or an index; registries reject larger ones
+MAX_FILES = 100_000  # maximum number of files in an archive
+MAX_INDEX_DEPTH = 4  # maximum nesting depth of image indexes
 NAME = "org.opencontainers.image.ref.name"
 FULL_NAME = "io.containerd.image.name"
 # Maps a compressed layer's magic bytes to its media type suffix, from which clients choose the decompressor.
@@ -78,8 +78,8 @@ class Images:
                 members = {}
                 for member in archive:
                     members[_member_path(member.name)] = member
-                    if len(members) > FILES:
-                        raise ArchiveError(f"{path} has more than {FILES} files: save fewer images in one archive.")
+                    if len(members) > MAX_FILES:
+                        raise ArchiveError(f"{path} has more than {MAX_FILES} files: save fewer images in one archive.")
             if "index.json" in members:
                 self._read_layout(members)
             # Docker 25.0.0 wrote OCI manifests without layers (moby/moby#47065), so fall back to manifest.json.
@@ -109,26 +109,26 @@ class Images:
         digests = set(self.names.values())
         return digests.pop() if len(digests) == 1 and not reference.startswith("sha256:") else ""
 
-    def replaced(self) -> bool:
+    def has_changed(self) -> bool:
         """Return whether the archive file has been replaced or modified since it was opened."""
         try:
             return _file_signature(os.stat(self.path)) != self._signature
         except OSError:
             return False
 
-    def part(self, blob: Blob, begin: int = 0, most: int = LARGEST) -> bytes:
-        """Read up to ``most`` bytes of a blob. Raises ValueError if the archive has changed or is truncated."""
+    def read_blob(self, blob: Blob, begin: int = 0, max_bytes: int = MAX_MANIFEST_BYTES) -> bytes:
+        """Read up to ``max_bytes`` bytes of a blob. Raises ValueError if the archive has changed or is truncated."""
         if blob.content is not None:
-            return blob.content[begin : begin + most]
-        part = os.pread(self._stream.fileno(), min(most, blob.size - begin), blob.offset + begin)
+            return blob.content[begin : begin + max_bytes]
+        part = os.pread(self._stream.fileno(), min(max_bytes, blob.size - begin), blob.offset + begin)
         if (not part and begin < blob.size) or _file_signature(os.fstat(self._stream.fileno())) != self._signature:
             raise ValueError("it is cut short, or was written again meanwhile")
         return part
 
     def _json(self, blob: Blob) -> Any:
-        if blob.size > LARGEST:
-            raise ValueError(f"a manifest in it has more than {LARGEST >> 20} MB")
-        return json.loads(self.part(blob))
+        if blob.size > MAX_MANIFEST_BYTES:
+            raise ValueError(f"a manifest in it has more than {MAX_MANIFEST_BYTES >> 20} MB")
+        return json.loads(self.read_blob(blob))
 
     def _read_layout(self, members: dict[str, tarfile.TarInfo]) -> None:
         """Read an OCI image layout. Blobs are named by digest, and get their media types from the indexes."""
@@ -144,7 +144,7 @@ class Images:
                 if image_name:
                     self.names.setdefault(image_name, digest)
 
-    def _record_media_type(self, digest: str, media_type: str | None, depth: int = DEPTH) -> None:
+    def _record_media_type(self, digest: str, media_type: str | None, depth: int = MAX_INDEX_DEPTH) -> None:
         """Record the media type of a manifest or index, and recursively of the manifests that an index lists."""
         blob = self.blobs.get(digest)
         if blob is None:
@@ -189,7 +189,7 @@ class Images:
         hashed = hashlib.sha256()
         position = 0
         while position < blob.size:
-            part = self.part(blob, position)
+            part = self.read_blob(blob, position)
             media_type += next((packed for begin, packed in PACKED if not position and part.startswith(begin)), "")
             hashed.update(part)
             position += len(part)
@@ -235,7 +235,7 @@ class Handler(BoundedHandler):
     def _current_images(cls) -> Images:
         """Return the archive's images, reloading the archive first if the file has changed."""
         with cls.reading:
-            if cls.images.replaced():
+            if cls.images.has_changed():
                 cls.images = Images(cls.images.path)
             return cls.images
 
@@ -250,7 +250,7 @@ class Handler(BoundedHandler):
         position = 0
         while with_body and position < blob.size:
             try:
-                part = self.images.part(blob, position)
+                part = self.images.read_blob(blob, position)
             except ValueError:
                 self.close_connection = True
                 return

@@ -149,7 +149,7 @@ def test_the_values_of_a_users_step_are_not_written_to_disk(tmp_path):
     tasks = Tasks(make_run(tmp_path, "steps: [{tasks: mine-tasks.yml, with: {token: from-a-vault}}]"))
     tasks("check")
     assert not [file for file in (tmp_path / "run").rglob("*.json") if "from-a-vault" in file.read_text()]
-    assert steps.lane(tasks.run())[0]["vars"] == {"token": "from-a-vault"}
+    assert steps.steps_for_host(tasks.run())[0]["vars"] == {"token": "from-a-vault"}
     assert value(tasks.run(), "scenario_read")["steps"][0]["vars"] == {"token": "from-a-vault"}
 
 

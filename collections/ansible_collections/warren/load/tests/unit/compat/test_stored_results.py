@@ -122,7 +122,7 @@ def test_stored_samples_are_read_whole(release):
         (probe.COLUMNS, "origin_unix_s,intended_s,sent_s,done_s,error,manager,method"),
         (sampling.COLUMNS.split(","), "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"),
         (sampling.METRIC_COLUMNS.split(","), "time,name,metric,value"),
-        (containerd_events.Watch.COLUMNS.split(","), "time,what,container,value"),
+        (containerd_events.EventRecorder.COLUMNS.split(","), "time,what,container,value"),
     ],
 )
 def test_csv_columns_are_only_ever_appended(columns, released):

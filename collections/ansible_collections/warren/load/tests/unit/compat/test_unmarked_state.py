@@ -113,7 +113,7 @@ def lay_out(folder, files):
 @pytest.mark.parametrize("kind", OURS)
 def test_it_is_recognised_and_marked_only_by_a_change(tmp_path, kind):
     folder = lay_out(tmp_path / "sandbox", OURS[kind])
-    assert state_folder.foreign(str(folder)) == ""
+    assert state_folder.foreign_files_error(str(folder)) == ""
     state_folder.check_removal(str(folder))
     assert not (folder / state_folder.MARKER).exists()
     state_folder.make(str(folder / "runs/new"))
@@ -127,7 +127,7 @@ def test_it_is_recognised_and_marked_only_by_a_change(tmp_path, kind):
 @pytest.mark.parametrize("kind", FOREIGN)
 def test_a_folder_that_looks_similar_is_refused(tmp_path, kind):
     folder = lay_out(tmp_path / "sandbox", FOREIGN[kind])
-    assert "contains files that warren.load did not create" in state_folder.foreign(str(folder))
+    assert "contains files that warren.load did not create" in state_folder.foreign_files_error(str(folder))
     state_folder.make(str(folder))
     with pytest.raises(state_folder.StateFolderError):
         state_folder.remove(str(folder))
@@ -140,7 +140,7 @@ def test_a_link_does_not_fit_and_a_shared_folder_is_still_unsafe(tmp_path):
     real = lay_out(tmp_path / "real/sandbox", SANDBOX)
     (tmp_path / "sandbox").mkdir()
     (tmp_path / "sandbox/manager-1").symlink_to(real / "manager-1")
-    assert not state_folder.made_here(str(tmp_path / "sandbox"))
+    assert not state_folder.created_by_us(str(tmp_path / "sandbox"))
     real.chmod(0o777)
     with pytest.raises(state_folder.StateFolderError, match="can be written to by other users"):
         state_folder.remove(str(real / "manager-1"))
@@ -156,7 +156,7 @@ def test_a_node_is_stopped_and_the_rest_stays_ours_without_its_pid_file(tmp_path
         finally:
             program.kill()
     assert not (folder / "manager-1/pid.json").exists()
-    assert state_folder.made_here(str(folder))
+    assert state_folder.created_by_us(str(folder))
 
 
 def test_its_lock_binds_as_long_as_its_owner_runs(tmp_path):
@@ -172,7 +172,7 @@ def test_its_lock_binds_as_long_as_its_owner_runs(tmp_path):
 
 @pytest.mark.parametrize(("holds", "running"), [("manager-1", True), ("worker-1", False), (None, False)])
 def test_a_namespace_that_was_recorded_without_its_boot_is_known_by_its_holders_mark(holds, running):
-    environment = {namespaces.MARK: f"/networks/default/{holds}"} if holds else {}
+    environment = {namespaces.LABEL_VARIABLE: f"/networks/default/{holds}"} if holds else {}
     with subprocess.Popen(["/bin/cat"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, env=environment) as holder:
         holder.stdin.write(b"started\n")
         holder.stdin.flush()
@@ -187,10 +187,15 @@ def test_root_keeps_a_former_folder_that_is_the_only_one_or_in_use(tmp_path):
     folders = {"idle": SANDBOX, "running": alive, "foreign": FOREIGN["names alone"]}
     paths = {name: str(lay_out(tmp_path / name / "sandbox", files)) for name, files in folders.items()}
     paths["none"] = str(tmp_path / "none")
-    kept = {(old, new) for old in paths for new in paths if old != new and former_state.stays(paths[old], paths[new])}
+    kept = {
+        (old, new)
+        for old in paths
+        for new in paths
+        if old != new and former_state.keeps_former_folder(paths[old], paths[new])
+    }
     assert kept == {("idle", "none"), ("running", "none"), ("running", "idle"), ("running", "foreign")}
     old, new = (f"{paths[name]}/warren-simulator.pyz" for name in ("idle", "none"))
-    assert (former_state.kept_file(old, new), former_state.kept_file(new, old)) == (old, old)
+    assert (former_state.choose_file(old, new), former_state.choose_file(new, old)) == (old, old)
 
 
 def test_a_host_names_the_clusters_that_stay_in_the_former_folder(tmp_path):
@@ -201,7 +206,7 @@ def test_a_host_names_the_clusters_that_stay_in_the_former_folder(tmp_path):
     (tmp_path / "linked").symlink_to(tmp_path / "old")
 
     def listed(former):
-        script = f"state='{tmp_path}/new'; {former_state.listing(str(tmp_path / former))}"
+        script = f"state='{tmp_path}/new'; {former_state.listing_script(str(tmp_path / former))}"
         printed = subprocess.run(["/bin/sh", "-c", script], capture_output=True, text=True, check=True).stdout
         return printed.replace(former_state.MARK, "").split()
 

@@ -41,8 +41,12 @@ def test_wrong_replies_on_a_busy_host_are_warrens(tmp_path, monkeypatch):
         return measure(self, shape, *rest)
 
     monkeypatch.setattr(trial.Trials, "_measure", measure_at_known_rate)
-    monkeypatch.setattr(vitals.Vitals, "managers", lambda *_: vitals.Use(memory=40.0, cpu=60.0, cpu_wait=25.0))
-    monkeypatch.setattr(vitals.Vitals, "generator", lambda *_: vitals.Use(memory=40.0, cpu=20.0, cpu_wait=0.0))
+    monkeypatch.setattr(
+        vitals.Vitals, "manager_usage", lambda *_: vitals.ResourceUsage(memory=40.0, cpu=60.0, cpu_wait=25.0)
+    )
+    monkeypatch.setattr(
+        vitals.Vitals, "generator_usage", lambda *_: vitals.ResourceUsage(memory=40.0, cpu=20.0, cpu_wait=0.0)
+    )
     sizes = {"dimension": "rate", "start": 280, "max_size": 308, "seconds": 2, "services": 10}
     options = capacity.Options(new_run_id(), IMAGE, objectives(), **sizes)
     assert run_phase(warren, tmp_path, "capacity", capacity, options, 120)["measurements"]["gave_out"] == "warren"

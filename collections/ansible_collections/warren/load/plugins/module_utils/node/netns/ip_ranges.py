@@ -24,7 +24,7 @@ AUTO = "auto"
 DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 
 
-def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
+def assign_addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
     """Assign the lowest free IP addresses of the network to the host names. Raises NetnsError if too few remain."""
     taken = {host.address for host in network.hosts.values()} | {network.gateway}
     free = (str(each) for each in ipaddress.ip_network(network.range).hosts() if str(each) not in taken)
@@ -37,30 +37,32 @@ def addresses(network: Network, names: Iterable[str]) -> dict[str, str]:
     return given
 
 
-def overlap(wanted: str, interfaces: Sequence[Interface], routes: Sequence[Route], own: str) -> str:
-    """Describe what already uses the IP range ``wanted``, such as `interface eth0`. Return "" if the range is free.
+def find_conflict(cidr: str, interfaces: Sequence[Interface], routes: Sequence[Route], own_interface: str) -> str:
+    """Describe what already uses the IP range ``cidr``, such as `interface eth0`. Return "" if the range is free.
 
     ``interfaces`` and ``routes`` are the output of `ip -json address` and `ip -json route`. The interface named
-    ``own`` is ignored.
+    ``own_interface`` is ignored.
     """
-    network = ipaddress.ip_network(wanted)
+    network = ipaddress.ip_network(cidr)
     for interface in interfaces:
         for address in interface.get("addr_info", []):
             used = f"{address['local']}/{address['prefixlen']}"
-            if interface.get("ifname") != own and network.overlaps(ipaddress.ip_network(used, strict=False)):
+            if interface.get("ifname") != own_interface and network.overlaps(ipaddress.ip_network(used, strict=False)):
                 return f"interface {interface.get('ifname')} ({used})"
     names = {interface.get("ifname") for interface in interfaces}
     for route in routes:
         device = route.get("dev", "")
         # ip names a just-removed interface by its index ("if7"). Ignore its routes, which are about to disappear.
         gone = device not in names and re.fullmatch(r"if\d+", device)
-        if route.get("dst", "default") != "default" and device != own and not gone:
+        if route.get("dst", "default") != "default" and device != own_interface and not gone:
             used = route["dst"]
             if network.overlaps(ipaddress.ip_network(used, strict=False)):
                 return f"the route to {used} over {route.get('dev', 'another machine')}"
     return ""
 
 
-def free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own: str) -> str:
+def free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own_interface: str) -> str:
     """Return the first default address range that is not in use. If all are in use, return the first one."""
-    return next((one for one in DEFAULT_RANGES if not overlap(one, interfaces, routes, own)), DEFAULT_RANGES[0])
+    return next(
+        (one for one in DEFAULT_RANGES if not find_conflict(one, interfaces, routes, own_interface)), DEFAULT_RANGES[0]
+    )

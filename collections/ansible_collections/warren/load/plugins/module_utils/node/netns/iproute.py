@@ -42,7 +42,7 @@ class Entry(Interface, Route):
     """One element of the output of `ip -json`, which has the fields of an interface or of a route."""
 
 
-def can_shape() -> bool:
+def supports_netem() -> bool:
     """Return whether the kernel supports netem, by trying it on `lo` in a temporary network namespace."""
     words = ["unshare", "--net", "tc", "qdisc", "add", "dev", "lo", "root", "netem", "delay", "1ms"]
     try:

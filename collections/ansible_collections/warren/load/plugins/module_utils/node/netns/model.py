@@ -51,9 +51,11 @@ class Host:
         # Old records have no boot id, so recognise our process by its WARREN_LOAD_NETNS environment variable instead.
         # Another user's process cannot pose as ours, because environment() reads only the current user's processes.
         words = map(os.fsdecode, process_table.environment(self.pid))
-        return any(word.startswith(f"{namespaces.MARK}=") and word.endswith(f"/{self.name}") for word in words)
+        return any(
+            word.startswith(f"{namespaces.LABEL_VARIABLE}=") and word.endswith(f"/{self.name}") for word in words
+        )
 
-    def held_by(self, pid: int) -> bool:
+    def record_holder(self, pid: int) -> bool:
         """Record ``pid`` as the process that keeps the host's namespaces alive; 0 means that there is none.
 
         Returns True if the record was already up to date.
@@ -80,7 +82,7 @@ class Network:
 
 
 @dataclass(frozen=True)
-class Wanted:
+class NetworkSpec:
     """The requested state of a network. ``hosts`` maps each host name to its group.
 
     ``latency`` (ms) and ``loss`` (percent) apply to each host's outgoing packets. ``containers`` is true if the workers
@@ -121,7 +123,7 @@ def read(directory: str, name: str) -> Network | None:
     """Return the saved record of a network, or None if there is none. Raises NetnsError if it cannot be read."""
     path = os.path.join(directory, name, "network.json")
     try:
-        with state_folder.reading(path) as stream:
+        with state_folder.open_trusted(path) as stream:
             raw = json.load(stream)
         hosts = {each["name"]: Host(**each) for each in raw.pop("hosts")}
         return Network(**raw, hosts=hosts)
@@ -135,7 +137,7 @@ def read(directory: str, name: str) -> Network | None:
         raise NetnsError(f"{path}, which records the hosts, is broken: run hosts-down, then hosts-up.") from error
 
 
-def listed(directory: str) -> dict[str, Network]:
+def list_networks(directory: str) -> dict[str, Network]:
     """Return ``{name: network}`` for all recorded networks of any owner, skipping corrupt records."""
     found = {}
     for name in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:

@@ -19,13 +19,13 @@ from ansible_collections.warren.load.plugins.module_utils.node import namespaces
 
 from . import iproute
 from .cgroups import cgroup_mounts, make_cgroup, remove_cgroups
-from .ip_ranges import AUTO, addresses, free_range, overlap
-from .model import Host, NetnsError, Network, Outcome, Wanted, check_owner, read
+from .ip_ranges import AUTO, assign_addresses, find_conflict, free_range
+from .model import Host, NetnsError, Network, NetworkSpec, Outcome, check_owner, read
 
 # Each simulated host has a private copy of these folders, and shares all other folders with the machine.
 # /tmp is not made private, because programs and Python interpreters that the hosts need may be there.
 # The list includes the folder in which the Ansible roles store a node's files.
-PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.OF_NAMESPACES)
+PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.NAMESPACE_STATE_DIR)
 SWITCH = "switch"
 BRIDGE = "br0"
 CONTROLLER = "controller"  # the name of this machine in each host's /etc/hosts
@@ -55,7 +55,7 @@ class NetworkResources:
         prefix = self.folder + "/"
         return {mark[len(prefix) :]: pid for mark, pid in namespaces.holders(prefix).items()}
 
-    def planned(self, wanted: Wanted) -> Network:
+    def plan_network(self, wanted: NetworkSpec) -> Network:
         """Load the saved network, or start a new record, and add the requested hosts to it in memory.
 
         Raises NetnsError if the request conflicts with an existing network, interface or route.
@@ -71,7 +71,7 @@ class NetworkResources:
                 f"warren_load_netns_range is {wanted.range}, but the existing hosts use {network.range}: take them "
                 "down first (playbook hosts-down), or leave the range as it is."
             )
-        used = overlap(wanted.range, interfaces, routes, self.interface)
+        used = find_conflict(wanted.range, interfaces, routes, self.interface)
         if used:
             raise NetnsError(
                 f"warren_load_netns_range is {wanted.range}, which {used} uses on this machine: choose another range."
@@ -85,11 +85,11 @@ class NetworkResources:
             gateway = str(ipaddress.ip_network(wanted.range)[-2])
             network = Network(owner=wanted.owner, range=wanted.range, gateway=gateway)
         new = {name: group for name, group in wanted.hosts.items() if name not in network.hosts}
-        for name, address in addresses(network, list(new)).items():
+        for name, address in assign_addresses(network, list(new)).items():
             network.hosts[name] = Host(name, new[name], address)
         return network
 
-    def todo(self, network: Network, wanted: Wanted) -> Outcome:
+    def pending_changes(self, network: Network, wanted: NetworkSpec) -> Outcome:
         """Return the changes that bring_up() has to make, without making them. Updates the pids in ``network``."""
         holders = self.holders()
         known = read(self.directory, self.name)
@@ -98,7 +98,7 @@ class NetworkResources:
         outcome = Outcome(network=not connected or bool(set(holders) - set(network.hosts) - {SWITCH}))
         for name, host in network.hosts.items():
             pid = holders.get(name, 0)
-            recorded = host.held_by(pid)
+            recorded = host.record_holder(pid)
             if not (pid and recorded and name in wired):
                 host.shaping = ""
                 fresh = known is None or name not in known.hosts
@@ -107,7 +107,7 @@ class NetworkResources:
                 outcome.shaped.append(name)
         return outcome
 
-    def bring_up(self, network: Network, wanted: Wanted, todo: Outcome) -> None:
+    def bring_up(self, network: Network, wanted: NetworkSpec, changes: Outcome) -> None:
         """Create or repair the hosts that need it. The network's record is saved before and after the changes."""
         self._write(network)
         self._prepare_host_files(network)
@@ -118,20 +118,20 @@ class NetworkResources:
             self._connect(switch, network)
         for host in network.hosts.values():
             if not host.pid:
-                host.held_by(self._start_holder(host.name, self._binds(host)))
+                host.record_holder(self._start_holder(host.name, self._binds(host)))
         self._write(network)
-        self._link_hosts(switch, network, todo.repaired)
-        for name in todo.shaped:
+        self._link_hosts(switch, network, changes.repaired)
+        for name in changes.shaped:
             host = network.hosts[name]
             iproute.shape(host, wanted.shaping)
             host.shaping = wanted.shaping
         self._write(network)
 
-    def take_down(self, there: Mapping[str, int]) -> None:
+    def take_down(self, holder_pids: Mapping[str, int]) -> None:
         """Kill the network's processes, then remove its files. The record is removed last."""
         state_folder.check_removal(self.folder)
         iproute.ip("link", "delete", self.interface, may_fail=True)
-        self._kill_holders(there.values())
+        self._kill_holders(holder_pids.values())
         mounted = [line.split()[4] for line in process_table.read_text("/proc/self/mountinfo").splitlines()]
         inside = [path for path in mounted if path.startswith(self.folder + "/")]
         if inside:
@@ -141,10 +141,10 @@ class NetworkResources:
         shutil.rmtree(os.path.join(self.folder, "hosts"), ignore_errors=True)
         if os.path.lexists(self.folder):
             state_folder.remove(self.folder)
-        if self.last():
+        if self.mountpoints_unused():
             self._remove_mountpoints()
 
-    def last(self) -> bool:
+    def mountpoints_unused(self) -> bool:
         """Return whether the shared mount points can be removed, because no network uses them any more.
 
         Networks recorded in other directories count too, because removing a mount point would detach their mounts.
@@ -216,7 +216,7 @@ class NetworkResources:
 
     def _start_holder(self, name: str, binds: Iterable[tuple[str, str]]) -> int:
         try:
-            return namespaces.hold(name, binds, f"{self.folder}/{name}")
+            return namespaces.create_namespaces(name, binds, f"{self.folder}/{name}")
         except namespaces.NamespaceError as error:
             raise NetnsError(
                 f"The kernel cannot create namespaces for host {name} ({error}): run as root on the machine itself, "
@@ -224,7 +224,7 @@ class NetworkResources:
             ) from error
 
     def _kill_holders(self, pids: Iterable[int]) -> None:
-        left = namespaces.end(pids)
+        left = namespaces.kill_holders(pids)
         if left:
             raise NetnsError(
                 f"Process {left[0]} of a host survived SIGKILL: check what it is blocked on, and try again."

@@ -16,10 +16,10 @@ from urllib.parse import urlsplit
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
-FIELDS = 15  # highest field number in the top-level message of profile.proto
+MAX_FIELD_NUMBER = 15  # highest field number in the top-level message of profile.proto
 # Maximum bytes of a compressed profile; even large programs produce only about 1 MB.
-LARGEST = untrusted.PROFILE
-PATIENCE = 15.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
+MAX_PROFILE_BYTES = untrusted.MAX_PROFILE_BYTES
+TIMEOUT = 15.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
 GZIP = b"\x1f\x8b"
 
 
@@ -31,36 +31,36 @@ class NotServed(CaptureError):
     """The server responded, but does not serve the requested profile."""
 
 
-class Silent(CaptureError):
+class ServerUnreachable(CaptureError):
     """The server is unreachable, so requesting its other profiles is pointless."""
 
 
-class Stuck(Silent):
+class ServerTimeout(ServerUnreachable):
     """The server did not respond before the timeout."""
 
 
-class NoWay(Silent):
+class ConnectionFailed(ServerUnreachable):
     """Connecting failed for a reason other than a refusal or timeout, such as an invalid address."""
 
 
-def get(url: str, patience: float, largest: int = LARGEST) -> bytes:
-    """Download and validate a gzipped profile, with a total timeout of ``patience`` seconds. Raises CaptureError."""
+def get(url: str, timeout: float, max_bytes: int = MAX_PROFILE_BYTES) -> bytes:
+    """Download and validate a gzipped profile, with a total timeout of ``timeout`` seconds. Raises CaptureError."""
     parts = urlsplit(url)
-    deadline = time.monotonic() + patience
+    deadline = time.monotonic() + timeout
     # The server is local, so use http.client, which ignores proxy variables and does not follow redirects.
-    connection = http.client.HTTPConnection(parts.hostname or "", parts.port or 80, timeout=min(patience, PATIENCE))
+    connection = http.client.HTTPConnection(parts.hostname or "", parts.port or 80, timeout=min(timeout, TIMEOUT))
     try:
         _connect(connection)
-        connection.sock.settimeout(patience)
+        connection.sock.settimeout(timeout)
         connection.request("GET", f"{parts.path}?{parts.query}" if parts.query else parts.path)
         response = connection.getresponse()
-        content = _read_body(response, deadline, largest)
+        content = _read_body(response, deadline, max_bytes)
     except http.client.IncompleteRead as error:
         raise CaptureError(
             "the profile was cut short: the connection closed before the profile was complete"
         ) from error
     except (socket.timeout, TimeoutError) as error:  # these are the same class from Python 3.10 on
-        raise Stuck(f"no answer came within {patience:.0f} s") from error
+        raise ServerTimeout(f"no answer came within {timeout:.0f} s") from error
     except ConnectionResetError as error:
         raise CaptureError("the profile was cut short: the connection ended without an answer") from error
     except http.client.HTTPException as error:
@@ -81,11 +81,11 @@ def _connect(connection: http.client.HTTPConnection) -> None:
     try:
         connection.connect()
     except ConnectionRefusedError as error:
-        raise Silent("nothing listens there") from error
+        raise ServerUnreachable("nothing listens there") from error
     except (socket.timeout, TimeoutError):
         raise
     except OSError as error:
-        raise NoWay(f"the connection failed: {error.strerror or error}") from error
+        raise ConnectionFailed(f"the connection failed: {error.strerror or error}") from error
 
 
 def _read_body(response: http.client.HTTPResponse, deadline: float, largest: int) -> bytes:
@@ -134,11 +134,11 @@ def _is_profile_message(content: bytes) -> bool:
     try:
         while offset < len(content):
             fields += 1
-            if fields > untrusted.PROFILE_FIELDS:
+            if fields > untrusted.MAX_PROFILE_FIELDS:
                 return False
             tag, offset = untrusted.varint(content, offset)
             size, offset = untrusted.varint(content, offset)
-            if not 1 <= tag >> 3 <= FIELDS or tag & 7 not in (0, 2):
+            if not 1 <= tag >> 3 <= MAX_FIELD_NUMBER or tag & 7 not in (0, 2):
                 return False
             offset += size if tag & 7 else 0
             types += tag == 0x0A  # count the sample_type fields, whose protobuf tag is 0x0A

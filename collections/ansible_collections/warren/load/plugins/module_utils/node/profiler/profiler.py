@@ -39,7 +39,7 @@ GRACE = 20.0  # seconds that the profiler gets to exit, in addition to the durat
 ARCHIVE = "profiles.tar"
 
 
-class Packed(TypedDict):
+class ProfileArchive(TypedDict):
     """A host's profiles, the path of their archive, and messages about missing profiles."""
 
     rows: list[ProfileRow]
@@ -47,15 +47,15 @@ class Packed(TypedDict):
     unavailable: list[str]
 
 
-def take(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: float) -> Packed:
+def capture_now(folder: str, targets: list[sampling.Target], moment: str, cpu_seconds: float) -> ProfileArchive:
     """Capture profiles into a fresh folder, and return them packed into an archive. Raises OSError.
 
     ``moment`` is the stage of the run, such as `baseline`. It determines which kinds of profile are captured.
     """
     supervision.remove([folder])
     state_folder.make(folder)
-    profiling.Taker(targets, folder, cpu_seconds).take(moment)
-    return packed(folder)
+    profiling.ProfileCapturer(targets, folder, cpu_seconds).take(moment)
+    return pack_profiles(folder)
 
 
 def start(
@@ -68,8 +68,8 @@ def start(
     replaced = stop(folder)
     supervision.remove([folder])
     state_folder.make(folder)
-    profiling.Taker(targets, folder, cpu_seconds).take("baseline")
-    settings = profiling.settings_of(
+    profiling.ProfileCapturer(targets, folder, cpu_seconds).take("baseline")
+    settings = profiling.build_settings(
         targets, run_id=run_id, cpu_seconds=cpu_seconds, interval=interval, seconds=seconds
     )
     path = os.path.join(folder, "settings.json")
@@ -90,15 +90,15 @@ def start(
     return record.pid, replaced
 
 
-def load_begins(folder: str) -> bool:
+def notify_load_start(folder: str) -> bool:
     """Notify the background profiler that the load is starting. Return False if no profiler is running."""
     if not state_folder.check(folder):
         return False
-    with open(os.path.join(folder, profiling.LOAD), "w", encoding="utf-8"):
+    with open(os.path.join(folder, profiling.LOAD_STARTED_FILE), "w", encoding="utf-8"):
         return identity.running_record(os.path.join(folder, "pid.json")) is not None
 
 
-def settled(folder: str) -> int:
+def capture_after_removal(folder: str) -> int:
     """Capture goroutine and heap profiles after a load was removed, and return how many were saved.
 
     The background profiler keeps running. Raises OSError.
@@ -107,21 +107,21 @@ def settled(folder: str) -> int:
         targets, _settings = sampling.load(os.path.join(folder, "settings.json"))
     except (OSError, ValueError, TypeError):
         return 0
-    return sum(bool(row["file"]) for row in profiling.Taker(targets, folder, 0.0).take("settled"))
+    return sum(bool(row["file"]) for row in profiling.ProfileCapturer(targets, folder, 0.0).take("settled"))
 
 
-def stop(folder: str, patiently: bool = False) -> str:
+def stop(folder: str, graceful: bool = False) -> str:
     """Stop the background profiler, and return its run id, or "" if no profiler was running.
 
-    If ``patiently`` is true, a capture in progress is allowed to finish first.
+    If ``graceful`` is true, a capture in progress is allowed to finish first.
     """
     record = identity.running_record(os.path.join(folder, "pid.json"))
-    wait = float(record.labels.get("cpu_seconds") or 0) + GRACE if record is not None and patiently else 1.0
+    wait = float(record.labels.get("cpu_seconds") or 0) + GRACE if record is not None and graceful else 1.0
     supervision.stop(os.path.join(folder, "pid.json"), wait)
     return record.labels.get("run_id", "?") if record is not None else ""
 
 
-def collect(folder: str, run_id: str) -> Packed:
+def collect(folder: str, run_id: str) -> ProfileArchive:
     """Stop the profiler, capture the final profiles, and return all of the run's profiles in one archive."""
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
@@ -130,10 +130,10 @@ def collect(folder: str, run_id: str) -> Packed:
     if settings["run_id"] != run_id:
         note = f"No profiles of this run are on this host: the profiles here belong to run {settings['run_id']}."
         return {"rows": [], "archive": "", "unavailable": [note]}
-    ran = bool(stop(folder, patiently=True))
+    ran = bool(stop(folder, graceful=True))
     lost = list(_missing_profile_notes(folder, targets, settings, ran=ran))
-    profiling.Taker(targets, folder, 0.0).take("after")
-    return packed(folder, lost)
+    profiling.ProfileCapturer(targets, folder, 0.0).take("after")
+    return pack_profiles(folder, lost)
 
 
 def _missing_profile_notes(
@@ -149,7 +149,7 @@ def _missing_profile_notes(
     if died:
         reason = "the profiler was no longer running"
         reason += f" (last log line: {log[-1].strip().rstrip('.')})" if log else ""
-    elif not os.path.exists(os.path.join(folder, profiling.LOAD)):
+    elif not os.path.exists(os.path.join(folder, profiling.LOAD_STARTED_FILE)):
         reason = "the profiler was not notified that the load had started"
     else:
         reason = log[-1].strip().rstrip(".") if log else "the run ended before the profile started"
@@ -165,18 +165,18 @@ def _missing_profile_notes(
         yield f"The profiler on {platform.node()} was no longer running when the run ended."
 
 
-def packed(folder: str, lost: Sequence[str] = ()) -> Packed:
+def pack_profiles(folder: str, extra_messages: Sequence[str] = ()) -> ProfileArchive:
     """Pack the folder's profiles into one archive for transfer.
 
     Returns the profiles' metadata (``rows``), the archive's path (``archive``), and messages about missing
-    profiles (``unavailable``). The messages are the errors of failed captures, followed by ``lost``.
+    profiles (``unavailable``). The messages are the errors of failed captures, followed by ``extra_messages``.
     """
     damaged: list[str] = []
     rows = profiling.read_rows(folder, damaged)
     if damaged:
         where = f"{profiling.ROWS} on {platform.node()}"
-        lost = [
-            *lost,
+        extra_messages = [
+            *extra_messages,
             f"Profiles are missing: {where} has damaged lines ({len(damaged)}), such as {damaged[0][:80]!r}.",
         ]
     files = [row["file"] for row in rows if row.get("file")]
@@ -187,5 +187,5 @@ def packed(folder: str, lost: Sequence[str] = ()) -> Packed:
         with open(fd, "wb") as raw, tarfile.open(fileobj=raw, mode="w") as archive:
             for name in files:
                 archive.add(os.path.join(folder, name), arcname=name)
-    unavailable = list(dict.fromkeys([*(row["error"] for row in rows if row["error"]), *lost]))
+    unavailable = list(dict.fromkeys([*(row["error"] for row in rows if row["error"]), *extra_messages]))
     return {"rows": [row for row in rows if row.get("file")], "archive": target, "unavailable": unavailable}

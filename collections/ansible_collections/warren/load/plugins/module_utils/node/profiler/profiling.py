@@ -36,16 +36,16 @@ if TYPE_CHECKING:
 
 READY = "Profiling"
 ROWS = "profiles.jsonl"
-LOAD = "load"  # name of the file that is created to signal the start of the load
+LOAD_STARTED_FILE = "load"  # name of the file that is created to signal the start of the load
 STEADY = "steady"  # name of the file that is created to signal that all containers are running
-PAGE_PATIENCE = 1.0  # timeout in seconds for fetching the service and container counts from the metrics endpoint
-IDLE = 0.25  # seconds for which a process's background CPU use is measured before a capture
-LOOK = 0.2  # seconds between checks for a capture that is due
+METRICS_TIMEOUT = 1.0  # timeout in seconds for fetching the service and container counts from the metrics endpoint
+IDLE_SAMPLE_SECONDS = 0.25  # seconds for which a process's background CPU use is measured before a capture
+POLL_INTERVAL = 0.2  # seconds between checks for a capture that is due
 # Seconds from the start of the load to the first memory profiles; small, because a load may be brief.
-SOON = 2.0
+MEMORY_PROFILE_DELAY = 2.0
 # Seconds until the first periodic capture.
 # The delay between captures doubles for the first few captures, but never exceeds the configured interval.
-FIRST = 4.0
+FIRST_CAPTURE_DELAY = 4.0
 EARLY = 3
 SERVED = {
     "heap": "heap",
@@ -68,7 +68,7 @@ MOMENTS: dict[str, tuple[str, ...]] = {
 }
 # The stages of a run at which a garbage collection is forced, so that the heap profile shows only live memory.
 # No garbage collection is forced during a load, because that would disturb the measurement.
-COLLECTED = ("baseline", "settled", "after", "now")
+FORCED_GC_MOMENTS = ("baseline", "settled", "after", "now")
 PORTS = {"manager": 9090, "worker": 6060}
 
 
@@ -99,7 +99,7 @@ def base_url(target: sampling.Target) -> str:
     return target.profiles_url or f"http://127.0.0.1:{PORTS.get(target.kind, 9090)}/debug/pprof"
 
 
-def cpu_of(pid: int) -> float | None:
+def process_cpu_seconds(pid: int) -> float | None:
     """Return the CPU seconds that a process has used, or None if unknown. Prefers schedstat, which is more precise."""
     total = 0
     folder = os.path.join(process_table.PROC, str(pid), "task")
@@ -115,12 +115,12 @@ def cpu_of(pid: int) -> float | None:
     return usage.cpu if usage else None
 
 
-def load_of(target: sampling.Target) -> dict[str, float | None]:
+def workload_counts(target: sampling.Target) -> dict[str, float | None]:
     """Return the numbers of services and running containers from a manager's metrics page; each is None if unknown."""
     metrics: dict[str, float] = {}
     if target.kind == "manager" and target.metrics_url:
         try:
-            metrics = metrics_page.values(metrics_page.get(target.metrics_url, PAGE_PATIENCE))
+            metrics = metrics_page.parse_metrics(metrics_page.get(target.metrics_url, METRICS_TIMEOUT))
         except (OSError, ValueError):
             pass
     names = ('warren_containers_total{state="running"}', 'warren_tasks_total{state="running"}')
@@ -130,7 +130,7 @@ def load_of(target: sampling.Target) -> dict[str, float | None]:
     }
 
 
-def taken_port(target: sampling.Target, pid: int) -> str:
+def port_conflict_message(target: sampling.Target, pid: int) -> str:
     """Return the error message for a target whose profiling port is held by another process."""
     where = urlsplit(base_url(target))
     owner = process_table.listener(where.port or 80)
@@ -144,14 +144,14 @@ def taken_port(target: sampling.Target, pid: int) -> str:
     )
 
 
-def unreachable(target: sampling.Target, error: download.CaptureError, pid: int | None, why: str) -> str:
+def unreachable_message(target: sampling.Target, error: download.CaptureError, pid: int | None, why: str) -> str:
     """Return the error message, with a remedy, for a process whose profiles cannot be fetched.
 
     If ``pid`` is None, ``why`` is the reason that the process was not found.
     """
     where = urlsplit(base_url(target)).netloc
     sentence = f"{target.name} has no profile: {where} on {platform.node()}, {error}"
-    if isinstance(error, download.NoWay):
+    if isinstance(error, download.ConnectionFailed):
         return f"{sentence}: check that this address is valid on the process's host."
     if pid is None and (target.pid or target.pid_file or target.match):
         reason = "no such process is running on the host" if why.startswith("0 ") else why
@@ -165,7 +165,7 @@ def unreachable(target: sampling.Target, error: download.CaptureError, pid: int 
     )
 
 
-class Taker:
+class ProfileCapturer:
     """Captures profiles of ``targets`` into ``folder``: all processes in parallel, one profile at a time for each."""
 
     def __init__(self, targets: list[sampling.Target], folder: str, seconds: float) -> None:
@@ -208,7 +208,7 @@ class Taker:
         pid, why = sampling.find(target)
         base: ProfileRow = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
         if pid is not None and not sampling.owns_page(target, pid):
-            self._append_row(rows, {**base, "profile": "", "error": taken_port(target, pid)})
+            self._append_row(rows, {**base, "profile": "", "error": port_conflict_message(target, pid)})
             return
         idle = self._background_cpu(pid) if pid is not None else 0.0
         for profile in profiles:
@@ -224,10 +224,10 @@ class Taker:
 
     def _background_cpu(self, pid: int) -> float:
         """Measure the process's CPU use while no profile is being captured, in CPU seconds per second."""
-        before = cpu_of(pid)
-        time.sleep(IDLE)
-        after = cpu_of(pid)
-        return (after - before) / IDLE if before is not None and after is not None else 0.0
+        before = process_cpu_seconds(pid)
+        time.sleep(IDLE_SAMPLE_SECONDS)
+        after = process_cpu_seconds(pid)
+        return (after - before) / IDLE_SAMPLE_SECONDS if before is not None and after is not None else 0.0
 
     def _capture_one(
         self, target: sampling.Target, profile: str, moment: str, found: tuple[int | None, str], idle: float
@@ -237,31 +237,31 @@ class Taker:
         seconds = self.seconds if profile == "cpu" else 0.0
         if seconds:
             url += f"?seconds={max(1, round(seconds))}"
-        elif profile == "heap" and moment in COLLECTED:
+        elif profile == "heap" and moment in FORCED_GC_MOMENTS:
             url += "?gc=1"
-        load = load_of(target)  # read the service and container counts now; they change during a CPU profile
-        before, used = (process_table.usage(pid), cpu_of(pid)) if pid else (None, None)
+        load = workload_counts(target)  # read the service and container counts now; they change during a CPU profile
+        before, used = (process_table.usage(pid), process_cpu_seconds(pid)) if pid else (None, None)
         began, clock = time.time(), time.monotonic()
         row: ProfileRow = {"url": url, "began": round(began, 3), "error": "", "file": ""}
         content = b""
         try:
             if url.endswith("?gc=1"):
-                download.get(url, download.PATIENCE)  # force an extra GC, because Go needs two to free pooled buffers
-            content = download.get(url, download.PATIENCE + seconds)
-        except download.Stuck as error:
+                download.get(url, download.TIMEOUT)  # force an extra GC, because Go needs two to free pooled buffers
+            content = download.get(url, download.TIMEOUT + seconds)
+        except download.ServerTimeout as error:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
             row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; check whether the process hangs."
             row["silent"] = True
-        except (download.NotServed, download.Silent) as error:
+        except (download.NotServed, download.ServerUnreachable) as error:
             if profile in ("mutex", "block"):
                 return None
-            row["error"] = unreachable(target, error, pid, why)
-            row["silent"] = isinstance(error, download.Silent)
+            row["error"] = unreachable_message(target, error, pid, why)
+            row["silent"] = isinstance(error, download.ServerUnreachable)
         except download.CaptureError as error:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
             row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; capture it again."
         spent = time.monotonic() - clock
-        after, used_after = (process_table.usage(pid), cpu_of(pid)) if pid else (None, None)
+        after, used_after = (process_table.usage(pid), process_cpu_seconds(pid)) if pid else (None, None)
         if pid and (before is None or after is None or before.start != after.start):
             new_pid, _why = sampling.find(target)
             instead = f", and process {new_pid} runs in its place" if new_pid not in (None, pid) else ""
@@ -336,31 +336,31 @@ class _StopFlag:
         self.asked = True
 
 
-def wait(taken: int, interval: float) -> float:
-    """Return the seconds until the next periodic capture, given that ``taken`` captures have been made so far.
+def next_capture_delay(count: int, interval: float) -> float:
+    """Return the seconds until the next periodic capture, given that ``count`` captures have been made so far.
 
     The first captures come quickly, because a load may be short. Later ones are further and further apart, so that a
     long run produces a manageable number of profiles.
     """
     if not interval:
         return float("inf")
-    return min(FIRST * 2**taken, interval) if taken < EARLY else interval * 2 ** (taken // 10)
+    return min(FIRST_CAPTURE_DELAY * 2**count, interval) if count < EARLY else interval * 2 ** (count // 10)
 
 
-def run(taker: Taker, interval: float, seconds: float, ends: _StopFlag) -> None:
+def run(taker: ProfileCapturer, interval: float, seconds: float, stop_flag: _StopFlag) -> None:
     """Capture profiles on schedule until a stop is requested, ``seconds`` have passed, or the folder is removed."""
     begin = time.monotonic()
-    due, soon, taken = begin + wait(0, interval), float("inf"), 0
+    due, soon, taken = begin + next_capture_delay(0, interval), float("inf"), 0
     cpu: threading.Thread | None = None
     steady = False
-    while not ends.asked and time.monotonic() - begin < seconds and os.path.isdir(taker.folder):
+    while not stop_flag.asked and time.monotonic() - begin < seconds and os.path.isdir(taker.folder):
         now = time.monotonic()
-        if cpu is None and os.path.exists(os.path.join(taker.folder, LOAD)):
+        if cpu is None and os.path.exists(os.path.join(taker.folder, LOAD_STARTED_FILE)):
             # Capture the CPU profile in a thread, so that it does not delay the memory profiles.
             cpu = threading.Thread(target=_try_capture, args=(taker, "load", "", ("cpu",)), daemon=True)
             cpu.start()
-            soon, taken = now + SOON, 0
-            due = soon + wait(0, interval)
+            soon, taken = now + MEMORY_PROFILE_DELAY, 0
+            due = soon + next_capture_delay(0, interval)
         elif cpu and not (steady or cpu.is_alive()) and os.path.exists(os.path.join(taker.folder, STEADY)):
             steady = True
             cpu = threading.Thread(target=_try_capture, args=(taker, STEADY, "manager"), daemon=True)
@@ -370,13 +370,13 @@ def run(taker: Taker, interval: float, seconds: float, ends: _StopFlag) -> None:
             _try_capture(taker, "load", "", MEMORY)
         elif now >= due:
             taken += _try_capture(taker, "during")
-            due = time.monotonic() + wait(taken, interval)
-        time.sleep(LOOK)
+            due = time.monotonic() + next_capture_delay(taken, interval)
+        time.sleep(POLL_INTERVAL)
     if cpu is not None and os.path.isdir(taker.folder):
         cpu.join()
 
 
-def _try_capture(taker: Taker, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> bool:
+def _try_capture(taker: ProfileCapturer, moment: str, kind: str = "", profiles: tuple[str, ...] = ()) -> bool:
     """Capture profiles. Return False if they cannot be saved, as when the disk is full or the folder was removed."""
     try:
         taker.take(moment, kind, profiles)
@@ -387,7 +387,7 @@ def _try_capture(taker: Taker, moment: str, kind: str = "", profiles: tuple[str,
     return True
 
 
-def settings_of(targets: list[sampling.Target], **rest: object) -> dict[str, object]:
+def build_settings(targets: list[sampling.Target], **rest: object) -> dict[str, object]:
     """Return the content of the settings file that main() reads."""
     return {"targets": [dataclasses.asdict(target) for target in targets], **rest}
 
@@ -398,7 +398,7 @@ def main(arguments: list[str]) -> int:
     stop_flag = _StopFlag()
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, stop_flag.ask)
-    taker = Taker(targets, os.path.dirname(arguments[0]), settings["cpu_seconds"])
+    taker = ProfileCapturer(targets, os.path.dirname(arguments[0]), settings["cpu_seconds"])
     sys.stdout.write(f"{READY}\n")
     sys.stdout.flush()
     run(taker, settings["interval"], settings["seconds"], stop_flag)

@@ -32,14 +32,14 @@ ERRORS = "errors"
 MEMORY, LEAKS = "memory", "leaks"  # reasons for captures that the controller did not request
 CONTAINERS = "containers"  # a capture with this reason profiles the workers as well as the managers
 TIMEOUT = 10.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
-LARGEST = 16 << 20  # maximum size of one profile, in bytes
-LONGEST = 30.0  # maximum duration of a requested capture, in seconds
+MAX_PROFILE_BYTES = 16 << 20  # maximum size of one profile, in bytes
+MAX_CAPTURE_SECONDS = 30.0  # maximum duration of a requested capture, in seconds
 DUMP_INTERVAL = 0.3  # minimum seconds between goroutine dumps
-DUMP_PAUSE = 5  # after a slow goroutine dump, pause for this multiple of the dump's duration
-MEMORY_DUMPS = 2.0  # seconds for which goroutine dumps are taken alongside a heap profile
-GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
-MOST_CAPTURES = 12  # maximum number of captures per process
-MOST_BYTES = 128 << 20  # maximum total size of all saved profiles, in bytes
+DUMP_PAUSE_FACTOR = 5  # after a slow goroutine dump, pause for this multiple of the dump's duration
+HEAP_DUMP_SECONDS = 2.0  # seconds for which goroutine dumps are taken alongside a heap profile
+RECAPTURE_GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
+MAX_CAPTURES = 12  # maximum number of captures per process
+MAX_TOTAL_BYTES = 128 << 20  # maximum total size of all saved profiles, in bytes
 _REQUEST = re.compile(r"([a-z+]{1,80}) (\d+(?:\.\d+)?)\n")
 
 
@@ -68,7 +68,7 @@ class Captures:
         if not new:
             return None
         families = sorted({family for reason, _seconds in new for family in reason.split("+")})
-        return "+".join(families), min(LONGEST, max(float(seconds) for _reason, seconds in new))
+        return "+".join(families), min(MAX_CAPTURE_SECONDS, max(float(seconds) for _reason, seconds in new))
 
     def needs_heap(self, process: str, kind: str, rss: float) -> bool:
         """Return whether to capture a process's heap, given its resident memory ``rss`` in bytes.
@@ -76,7 +76,7 @@ class Captures:
         The memory must exceed the process's limit, and must have grown by 50% since the previous capture, if any.
         """
         limit = self._memory_limits.get(kind, float("inf")) * (1 << 20)
-        if rss <= max(limit, GROWTH * self._captured_rss.get(process, 0)):
+        if rss <= max(limit, RECAPTURE_GROWTH * self._captured_rss.get(process, 0)):
             return False
         self._captured_rss[process] = rss
         return True
@@ -93,7 +93,7 @@ class Captures:
 
         The dumps show which calls are filling the Raft log.
         """
-        folder, end = self._new_folder(process, MEMORY), time.monotonic() + MEMORY_DUMPS
+        folder, end = self._new_folder(process, MEMORY), time.monotonic() + HEAP_DUMP_SECONDS
         self._in_background(process, "heap", lambda: self._save(process, url, folder, "heap"))
         self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, end))
 
@@ -101,13 +101,13 @@ class Captures:
         """Record an error for each profile that is still incomplete when the sampler exits."""
         for (process, profile), thread in self._threads.items():
             if profile != "goroutine" and thread.is_alive():
-                self.note(process, f"the run ended before its {profile} profile was complete")
+                self.record_error(process, f"the run ended before its {profile} profile was complete")
 
     def take(self, process: str, url: str, reason: str, profile: str) -> None:
         """Capture one heap or goroutine profile now."""
         self._save(process, url, self._new_folder(process, reason), profile)
 
-    def note(self, process: str, error: object) -> None:
+    def record_error(self, process: str, error: object) -> None:
         """Record why a profile is missing."""
         with contextlib.suppress(OSError), open(os.path.join(self._folder, ERRORS), "a", encoding="utf-8") as stream:
             stream.write(f"A profile of {process} could not be captured: {' '.join(str(error).split())}.\n")
@@ -128,7 +128,7 @@ class Captures:
             with tarfile.open(f"{folder}.tar", "w") as archive:
                 archive.add(folder, arcname=FOLDER)
         except OSError as error:
-            self.note("this host", error)
+            self.record_error("this host", error)
             return ""
         return f"{folder}.tar"
 
@@ -149,12 +149,12 @@ class Captures:
         try:
             os.makedirs(parent, 0o700, exist_ok=True)
             number = len(os.listdir(parent)) + 1
-            if number > MOST_CAPTURES:
+            if number > MAX_CAPTURES:
                 return ""
             folder = os.path.join(parent, f"{reason}-{number}")
             os.makedirs(folder, 0o700, exist_ok=True)
         except OSError as error:
-            self.note(process, error)
+            self.record_error(process, error)
             return ""
         return folder
 
@@ -168,7 +168,7 @@ class Captures:
             if began >= end or not self._save(process, url, folder, f"goroutine-{number}"):
                 return
             now = time.monotonic()
-            time.sleep(max(0.0, min(end - now, max(DUMP_INTERVAL, DUMP_PAUSE * (now - began)))))
+            time.sleep(max(0.0, min(end - now, max(DUMP_INTERVAL, DUMP_PAUSE_FACTOR * (now - began)))))
 
     def _save(self, process: str, url: str, folder: str, name: str, seconds: int = 0) -> bool:
         if not folder:
@@ -176,13 +176,13 @@ class Captures:
         query = f"profile?seconds={seconds}" if name == "cpu" else name.partition("-")[0]
         path = os.path.join(folder, f"{name}.pb.gz")
         try:
-            content = metrics_page.get_bytes(f"{url}/{query}", TIMEOUT + seconds, largest=LARGEST)
+            content = metrics_page.get_bytes(f"{url}/{query}", TIMEOUT + seconds, max_bytes=MAX_PROFILE_BYTES)
             self._saved_bytes += len(content)
-            if self._saved_bytes > MOST_BYTES:
-                raise ValueError(f"this host's profiles exceed {MOST_BYTES >> 20} MB")
+            if self._saved_bytes > MAX_TOTAL_BYTES:
+                raise ValueError(f"this host's profiles exceed {MAX_TOTAL_BYTES >> 20} MB")
             with replacing(path) as stream:
                 stream.write(content)
         except (OSError, ValueError) as error:
-            self.note(process, error)
+            self.record_error(process, error)
             return False
         return True

@@ -14,7 +14,7 @@ import bisect
 import math
 from collections.abc import Mapping, Sequence
 
-MOST_POINTS = 7200  # longer series are downsampled to about this many points
+MAX_POINTS = 7200  # longer series are downsampled to about this many points
 
 
 def encode(readings: Mapping[float, float | None], restarts: Sequence[float]) -> str:
@@ -29,7 +29,7 @@ def encode(readings: Mapping[float, float | None], restarts: Sequence[float]) ->
         if last is None or value < last[1] or bisect.bisect(restarts, last[0]) != bisect.bisect(restarts, when):
             segments.append([])
         segments[-1].append((when, value))
-    step = max(1, math.ceil(len(points) / MOST_POINTS))
+    step = max(1, math.ceil(len(points) / MAX_POINTS))
     return "|".join(" ".join(f"{when:.3f}:{value:.15g}" for when, value in segment[::step]) for segment in segments)
 
 

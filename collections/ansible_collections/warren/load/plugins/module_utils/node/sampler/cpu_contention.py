@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 MAX_WAIT_POINTS = 7200  # a manager's cpu_wait series is downsampled to at most this many points
 
 
-def add_disturbance(
+def add_contention(
     rows: list[ProcessRow], series: dict[str, Series], path: str, window: tuple[float | None, float | None]
 ) -> None:
     """Add measurements of CPU contention to each manager's result row. Unknown values are None.
@@ -37,16 +37,19 @@ def add_disturbance(
 
     A process that runs hollow (simulated) workers gets only ``cpu_wait``.
     """
-    stolen = read_metric(path, sampling.STOLEN).get(sampling.OWN, {})
-    waited, busy = read_metric(path, sampling.WAITED), read_metric(path, sampling.BUSY).get(sampling.OWN, {})
-    asleep = read_metric(path, sampling.ASLEEP)
+    stolen = read_metric(path, sampling.HOST_CPU_STOLEN).get(sampling.OWN, {})
+    waited, busy = (
+        read_metric(path, sampling.CPU_WAITED),
+        read_metric(path, sampling.HOST_CPU_BUSY).get(sampling.OWN, {}),
+    )
+    asleep = read_metric(path, sampling.CPU_IDLE)
     kinds = {row["name"]: row["kind"] for row in rows}
     own = [each for name, each in series.items() if kinds.get(name) in ("manager", "worker")]
     for row in rows:
         if row["kind"] == "manager":
-            share = disturbance(waited.get(row["name"], {}), busy, own, window)
+            share = contention_wait_rate(waited.get(row["name"], {}), busy, own, window)
             row["disturbed"] = measurement(share, "ms/s", None, 1)
-            share = steal(stolen, busy, series.get(row["name"], Series()), window)
+            share = steal_wait_rate(stolen, busy, series.get(row["name"], Series()), window)
             row["stolen"] = measurement(share, "ms/s", None, 1)
         if row["kind"] == "manager" or row["name"] in waited:
             points = cpu_wait(waited.get(row["name"], {}), stolen, busy, own)
@@ -60,18 +63,18 @@ def cpu_wait(
     waited: dict[float, float | None],
     stolen: dict[float, float | None],
     busy: dict[float, float | None],
-    own: list[Series],
+    warren_series: list[Series],
 ) -> list[tuple[float, float]]:
     """Estimate how long other programs and the hypervisor delayed a manager, as ``(Unix time, cumulative seconds)``.
 
     ``waited`` is the manager's time spent waiting for a CPU, ``stolen`` is the machine's steal time, and
-    ``busy`` is the machine's CPU time. Each maps Unix time to cumulative seconds. ``own`` has the samples of
+    ``busy`` is the machine's CPU time. Each maps Unix time to cumulative seconds. ``warren_series`` has the samples of
     Warren's processes.
 
     All steal time between two samples counts as delay, because a stolen CPU stalls whatever runs on it. That delay is
     capped at elapsed time * steal time / (steal time + CPU time).
     """
-    used_by_warren = [dict(zip(each.times, each.cpu)) for each in own]
+    used_by_warren = [dict(zip(each.times, each.cpu)) for each in warren_series]
     times = sorted(busy)
     points = [(now, 0.0) for now in times[:1]]
     for before, now in zip(times, times[1:]):
@@ -90,16 +93,16 @@ def _increase(counter: dict[float, float | None], before: float, now: float) -> 
     return 0.0 if first is None or last is None else max(0.0, last - first)
 
 
-def disturbance(
+def contention_wait_rate(
     waited: dict[float, float | None],
     busy: dict[float, float | None],
-    own: list[Series],
+    warren_series: list[Series],
     window: tuple[float | None, float | None],
 ) -> float | None:
     """Return how long a manager waited for a CPU because of other programs, in ms per second; None if unknown.
 
     ``waited`` is the manager's time spent waiting for a CPU, and ``busy`` is the machine's CPU time. Each maps
-    Unix time to cumulative seconds. ``own`` has the samples of Warren's processes. These also compete with each
+    Unix time to cumulative seconds. ``warren_series`` has the samples of Warren's processes. These also compete with each
     other, so the wait is scaled by the share of CPU time that other programs used.
     """
     times = _shared_times(waited, busy, window)
@@ -107,12 +110,12 @@ def disturbance(
         return None
     first, last = min(times), max(times)
     used = _increase_between(busy, first, last)
-    warren = sum(_increase_between(dict(zip(each.times, each.cpu)), first, last) for each in own)
+    warren = sum(_increase_between(dict(zip(each.times, each.cpu)), first, last) for each in warren_series)
     others = min(1.0, max(0.0, 1 - warren / used)) if used > 0 else 0.0
     return 1e3 * _increase_between(waited, first, last) * others / (last - first)
 
 
-def steal(
+def steal_wait_rate(
     stolen: dict[float, float | None],
     busy: dict[float, float | None],
     manager: Series,

@@ -10,14 +10,14 @@ from __future__ import annotations
 
 import re
 
-MOST_FRAMES = 3
+MAX_FRAMES = 3
 _MESSAGE = re.compile(r"(panic|fatal error): ")
 _GOROUTINE = re.compile(r"goroutine \d+ .*\[.*\]:$")
 _PLACE = re.compile(r"\s+\S*?([^/\s]+\.go:\d+)")
 _RUNTIME = ("runtime.", "runtime/", "internal/", "panic(", "sync.", "created by ")
 
 
-class Crash:
+class CrashParser:
     """Extracts the first Go crash from a log that is fed to it line by line.
 
     ``lines`` holds the crash message, followed by the top stack frames as ``function (file:line)``.
@@ -31,7 +31,7 @@ class Crash:
     @property
     def reading(self) -> bool:
         """Whether a crash message has been found and its stack frames are still being collected."""
-        return 0 < len(self.lines) <= MOST_FRAMES and self._goroutines < 2
+        return 0 < len(self.lines) <= MAX_FRAMES and self._goroutines < 2
 
     def add(self, line: str) -> None:
         if not self.lines:

@@ -35,7 +35,7 @@ def no_data_message(target: sampling.Target) -> str:
     url = target.metrics_url
     if url:
         try:
-            metrics_page.values(metrics_page.get(url, sampling.PAGE_TIMEOUT))
+            metrics_page.parse_metrics(metrics_page.get(url, sampling.PAGE_TIMEOUT))
         except (OSError, ValueError) as error:
             sentence += f", and {url} does not help ({getattr(error, 'strerror', None) or error})"
     return sentence + "."
@@ -46,7 +46,7 @@ def is_hybrid(target: sampling.Target) -> bool:
     pid = sampling.find(target)[0] if target.kind == "manager" else None
     if pid is None or "--manager-only" in process_table.command_line(pid):
         return False
-    program, _why = host.program(pid)
+    program, _why = host.identify_program(pid)
     try:
         return program is not None and "--manager-only" in programs.features(program["path"])["flags"]
     except (programs.ProgramError, OSError):

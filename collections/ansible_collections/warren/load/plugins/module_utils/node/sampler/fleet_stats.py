@@ -23,7 +23,7 @@ def read(path: str) -> dict[str, object]:
     return found if isinstance(found, dict) else {}
 
 
-def since(before: dict[str, object], now: dict[str, object]) -> dict[str, object]:
+def stats_between(before: dict[str, object], now: dict[str, object]) -> dict[str, object]:
     """Return the statistics for the period between the snapshots ``before`` and ``now``.
 
     One process can serve many runs, so the earlier counter values are subtracted. If the snapshots come from

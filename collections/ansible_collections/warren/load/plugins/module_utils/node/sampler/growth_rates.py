@@ -21,8 +21,8 @@ if TYPE_CHECKING:
     from .row_types import Figure, Growth
 
 
-SHORTEST = 300.0  # minimum seconds of data for a memory trend: 2.5 times Go's longest interval between GCs
-SHORTEST_COUNT = 90.0  # minimum seconds of data for a trend in open files or goroutines, which GC does not affect
+MIN_MEMORY_WINDOW = 300.0  # minimum seconds of data for a memory trend: 2.5 times Go's longest interval between GCs
+MIN_COUNT_WINDOW = 90.0  # minimum seconds of data for a trend in open files or goroutines, which GC does not affect
 # The confidence level of each process's trend. It is high because a run is judged by the worst of several processes.
 CONFIDENCE = 0.99
 # Memory growth limits in MB/min for short and for sustained loads (roles/load/files/objectives.yml).
@@ -31,7 +31,9 @@ LIMITS = (4.0, 1.0)
 RESOLUTION = LIMITS[0]
 
 
-def growth(series: Series, window: tuple[float | None, float | None], shortest: float = SHORTEST) -> Growth:
+def memory_growth(
+    series: Series, window: tuple[float | None, float | None], min_seconds: float = MIN_MEMORY_WINDOW
+) -> Growth:
     """Estimate how fast a process's anonymous memory grows under steady load.
 
     In the result, ``rate`` is in MB/min. It is measured in each half of the window, and the slower half is used
@@ -50,9 +52,9 @@ def growth(series: Series, window: tuple[float | None, float | None], shortest: 
     span = kept[-1][0] - kept[0][0] if kept else 0.0
     result["window"] = measurement(span, "s", len(kept), 1)
     short = f"the load was steady for only {span:.0f} s"
-    if span < shortest or len(kept) < 4:
-        return {**result, "needs": shortest, "why": f"{short}, and a trend needs {shortest:.0f} s"}
-    found = trends.sustained([now / 60 for now, _size in kept], [size for _now, size in kept], CONFIDENCE)
+    if span < min_seconds or len(kept) < 4:
+        return {**result, "needs": min_seconds, "why": f"{short}, and a trend needs {min_seconds:.0f} s"}
+    found = trends.sustained_trend([now / 60 for now, _size in kept], [size for _now, size in kept], CONFIDENCE)
     rate = (found.slope, found.low, found.high)
     gap = max(later[0] - before[0] for before, later in zip(kept, kept[1:]))
     if found.high is None and gap > span / trends.BLOCKS:
@@ -75,7 +77,7 @@ def count_growth(
     series: Series,
     values: Sequence[float | None],
     window: tuple[float | None, float | None],
-    shortest: float = SHORTEST_COUNT,
+    min_seconds: float = MIN_COUNT_WINDOW,
 ) -> Figure | None:
     """Return the growth per minute of a count, such as open files, under steady load; None if data is insufficient."""
     begin, end = window
@@ -85,9 +87,9 @@ def count_growth(
         if begin is not None and now >= begin and (end is None or now <= end) and process == series.identities[-1]
     ]
     kept = [(now, float(value)) for now, value in steady if value is not None]
-    if len(kept) < 4 or 60 * (kept[-1][0] - kept[0][0]) < shortest:
+    if len(kept) < 4 or 60 * (kept[-1][0] - kept[0][0]) < min_seconds:
         return None
-    found = trends.sustained([now for now, _value in kept], [value for _now, value in kept], CONFIDENCE)
+    found = trends.sustained_trend([now for now, _value in kept], [value for _now, value in kept], CONFIDENCE)
     if found.low is None or found.high is None:
         return None
     if 2 * len(kept) < len(steady) and found.low <= 0:

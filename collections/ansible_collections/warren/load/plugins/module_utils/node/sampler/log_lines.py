@@ -30,12 +30,12 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table
 
-from .crashes import Crash
+from .crashes import CrashParser
 
-LONGEST = 240  # maximum characters of a log line to display
+MAX_LINE_CHARS = 240  # maximum characters of a log line to display
 CHUNK = 1 << 20
-BEGINNING = 1024  # number of leading bytes that identify a log file after rotation
-SHORTEST = 64  # assumed minimum bytes per journal line, for converting a byte limit into a line limit
+FINGERPRINT_BYTES = 1024  # number of leading bytes that identify a log file after rotation
+MIN_LINE_BYTES = 64  # assumed minimum bytes per journal line, for converting a byte limit into a line limit
 LEVELS = ("error", "warning", "refused")
 COLOURS = re.compile(rb"\x1b\[[0-9;]*m")
 # Matches the text before the log level: a date and time in any format, and a Go source location.
@@ -71,7 +71,7 @@ PACKED = ".gz"
 ENDLESS = 1 << 62
 
 
-class Held(NamedTuple):
+class FileSnapshot(NamedTuple):
     """A snapshot of a log file, used to recognise it after rotation and to find the lines added since.
 
     ``beginning`` is the hash of the file's first ``length`` bytes. ``size`` is the size of the whole file.
@@ -91,7 +91,7 @@ class Mark:
     """
 
     path: str
-    held: list[Held]
+    held: list[FileSnapshot]
     cursor: str = ""
 
 
@@ -111,7 +111,7 @@ class Counts:
     first: dict[str, str] = field(default_factory=dict)
     lost: bool = False
     unreadable: int = 0
-    crash: Crash = field(default_factory=Crash)
+    crash: CrashParser = field(default_factory=CrashParser)
 
     def add(self, line: bytes) -> None:
         """Classify a log line by level, and count it."""
@@ -127,16 +127,16 @@ class Counts:
             level = "unreadable"
             self.unreadable += 1
         if level is not None and level not in self.first:
-            self.first[level] = shown(line.decode("utf-8", "replace"))
+            self.first[level] = format_line(line.decode("utf-8", "replace"))
 
     def row(self) -> dict[str, object]:
         """Return the line count and the first line of each log level, as a dict for the run's results."""
         first = {f"first_{level}": self.first.get(level) for level in LEVELS}
-        crash = {"crash": [shown(line) for line in self.crash.lines]} if self.crash.lines else {}
+        crash = {"crash": [format_line(line) for line in self.crash.lines]} if self.crash.lines else {}
         return {"place": self.place, **self.counts, **first, **crash}
 
 
-def place(log_file: str | None, pid: int | None, kind: str) -> str | None:
+def find_log(log_file: str | None, pid: int | None, kind: str) -> str | None:
     """Return the location of a process's log, or None if it is unknown.
 
     ``log_file`` is tried first, then the file that the process's stdout is redirected to, then the systemd journal.
@@ -144,38 +144,38 @@ def place(log_file: str | None, pid: int | None, kind: str) -> str | None:
     if log_file and (os.path.isfile(log_file) or log_file.startswith(journald.PREFIX)):
         return log_file
     if pid is not None:
-        return process_table.output_file(pid) or journald.place(pid)
-    return journald.OF_GUIDE if kind != "other" and journald.has(journald.OF_GUIDE) else None
+        return process_table.output_file(pid) or journald.log_location(pid)
+    return journald.DEFAULT_LOCATION if kind != "other" and journald.has_entries(journald.DEFAULT_LOCATION) else None
 
 
-def mark(path: str) -> Mark:
+def end_position(path: str) -> Mark:
     """Return the current end position of a log. ``path`` is a file or ``journal:UNIT``."""
     if path.startswith(journald.PREFIX):
-        return Mark(path, [], journald.cursor(path))
+        return Mark(path, [], journald.last_cursor(path))
     snapshots = []
-    for file in rotated(path):
+    for file in rotated_files(path):
         with contextlib.suppress(OSError, EOFError, zlib.error):
             snapshots.append(_snapshot(file))
     try:
         snapshots.append(_snapshot(path))
     except OSError:
-        snapshots.append(Held(0, _hash(b""), 0))
+        snapshots.append(FileSnapshot(0, _hash(b""), 0))
     return Mark(path, snapshots)
 
 
-def since(begin: Mark) -> Counts | None:
+def count_since(begin: Mark) -> Counts | None:
     """Count the errors and warnings logged after the position ``begin``. Return None if the log cannot be read."""
-    counts = Counts(journald.shown(begin.path))
+    counts = Counts(journald.format_location(begin.path))
     try:
         if begin.path.startswith(journald.PREFIX):
             if not begin.cursor:
                 return None
-            with journald.reading(begin.path, begin.cursor) as stream:
+            with journald.open_log(begin.path, begin.cursor) as stream:
                 _count(stream, counts)
             return counts
-        snapshots = [Held(*each) for each in begin.held]
+        snapshots = [FileSnapshot(*each) for each in begin.held]
         marked = snapshots[-1]
-        older = rotated(begin.path)
+        older = rotated_files(begin.path)
         for file in older:
             try:
                 _count_new(file, snapshots, counts)
@@ -189,7 +189,7 @@ def since(begin: Mark) -> Counts | None:
     return counts
 
 
-def rotated(path: str) -> list[str]:
+def rotated_files(path: str) -> list[str]:
     """Return the paths of the log's rotated files, oldest first."""
     folder, name = os.path.split(path)
     stem, extension = map(re.escape, os.path.splitext(name))
@@ -209,22 +209,22 @@ def rotated(path: str) -> list[str]:
     return [file for _number, _name, file in sorted(found)]
 
 
-def shown(line: str) -> str:
+def format_line(line: str) -> str:
     """Prepare a log line for display: mask secrets, remove control characters and truncate it."""
     line = masked(untrusted.line(" ".join(line.split())))
-    return line if len(line) <= LONGEST else line[: LONGEST - 1] + "…"
+    return line if len(line) <= MAX_LINE_CHARS else line[: MAX_LINE_CHARS - 1] + "…"
 
 
-def tail(path: str, most: int) -> bytes:
-    """Return the last ``most`` bytes of a log, or b"" if it is unreadable. ``path`` is a file or ``journal:UNIT``."""
+def tail(path: str, max_bytes: int) -> bytes:
+    """Return the last ``max_bytes`` bytes of a log, or b"" if it is unreadable. ``path`` is a file or ``journal:UNIT``."""
     try:
         if path.startswith(journald.PREFIX):
-            with journald.reading(path, lines=most // SHORTEST) as lines:
-                return lines.read()[-most:]
+            with journald.open_log(path, lines=max_bytes // MIN_LINE_BYTES) as lines:
+                return lines.read()[-max_bytes:]
         with open(path, "rb") as stream:
             stream.seek(0, os.SEEK_END)
-            stream.seek(max(0, stream.tell() - most))
-            return stream.read(most)
+            stream.seek(max(0, stream.tell() - max_bytes))
+            return stream.read(max_bytes)
     except OSError:
         return b""
 
@@ -237,20 +237,20 @@ def _hash(beginning: bytes) -> str:
     return hashlib.sha256(beginning).hexdigest()
 
 
-def _snapshot(path: str) -> Held:
+def _snapshot(path: str) -> FileSnapshot:
     with _open_log(path) as stream:
         size = ENDLESS if path.endswith(PACKED) else os.fstat(stream.fileno()).st_size
-        beginning = stream.read(min(BEGINNING, size))
-    return Held(len(beginning), _hash(beginning), size)
+        beginning = stream.read(min(FINGERPRINT_BYTES, size))
+    return FileSnapshot(len(beginning), _hash(beginning), size)
 
 
-def _count_new(path: str, snapshots: list[Held], counts: Counts) -> None:
+def _count_new(path: str, snapshots: list[FileSnapshot], counts: Counts) -> None:
     """Add the log lines written to a file since its snapshot to ``counts``.
 
     The matching snapshot is removed from ``snapshots``. A file without a snapshot is counted from its start.
     """
     with _open_log(path) as stream:
-        beginning = stream.read(BEGINNING)
+        beginning = stream.read(FINGERPRINT_BYTES)
         matching = [each for each in snapshots if _hash(beginning[: each.length]) == each.beginning]
         offset = 0
         if matching:

@@ -17,7 +17,7 @@ import time
 from collections.abc import Callable
 from urllib.parse import urlsplit
 
-LARGEST = 4 << 20  # maximum size of an HTTP response, in bytes
+MAX_RESPONSE_BYTES = 4 << 20  # maximum size of an HTTP response, in bytes
 # Matches one Prometheus sample with a finite value, optionally followed by a timestamp and an OpenMetrics exemplar.
 # A sample must end with a newline, because a page may be truncated in the middle of a number.
 # Label values are quoted and may contain any character.
@@ -28,7 +28,7 @@ SAMPLE = re.compile(
     re.MULTILINE | re.ASCII,
 )
 # Matches valid lines without a usable value: comments, blank lines, and samples that are NaN or Inf.
-IDLE = re.compile(r"[ \t]*(?:#|\r?$)|.*[ \t}](?:NaN|[+-]?Inf)(?:[ \t]+-?\d+)?[ \t]*\r?$")
+NO_VALUE_LINE = re.compile(r"[ \t]*(?:#|\r?$)|.*[ \t}](?:NaN|[+-]?Inf)(?:[ \t]+-?\d+)?[ \t]*\r?$")
 GOROUTINES = re.compile(r"^goroutine profile: total (\d+)\r?\n")
 # Matches the metrics to drop: histogram buckets, which make up most of a page, and most of Go's runtime metrics.
 # The Raft apply and reconciliation histograms keep their buckets, because Warren publishes targets for their p99.
@@ -38,15 +38,15 @@ NOISE = re.compile(
 )
 
 
-def get(url: str, timeout: float, *, first_line: bool = False, largest: int = LARGEST) -> str:
+def get(url: str, timeout: float, *, first_line: bool = False, largest: int = MAX_RESPONSE_BYTES) -> str:
     """Fetch an http:// URL, and return the response body as text. See get_bytes() for the limits and errors."""
-    return get_bytes(url, timeout, first_line=first_line, largest=largest).decode("utf-8", "replace")
+    return get_bytes(url, timeout, first_line=first_line, max_bytes=largest).decode("utf-8", "replace")
 
 
-def get_bytes(url: str, timeout: float, *, first_line: bool = False, largest: int = LARGEST) -> bytes:
+def get_bytes(url: str, timeout: float, *, first_line: bool = False, max_bytes: int = MAX_RESPONSE_BYTES) -> bytes:
     """Fetch an http:// URL, and return the response body. Raises OSError or ValueError.
 
-    ``timeout`` is in seconds and covers the whole request. ``largest`` is the maximum response size in bytes.
+    ``timeout`` is in seconds and covers the whole request. ``max_bytes`` is the maximum response size in bytes.
     """
     parts = urlsplit(url)
     if parts.scheme != "http" or not parts.hostname:
@@ -57,8 +57,8 @@ def get_bytes(url: str, timeout: float, *, first_line: bool = False, largest: in
     with socket.create_connection((parts.hostname, parts.port or 80), timeout=timeout) as connection:
         connection.sendall(f"GET {path} HTTP/1.0\r\nHost: {parts.netloc}\r\n\r\n".encode("ascii"))
         while True:
-            if len(response) > largest:
-                raise ValueError(f"its page has more than {largest >> 20} MB")
+            if len(response) > max_bytes:
+                raise ValueError(f"its page has more than {max_bytes >> 20} MB")
             if time.monotonic() > deadline:
                 raise TimeoutError("timed out")
             part = connection.recv(65536)
@@ -78,7 +78,7 @@ def get_bytes(url: str, timeout: float, *, first_line: bool = False, largest: in
     return body
 
 
-def values(text: str, unreadable: Callable[[str], None] | None = None) -> dict[str, float]:
+def parse_metrics(text: str, unreadable: Callable[[str], None] | None = None) -> dict[str, float]:
     """Parse a manager's metrics page into ``{name{labels}: value}``. Raises ValueError if the page is not Warren's.
 
     ``unreadable`` is called with each line that cannot be parsed.
@@ -90,12 +90,12 @@ def values(text: str, unreadable: Callable[[str], None] | None = None) -> dict[s
     found = {name + (labels or ""): float(value) for name, labels, value in zip(parts[1::4], parts[2::4], parts[3::4])}
     if unreadable is not None:
         for line in "".join(parts[::4]).split("\n"):
-            if not IDLE.match(line):
+            if not NO_VALUE_LINE.match(line):
                 unreadable(line)
     return {name: value for name, value in found.items() if math.isfinite(value) and not NOISE.search(name)}
 
 
-def goroutines(text: str) -> int:
+def parse_goroutine_count(text: str) -> int:
     """Return the goroutine count from the first line of /debug/pprof/goroutine?debug=1. Raises ValueError if absent."""
     found = GOROUTINES.match(text)
     if found is None:

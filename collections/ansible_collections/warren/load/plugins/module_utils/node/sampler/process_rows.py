@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
 )
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement, megabytes
 
-from .growth_rates import SHORTEST, SHORTEST_COUNT, count_growth, growth, values_at
+from .growth_rates import MIN_COUNT_WINDOW, MIN_MEMORY_WINDOW, count_growth, memory_growth, values_at
 from .series_files import Series, read_metric
 
 if TYPE_CHECKING:
@@ -30,20 +30,20 @@ if TYPE_CHECKING:
 
 
 # The CPU seconds that the sampler's benchmark takes on a typical host. Under emulation it takes ten times as long.
-ORDINARY = 0.005
+TYPICAL_BENCHMARK_SECONDS = 0.005
 
 
-def row_of(
+def row_from_samples(
     target: sampling.Target,
     series: Series,
     pages: dict[str, dict[str, float]],
     window: tuple[float | None, float | None],
-    alive: dict[float, float | None] | None = None,
-    shortest: float = SHORTEST,
+    goroutine_counts: dict[float, float | None] | None = None,
+    shortest: float = MIN_MEMORY_WINDOW,
 ) -> ProcessRow:
     """Summarise a process's samples as a result row.
 
-    ``alive`` maps each time at which the process's goroutine count changed to the new count.
+    ``goroutine_counts`` maps each time at which the process's goroutine count changed to the new count.
     """
     cpu, peak, peak_at = cpu_use(series)
     span = series.times[-1] - series.times[0]
@@ -71,10 +71,12 @@ def row_of(
         "threads_peak": threads_peak,
         "goroutines": int(goroutines["end"]) if goroutines else None,
         "goroutines_peak": int(goroutines["max"]) if goroutines else None,
-        "goroutines_peak_at": max(alive.items(), key=lambda seen: seen[1] or 0)[0] if alive and goroutines else None,
+        "goroutines_peak_at": max(goroutine_counts.items(), key=lambda seen: seen[1] or 0)[0]
+        if goroutine_counts and goroutines
+        else None,
         "restarts": 0 if target.transient else instances - 1,
         "ended": series.absent and not target.transient,
-        "growth": None if target.kind == "other" else growth(series, window, shortest),
+        "growth": None if target.kind == "other" else memory_growth(series, window, shortest),
         "open_files_growth": None,
         "goroutines_growth": None,
     }
@@ -82,23 +84,23 @@ def row_of(
     if mapped := series.rss[largest] - series.private[largest]:
         row["mapped_at_peak"] = megabytes(mapped, 1)
     if target.kind != "other":
-        row["open_files_growth"] = count_growth(series, series.open_files, window, min(shortest, SHORTEST_COUNT))
+        row["open_files_growth"] = count_growth(series, series.open_files, window, min(shortest, MIN_COUNT_WINDOW))
         row["goroutines_growth"] = count_growth(
-            series, values_at(series.times, alive or {}), window, min(shortest, SHORTEST_COUNT)
+            series, values_at(series.times, goroutine_counts or {}), window, min(shortest, MIN_COUNT_WINDOW)
         )
-        row["rises"] = rising_usage.of_process(series, values_at(series.times, alive or {}), window)
+        row["rises"] = rising_usage.find_rising(series, values_at(series.times, goroutine_counts or {}), window)
     if target.kind == "manager":
         row["metrics"] = {
             name: values
             for name, values in pages.items()
-            if name not in (sampling.WAITED, sampling.ASLEEP, sampling.USED, *disk_and_network.METRICS)
+            if name not in (sampling.CPU_WAITED, sampling.CPU_IDLE, sampling.CPU_USED, *disk_and_network.METRICS)
         }
     if target.kind == "worker":
-        row["containers"] = containers_of(pages)
+        row["containers"] = summarise_containers(pages)
     return row
 
 
-def containers_of(pages: dict[str, dict[str, float]]) -> Containers | None:
+def summarise_containers(pages: dict[str, dict[str, float]]) -> Containers | None:
     """Return the number and peak memory of a worker's containers, or None if no containers were seen."""
     count, memory, shims = (pages.get(name) for name in sampling.CONTAINERS)
     if count is None or memory is None or shims is None:
@@ -111,7 +113,7 @@ def containers_of(pages: dict[str, dict[str, float]]) -> Containers | None:
     }
 
 
-def row_of_page(target: sampling.Target, pages: dict[str, dict[str, float]]) -> ProcessRow | None:
+def row_from_metrics(target: sampling.Target, pages: dict[str, dict[str, float]]) -> ProcessRow | None:
     """Build a process's result row from its scraped metrics alone. Return None if they lack its memory use.
 
     This is used when the process cannot be sampled directly, for example because only its address is known.
@@ -179,7 +181,7 @@ def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -
     if not managers:
         return
     used, page_cpu, allocated = (
-        read_metric(path, name) for name in (sampling.USED, sampling.PAGE_CPU, sampling.ALLOCATED)
+        read_metric(path, name) for name in (sampling.CPU_USED, sampling.PAGE_CPU, sampling.ALLOCATED)
     )
     for row in managers:
         name = row["name"]
@@ -216,7 +218,7 @@ def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float
         "scrapes": int(scrapes),
         "scrape_time": measurement(1000 * spent / scrapes if scrapes else None, "ms", int(scrapes), 2),
         "scrapes_failed": int(failed),
-        "slowness": measurement(work / ORDINARY if work else None, "1", 1, 1),
+        "slowness": measurement(work / TYPICAL_BENCHMARK_SECONDS if work else None, "1", 1, 1),
     }
 
 

@@ -18,14 +18,14 @@ if TYPE_CHECKING:
     from .series_files import Series
 
 # The minimum rise in goroutines or open files to report. A healthy manager's counts vary by less than this.
-LEAST_COUNT = 20
-LEAST_MEMORY = 16.0  # minimum memory growth to report, in MB
+MIN_COUNT_RISE = 20
+MIN_MEMORY_RISE = 16.0  # minimum memory growth to report, in MB
 # A rise is reported only if it persists for this many seconds at the end of the run, which rules out brief spikes.
-LAST_SECONDS = 8.0
+SUSTAINED_SECONDS = 8.0
 PARTS = 4
 
 
-def of_process(
+def find_rising(
     series: Series, goroutines: Sequence[float | None], window: tuple[float | None, float | None]
 ) -> dict[str, dict[str, float]]:
     """Find the resources (goroutines, open files, memory) whose use by a process kept rising.
@@ -40,7 +40,8 @@ def of_process(
         known = [(series.times[index], value) for index in own if (value := values[index]) is not None]
         if (
             known
-            and min(value for now, value in known if now >= known[-1][0] - LAST_SECONDS) >= known[0][1] + LEAST_COUNT
+            and min(value for now, value in known if now >= known[-1][0] - SUSTAINED_SECONDS)
+            >= known[0][1] + MIN_COUNT_RISE
         ):
             found[name] = {"first": float(known[0][1]), "last": float(known[-1][1])}
     begin, end = window
@@ -53,6 +54,6 @@ def of_process(
         # Compare the minimum memory of each time slice, which is unaffected by the garbage collector's sawtooth.
         floors = [min(steady[part * len(steady) // PARTS : (part + 1) * len(steady) // PARTS]) for part in range(PARTS)]
         steps = [later - before for before, later in zip(floors, floors[1:])]
-        if min(steps) >= LEAST_MEMORY / (2 * PARTS) and sum(steps) >= LEAST_MEMORY:
+        if min(steps) >= MIN_MEMORY_RISE / (2 * PARTS) and sum(steps) >= MIN_MEMORY_RISE:
             found["memory"] = {"first": round(steady[0], 1), "last": round(steady[-1], 1)}
     return found

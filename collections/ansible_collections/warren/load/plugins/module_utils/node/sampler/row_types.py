@@ -109,7 +109,7 @@ class SamplerRow(TypedDict, total=False):
     missed: float
 
 
-class Collected(TypedDict, total=False):
+class SamplerResults(TypedDict, total=False):
     """Everything that one host's sampler reports at the end of a run."""
 
     rows: list[ProcessRow]

@@ -32,19 +32,19 @@ from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import captures, disk_and_network, fleet_stats, log_lines, sampling
-from .cpu_contention import add_disturbance
+from .cpu_contention import add_contention
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message
-from .growth_rates import SHORTEST
-from .process_rows import add_counters, row_of, row_of_page, sampler_row
+from .growth_rates import MIN_MEMORY_WINDOW
+from .process_rows import add_counters, row_from_metrics, row_from_samples, sampler_row
 from .series_files import Series, data_lines, read_metric, read_metrics, read_series, read_unreadable
 
 if TYPE_CHECKING:
-    from .row_types import Collected, ProcessRow
+    from .row_types import ProcessRow, SamplerResults
 
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
-LOG = "the log"  # how messages to the user refer to a process's log when one of its lines cannot be parsed
-STALE = 60.0  # if a sample is this many seconds overdue, assume that the sampler can no longer write
+LOG_SOURCE = "the log"  # how messages to the user refer to a process's log when one of its lines cannot be parsed
+STALE_SECONDS = 60.0  # if a sample is this many seconds overdue, assume that the sampler can no longer write
 READY_TIMEOUT = 15.0
 KINDS = ("manager", "worker", "other")
 IN_MANAGER = (
@@ -61,7 +61,7 @@ def start(
     scrape: float,
     seconds: float,
     images: Sequence[str] = (),
-    at_hand: bool | None = None,
+    images_pulled: bool | None = None,
     memory_limits: Mapping[str, float] | None = None,
     peers: Mapping[str, str] | None = None,
 ) -> tuple[int, str]:
@@ -69,7 +69,7 @@ def start(
 
     Returns (pid of the new sampler, run id of the replaced sampler or ""). Raises SupervisionError.
 
-    If ``images`` lists the run's container images, the sampler also records container events. ``at_hand`` says
+    If ``images`` lists the run's container images, the sampler also records container events. ``images_pulled`` says
     whether those images were already pulled, and is stored for collect(). The `sampler` module documents
     ``memory_limits`` and ``peers``.
     """
@@ -88,11 +88,11 @@ def start(
         "scrape": scrape,
         "seconds": seconds,
         "images": list(images),
-        "image_at_hand": at_hand,
+        "image_at_hand": images_pulled,
         "stats": {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file},
     }
     paths = {target.name: _log_location(target) for target in targets}
-    marks = {name: asdict(log_lines.mark(path)) for name, path in paths.items() if path}
+    marks = {name: asdict(log_lines.end_position(path)) for name, path in paths.items() if path}
     for name, content in (("settings.json", settings), ("logs.json", marks)):
         state_folder.write(os.path.join(folder, name), json.dumps(content))
     program = standalone.write(os.path.join(folder, "sampler.pyz"), sampling)
@@ -119,15 +119,15 @@ def stop(folder: str) -> str:
 
 
 def collect(
-    folder: str, run_id: str, window: tuple[float | None, float | None], shortest: float = SHORTEST
-) -> Collected:
+    folder: str, run_id: str, window: tuple[float | None, float | None], min_trend_seconds: float = MIN_MEMORY_WINDOW
+) -> SamplerResults:
     """Stop the sampler, and return a summary of its data and the paths of its gzipped data files.
 
     The size of the summary depends on the number of processes, not on the length of the run. Records that could not be
     parsed are listed under the key ``unreadable``. The ``containerd`` entry has a separate list of them.
 
     ``window`` is the period of steady load, in Unix seconds. Trends are reported only if it lasts at least
-    ``shortest`` seconds.
+    ``min_trend_seconds`` seconds.
     """
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
@@ -144,11 +144,11 @@ def collect(
     # Note when sampling ended, because any later resource use belongs to the next run.
     now = time.time()
     unreadable = read_unreadable(os.path.join(folder, sampling.UNREADABLE_FILE))
-    series = read_series(os.path.join(folder, FILES["resources"]), unreadable.of(FILES["resources"]))
-    metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.of(FILES["metrics"]))
+    series = read_series(os.path.join(folder, FILES["resources"]), unreadable.callback_for(FILES["resources"]))
+    metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.callback_for(FILES["metrics"]))
     goroutines = read_metric(os.path.join(folder, FILES["metrics"]), sampling.GOROUTINES)
     own = series.pop(sampling.OWN, Series())
-    result: Collected = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
+    result: SamplerResults = {"rows": [], "containerd": None, "unavailable": [], "sampler": None, "files": []}
     missing: dict[str, list[str]] = {}
     captured = captures.Captures(folder, {})
     for target in targets:
@@ -157,9 +157,9 @@ def collect(
             known.absent = not _is_running(known.identities[-1])
         pages = metrics.get(target.name, {})
         row = (
-            row_of(target, known, pages, window, goroutines.get(target.name), shortest)
+            row_from_samples(target, known, pages, window, goroutines.get(target.name), min_trend_seconds)
             if known.times
-            else row_of_page(target, pages)
+            else row_from_metrics(target, pages)
         )
         if row is None:
             if not target.transient:
@@ -175,17 +175,17 @@ def collect(
         if settings.get("memory_limits"):
             _capture_growth(captured, target, row)
         begin = marks.get(target.name)
-        counts = log_lines.since(begin) if begin is not None else None
+        counts = log_lines.count_since(begin) if begin is not None else None
         row["log"] = counts.row() if counts is not None else None
         if counts is not None and counts.unreadable:
-            unreadable.add(LOG, counts.first["unreadable"], target.name, counts.unreadable)
+            unreadable.add(LOG_SOURCE, counts.first["unreadable"], target.name, counts.unreadable)
         if row["log"] is not None and counts is not None and counts.lost:
             row["log"]["lost"] = True
         result["rows"].append(row)
         for sentence in [*missing_data_notes(target, row), *([LOST] if counts is not None and counts.lost else [])]:
             missing.setdefault(sentence, []).append(target.name)
     result["unavailable"] += [sentence.format(all_of(names)) for sentence, names in missing.items()]
-    add_disturbance(result["rows"], series, os.path.join(folder, FILES["metrics"]), window)
+    add_contention(result["rows"], series, os.path.join(folder, FILES["metrics"]), window)
     add_counters(result["rows"], series, os.path.join(folder, FILES["metrics"]))
     if not ran and own.times:
         result["unavailable"].append(
@@ -203,12 +203,16 @@ def collect(
     result["unreadable"] = unreadable.rows()
     result["captures"], result["capture_errors"] = captured.pack(), captured.errors()
     stats = {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file}
-    result["hollow"] = [fleet_stats.since(settings["stats"][name], found) for name, found in stats.items() if found]
+    result["hollow"] = [
+        fleet_stats.stats_between(settings["stats"][name], found) for name, found in stats.items() if found
+    ]
     if settings["images"]:
         events = Tally()
-        lines = data_lines(os.path.join(folder, containerd_events.WATCH_FILE), events.of(containerd_events.WATCH_FILE))
-        seen = containerd_events.lives(lines, events.add)
-        stale = bool(own.times) and now - own.times[-1] > settings["interval"] + STALE
+        lines = data_lines(
+            os.path.join(folder, containerd_events.WATCH_FILE), events.callback_for(containerd_events.WATCH_FILE)
+        )
+        seen = containerd_events.parse_lifetimes(lines, events.add)
+        stale = bool(own.times) and now - own.times[-1] > settings["interval"] + STALE_SECONDS
         if (stale or not ran) and seen["until"] is None:
             seen["until"] = own.times[-1] if own.times else seen["since"]
         result["containerd"] = {**seen, "unreadable": events.rows(), "image_at_hand": settings["image_at_hand"]}
@@ -226,10 +230,10 @@ def _capture_growth(captured: captures.Captures, target: sampling.Target, row: P
         captured.take(target.name, target.profiles_url, captures.MEMORY, "heap")
 
 
-def images_at_hand(images: Sequence[str]) -> bool | None:
+def images_present(images: Sequence[str]) -> bool | None:
     """Return whether containerd already has all of the images, or None if containerd cannot be queried."""
     try:
-        return not containerd.missing(containerd.socket(), images)
+        return not containerd.missing_images(containerd.socket_path(), images)
     except containerd.ContainerdError:
         return None
 
@@ -237,14 +241,14 @@ def images_at_hand(images: Sequence[str]) -> bool | None:
 def _log_location(target: sampling.Target) -> str | None:
     """Return the location of the target's log, or None. For a short-lived target, only ``log_file`` is checked."""
     pid = None if target.transient else sampling.find(target)[0]
-    return log_lines.place(target.log_file, pid, "other" if target.transient else target.kind)
+    return log_lines.find_log(target.log_file, pid, "other" if target.transient else target.kind)
 
 
 def _is_running(identity: tuple[int, str]) -> bool:
     return process_table.start_time(identity[0]) == identity[1]
 
 
-def _empty_result(sentence: str) -> Collected:
+def _empty_result(sentence: str) -> SamplerResults:
     return {"rows": [], "containerd": None, "unavailable": [sentence], "unreadable": [], "sampler": None, "files": []}
 
 

@@ -53,28 +53,28 @@ UNREADABLE_COLUMNS = "source,name,count,example"
 PAGE, PROCESS_TABLE = "the metrics page", "the process table"
 GOROUTINES = "go_goroutines"
 # The run's objectives depend on these metrics, so the sampler reports when one disappears from a metrics page.
-JUDGED = (GOROUTINES, "process_resident_memory_bytes")
-ASLEEP = "cpu_asleep"  # metric: recorded whenever a sample finds that a manager has no runnable thread
-WAITED = "cpu_waited_s"  # metric: total time that a manager or hollow-worker process has waited for a CPU
-USED = "cpu_used_s"  # metric: a manager's total CPU time, more precise than the value in resources.csv
+REQUIRED_METRICS = (GOROUTINES, "process_resident_memory_bytes")
+CPU_IDLE = "cpu_asleep"  # metric: recorded whenever a sample finds that a manager has no runnable thread
+CPU_WAITED = "cpu_waited_s"  # metric: total time that a manager or hollow-worker process has waited for a CPU
+CPU_USED = "cpu_used_s"  # metric: a manager's total CPU time, more precise than the value in resources.csv
 ALLOCATED = "go_memstats_alloc_bytes_total"
 PAGE_CPU = "process_cpu_seconds_total"
 # These counters are written at every scrape with the time of the response, so that they can be matched to API calls.
 COUNTERS = (ALLOCATED, PAGE_CPU)
-BUSY = "cpu_busy_s"  # metric: total CPU time used by all programs on the machine
-STOLEN = "cpu_stolen_s"  # metric: total CPU time that the hypervisor has withheld from the machine
+HOST_CPU_BUSY = "cpu_busy_s"  # metric: total CPU time used by all programs on the machine
+HOST_CPU_STOLEN = "cpu_stolen_s"  # metric: total CPU time that the hypervisor has withheld from the machine
 # Worker metrics that the sampler measures itself, and records like scraped metrics.
 CONTAINERS = ("containers", "containers_bytes", "shims_bytes")
-SEARCH = 5.0  # minimum seconds between scans of the whole process table for a missing process
+SEARCH_INTERVAL = 5.0  # minimum seconds between scans of the whole process table for a missing process
 # Container scans may use at most this fraction of a core, so a more expensive scan runs less often.
-LOOKING = 0.005
-LOOK = 10.0  # seconds between checks that the sampler's folder still exists
+SCAN_CPU_SHARE = 0.005
+FOLDER_CHECK_INTERVAL = 10.0  # seconds between checks that the sampler's folder still exists
 PAGE_TIMEOUT = 1.0  # timeout in seconds for a scrape; short, so that a hung page does not stall other sampling
-PAGE_RETRY = 60.0  # maximum backoff in seconds before a failed scrape is retried
-WORK = 50_000  # the CPU benchmark sums the squares of this many integers
+MAX_SCRAPE_BACKOFF = 60.0  # maximum backoff in seconds before a failed scrape is retried
+BENCHMARK_ITERATIONS = 50_000  # the CPU benchmark sums the squares of this many integers
 PROFILE_EVERY = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
 REQUEST_POLL = 1.0  # maximum seconds between checks for profiling requests, regardless of the sampling interval
-SLOW = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
+MIN_PS_INTERVAL = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
 
 
 class TargetFields(TypedDict, total=False):
@@ -146,7 +146,7 @@ class Target:
 
 
 @dataclass
-class Watch:
+class TargetState:
     """The state that the sampler keeps for one target between samples."""
 
     target: Target
@@ -187,12 +187,12 @@ def owns_page(target: Target, pid: int) -> bool:
     return process_table.listens(pid, where.port or 80) is not False
 
 
-def seconds_of_work() -> float:
+def benchmark_cpu() -> float:
     """Run a fixed CPU benchmark three times, and return the shortest CPU time in seconds."""
     durations = []
     for _attempt in range(3):
         began = time.process_time()
-        sum(number * number for number in range(WORK))
+        sum(number * number for number in range(BENCHMARK_ITERATIONS))
         durations.append(time.process_time() - began)
     return min(durations)
 
@@ -201,7 +201,7 @@ class Sampler:
     """Samples ``targets`` every ``interval`` seconds into ``folder``, and scrapes them every ``scrape`` seconds."""
 
     def __init__(self, targets: list[Target], folder: str, interval: float, scrape: float) -> None:
-        self.watches = [Watch(target) for target in targets]
+        self.watches = [TargetState(target) for target in targets]
         self.folder = folder
         self.interval = interval
         self.scrape = scrape
@@ -211,13 +211,13 @@ class Sampler:
         self.scrape_seconds = 0.0
         self.scrapes_failed = 0  # a failure counts only if an earlier scrape of the same page succeeded
         self._next_container_scan = 0.0
-        self._containerd: containerd_events.Watch | None = None
+        self._containerd: containerd_events.EventRecorder | None = None
         self._resources = open(os.path.join(folder, "resources.csv"), "w", encoding="utf-8")  # noqa: SIM115
         self._metrics = open(os.path.join(folder, "metrics.csv"), "w", encoding="utf-8")  # noqa: SIM115
         self._unreadable = open(os.path.join(folder, UNREADABLE_FILE), "w", encoding="utf-8")  # noqa: SIM115
         self._write(self._unreadable, UNREADABLE_COLUMNS + "\n")
         self._write(self._resources, COLUMNS + "\n")
-        self._write(self._metrics, f"{METRIC_COLUMNS}\n{time.time():.2f},{OWN},work_s,{seconds_of_work():.6f}\n")
+        self._write(self._metrics, f"{METRIC_COLUMNS}\n{time.time():.2f},{OWN},work_s,{benchmark_cpu():.6f}\n")
 
     def tick(self, now: float, *, pages: bool) -> None:
         """Sample every process once and, if ``pages`` is true, scrape their metrics too. ``now`` is a Unix time."""
@@ -239,8 +239,8 @@ class Sampler:
             workers = [watch for watch in self.watches if watch.target.kind == "worker"]
             if workers and clock >= self._next_container_scan:
                 begun = time.process_time()
-                seen = containers.look()  # scan once for all workers, because a scan reads every process
-                self._next_container_scan = clock + (time.process_time() - begun) / LOOKING
+                seen = containers.measure_containers()  # scan once for all workers, because a scan reads every process
+                self._next_container_scan = clock + (time.process_time() - begun) / SCAN_CPU_SHARE
                 lines += [self._container_lines(watch, now, seen) for watch in workers]
             own = {
                 "scrapes": self.scrapes,
@@ -253,8 +253,8 @@ class Sampler:
     def watch_containers(self) -> None:
         """Start a thread that records the starts and exits of Warren's containers as they happen."""
         stream = open(os.path.join(self.folder, containerd_events.WATCH_FILE), "w", encoding="utf-8")  # noqa: SIM115
-        self._write(stream, containerd_events.Watch.COLUMNS + "\n")
-        self._containerd = containerd_events.Watch(lambda line: self._write(stream, line))
+        self._write(stream, containerd_events.EventRecorder.COLUMNS + "\n")
+        self._containerd = containerd_events.EventRecorder(lambda line: self._write(stream, line))
         self._containerd.start()
 
     def run(self, seconds: float) -> None:
@@ -265,7 +265,7 @@ class Sampler:
         while due - begin < seconds:
             now = time.monotonic()
             if now >= folder_check_at:
-                folder_check_at = now + LOOK
+                folder_check_at = now + FOLDER_CHECK_INTERVAL
                 if not os.path.isdir(self.folder):
                     return
             # Compare scheduled times, not actual times, so that jitter cannot postpone a scrape to the next sample.
@@ -308,7 +308,7 @@ class Sampler:
             if not (url and (asked or too_large)):
                 continue
             if not self._owns_page(watch):
-                self.captures.note(name, "it is not running, or another process has its profiling port")
+                self.captures.record_error(name, "it is not running, or another process has its profiling port")
                 continue
             if asked:
                 self.captures.start(name, url, *asked)
@@ -316,7 +316,7 @@ class Sampler:
                 self.captures.start_heap(name, url)
 
     @staticmethod
-    def _disk_lines(watch: Watch, now: float) -> str:
+    def _disk_lines(watch: TargetState, now: float) -> str:
         """Return the lines for metrics.csv that record a manager's disk usage."""
         if watch.target.kind != "manager" or watch.pid is None:
             return ""
@@ -325,14 +325,14 @@ class Sampler:
         values = disk_and_network.usage(watch.pid, watch.data_files).items()
         return "".join(f"{now:.2f},{csv_cells.cell(watch.target.name)},{name},{value}\n" for name, value in values)
 
-    def _record_unreadable(self, source: str, watch: Watch, records: list[str]) -> None:
+    def _record_unreadable(self, source: str, watch: TargetState, records: list[str]) -> None:
         """Record the number of unparsable records, with the first one as an example."""
         if records:
             example = " ".join(records[0].split())[:1000]
             words = (source, watch.target.name, str(len(records)), example)
             self._write(self._unreadable, ",".join(map(csv_cells.cell, words)) + "\n")
 
-    def _sample_target(self, watch: Watch, now: float, clock: float) -> str:
+    def _sample_target(self, watch: TargetState, now: float, clock: float) -> str:
         """Sample the target, and return its line for resources.csv.
 
         Returns "" if the process is not running and an earlier line already says so. Raises ValueError if the process's
@@ -342,7 +342,7 @@ class Sampler:
         if usage is None or usage.start != watch.start:
             everywhere = clock >= watch.search_at
             if everywhere:
-                watch.search_at = clock + SEARCH
+                watch.search_at = clock + SEARCH_INTERVAL
             watch.pid, _why = find(watch.target, everywhere=everywhere)
             usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
             watch.start, watch.data_files = usage.start if usage is not None else "", {}
@@ -355,7 +355,7 @@ class Sampler:
         watch.absent, watch.seen, watch.rss = False, True, usage.rss
         return self._usage_line(now, watch.target.name, usage)
 
-    def _scrape_target(self, watch: Watch, now: float, clock: float) -> str:
+    def _scrape_target(self, watch: TargetState, now: float, clock: float) -> str:
         target = watch.target
         url = target.metrics_url or target.pprof_url
         if url is None or clock < watch.page_at or (not target.metrics_url and self.rounds % PROFILE_EVERY):
@@ -374,7 +374,7 @@ class Sampler:
         except (OSError, ValueError):
             watch.owner = None
             # Back off exponentially: retry soon after a brief failure, and less often if the page stays down.
-            watch.page_at = clock + min(PAGE_RETRY, self.scrape * 2**watch.failures)
+            watch.page_at = clock + min(MAX_SCRAPE_BACKOFF, self.scrape * 2**watch.failures)
             watch.failures += 1
             self.scrapes_failed += watch.answered
             return self._mark_unavailable(watch, now)
@@ -389,26 +389,26 @@ class Sampler:
             for name, value in changed
         )
 
-    def _parse(self, watch: Watch, text: str) -> dict[str, float]:
+    def _parse(self, watch: TargetState, text: str) -> dict[str, float]:
         """Return the metrics on a target's page. Raises ValueError if the page is not of the expected kind."""
         bad: list[str] = []
         try:
             if watch.target.metrics_url:
-                found = metrics_page.values(text, bad.append)
+                found = metrics_page.parse_metrics(text, bad.append)
             else:
-                found = {GOROUTINES: float(metrics_page.goroutines(text))}
+                found = {GOROUTINES: float(metrics_page.parse_goroutine_count(text))}
         except ValueError:
             if watch.answered:  # a page that never worked is reported as unavailable, not as unreadable
                 self._record_unreadable(PAGE, watch, [text or "an empty page"])
             raise
-        watch.expected |= found.keys() & JUDGED
+        watch.expected |= found.keys() & REQUIRED_METRICS
         self._record_unreadable(
             PAGE, watch, bad or [f"a page without {name}" for name in sorted(watch.expected - found.keys())]
         )
         return found
 
     @staticmethod
-    def _mark_unavailable(watch: Watch, now: float) -> str:
+    def _mark_unavailable(watch: TargetState, now: float) -> str:
         """Return a line that marks the goroutine count as unknown, or "" if it is already unknown.
 
         Also clears the cached values, so that the next successful scrape is written in full.
@@ -417,12 +417,12 @@ class Sampler:
         return f"{now:.2f},{csv_cells.cell(watch.target.name)},{GOROUTINES},\n" if GOROUTINES in previous else ""
 
     @staticmethod
-    def _container_lines(watch: Watch, now: float, seen: containers.Containers | None) -> str:
+    def _container_lines(watch: TargetState, now: float, scan: containers.Containers | None) -> str:
         """Return metrics.csv lines with a worker's container count and memory, or "" if it never had a container."""
-        if seen is None or not (seen.count or watch.contained):
+        if scan is None or not (scan.count or watch.contained):
             return ""
         watch.contained = True
-        values = zip(CONTAINERS, (seen.count, seen.memory, seen.shims))
+        values = zip(CONTAINERS, (scan.count, scan.memory, scan.shims))
         return "".join(f"{now:.2f},{csv_cells.cell(watch.target.name)},{name},{value}\n" for name, value in values)
 
     def _contention_lines(self, now: float) -> str:
@@ -434,35 +434,35 @@ class Sampler:
         hollow = [watch for watch in self.watches if watch.target.stats_file]
         if not managers and not hollow:
             return ""
-        host = {BUSY: process_table.busy(), STOLEN: process_table.stolen()}
+        host = {HOST_CPU_BUSY: process_table.machine_cpu_seconds(), HOST_CPU_STOLEN: process_table.steal_seconds()}
         lines = [f"{now:.2f},{OWN},{name},{value:.2f}\n" for name, value in host.items() if value is not None]
         lines += [self._cpu_wait_lines(watch, now) for watch in hollow]
         return "".join(lines + [self._cpu_time_line(watch) + self._cpu_wait_lines(watch, now) for watch in managers])
 
     @staticmethod
-    def _cpu_time_line(watch: Watch) -> str:
+    def _cpu_time_line(watch: TargetState) -> str:
         """Return a metrics.csv line with a manager's CPU time, stamped with the time of the reading."""
         used = None if watch.pid is None else process_table.cpu_clock(watch.pid)
-        return "" if used is None else f"{time.time():.2f},{csv_cells.cell(watch.target.name)},{USED},{used:.4f}\n"
+        return "" if used is None else f"{time.time():.2f},{csv_cells.cell(watch.target.name)},{CPU_USED},{used:.4f}\n"
 
     @staticmethod
-    def _cpu_wait_lines(watch: Watch, now: float) -> str:
+    def _cpu_wait_lines(watch: TargetState, now: float) -> str:
         """Return metrics.csv lines with the total time that a process has waited for a CPU.
 
         For a manager that is currently idle, add a line that says so.
         """
-        waited = None if watch.pid is None else process_table.waited(watch.pid)
+        waited = None if watch.pid is None else process_table.cpu_wait_seconds(watch.pid)
         if waited is None or watch.pid is None:
             return ""
         name = csv_cells.cell(watch.target.name)
-        line = f"{now:.2f},{name},{WAITED},{waited:.3f}\n"
+        line = f"{now:.2f},{name},{CPU_WAITED},{waited:.3f}\n"
         if watch.target.kind != "manager":
             return line
         # Take a new timestamp: on a busy host, this check happens noticeably later than the start of the sample.
-        asleep = f"{time.time():.2f},{name},{ASLEEP},1\n" if process_table.runnable(watch.pid) is False else ""
+        asleep = f"{time.time():.2f},{name},{CPU_IDLE},1\n" if process_table.runnable(watch.pid) is False else ""
         return line + asleep
 
-    def _owns_page(self, watch: Watch) -> bool:
+    def _owns_page(self, watch: TargetState) -> bool:
         """Return whether the target's metrics or pprof page is served by the target's own process.
 
         If that process was never found, return True unless another target listens on the page's port.
@@ -497,7 +497,7 @@ class Sampler:
 
 def load(path: str) -> tuple[list[Target], Settings]:
     """Return the targets and the other settings from a settings file. Raises StateFolderError, OSError, ValueError."""
-    with state_folder.reading(path) as stream:
+    with state_folder.open_trusted(path) as stream:
         settings = json.load(stream)
     return [Target(**raw) for raw in settings.pop("targets")], settings
 
@@ -511,7 +511,7 @@ def main(arguments: list[str]) -> int:
     targets, settings = load(arguments[0])
     for number in (signal.SIGTERM, signal.SIGINT):
         signal.signal(number, _exit_on_signal)
-    interval = settings["interval"] if process_table.has_proc() else max(SLOW, settings["interval"])
+    interval = settings["interval"] if process_table.has_proc() else max(MIN_PS_INTERVAL, settings["interval"])
     sampler = Sampler(targets, os.path.dirname(arguments[0]), interval, settings["scrape"])
     sampler.captures = captures.Captures(sampler.folder, settings.get("memory_limits", {}))
     if settings.get("images"):

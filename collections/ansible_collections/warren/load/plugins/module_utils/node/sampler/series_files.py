@@ -14,12 +14,14 @@ import re
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 
-from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import parsed, unguarded
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import parse_cell, unescape_formula
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import sampling
 
-GLUED = re.compile(r"\d{10}\.\d\d,")  # matches a second timestamp in a line, which means that two lines were joined
+JOINED_LINES = re.compile(
+    r"\d{10}\.\d\d,"
+)  # matches a second timestamp in a line, which means that two lines were joined
 
 
 @dataclass
@@ -44,10 +46,10 @@ def _ignore(_record: str) -> None:
 def read_unreadable(path: str) -> Tally:
     """Read unreadable.csv, which lists the records that the sampler could not parse, and return their counts."""
     tally = Tally()
-    damaged = tally.of(sampling.UNREADABLE_FILE)
+    damaged = tally.callback_for(sampling.UNREADABLE_FILE)
     for line in data_lines(path, damaged):
         try:
-            source, name, count, example = map(unguarded, next(csv.reader([line]), []))
+            source, name, count, example = map(unescape_formula, next(csv.reader([line]), []))
             tally.add(source, example, name, int(count))
         except (ValueError, csv.Error):
             damaged(line)
@@ -60,11 +62,11 @@ def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[
     for line in data_lines(path, unreadable):
         words = line.rstrip("\n").split(",")
         # A full disk can truncate a line, and the next line is then joined to it.
-        if len(words) < 9 or GLUED.search(",".join(words[1:-7])):
+        if len(words) < 9 or JOINED_LINES.search(",".join(words[1:-7])):
             unreadable(line)
             continue
         # The process name comes from the inventory, and is the only field that may contain commas.
-        name = parsed(",".join(words[1:-7]))
+        name = parse_cell(",".join(words[1:-7]))
         pid, start_time, rss, private, cpu, files, threads = words[-7:]
         series = found.setdefault(name, Series())
         try:
@@ -120,7 +122,7 @@ def _metric_lines(
             continue
         try:
             # Parse each line separately, so that an unclosed quote cannot swallow the following lines.
-            when, name, metric, value = map(unguarded, next(csv.reader([line]), []))
+            when, name, metric, value = map(unescape_formula, next(csv.reader([line]), []))
             yield _finite(when), name, metric, None if (metric, value) == (sampling.GOROUTINES, "") else _finite(value)
         except (ValueError, csv.Error):
             unreadable(line)

@@ -26,9 +26,9 @@ RED, GRAY = "#e5383b", "#858e9b"
 TABLE_ROWS = 12
 
 
-def label(text: object, most: int = 60) -> str:
+def label(text: object, max_length: int = 60) -> str:
     """Escape text for Plotly, which would otherwise interpret tags, entities and %{...}."""
-    return html.escape(clip(clean(text), most), quote=False).replace("%{", "&#37;{")
+    return html.escape(clip(clean(text), max_length), quote=False).replace("%{", "&#37;{")
 
 
 def table(header: Sequence[str], rows: Iterable[Sequence[object]]) -> Table:
@@ -43,7 +43,7 @@ def _cell(cell: object) -> str:
     return "–" if cell is None else number(cell) if isinstance(cell, float) else clip(clean(cell), 200)
 
 
-def marked(run: Run, title: str, *marks: str) -> str:
+def title_with_caveats(run: Run, title: str, *marks: str) -> str:
     """Append the run's caveats, such as "(simulated)", to a chart's title. Only those in ``marks`` are considered."""
     words = {"simulator": "simulated", "hollow": "hollow workers"}
     own = [words[mark] for mark in marks if mark in (run.get("run.marks") or [])]
@@ -65,7 +65,7 @@ def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, *
     return trace
 
 
-def limit(name: str, value: float, color: str = RED) -> Row:
+def limit_line(name: str, value: float, color: str = RED) -> Row:
     """Return a labeled horizontal line as a Plotly shape."""
     return {
         "type": "line",

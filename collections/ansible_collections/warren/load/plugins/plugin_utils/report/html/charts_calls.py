@@ -15,7 +15,7 @@ import typing as t
 from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import supports
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import has_enough_samples
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 
@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
     from .series import Calls, Points, Row, Run
 
 COLORS = {"reads": base.BLUE, "polls": base.TEAL, "creates": base.GREEN, "deletes": base.PURPLE}
-FASTEST = 0.01  # the lowest response time plotted, in ms, because a logarithmic axis cannot show zero
+MIN_PLOTTED_MS = 0.01  # the lowest response time plotted, in ms, because a logarithmic axis cannot show zero
 HEAT_ROWS = 32
 # The heat map's color scale. Its stops are close together at the low end, so that cells with few calls stay visible.
 HEAT = [[0, "rgba(59,130,246,0.4)"], [0.15, "rgba(59,130,246,0.9)"], [0.5, "#a855f7"], [1, "#f59e0b"]]
@@ -44,7 +44,7 @@ def _failed(run: Run) -> list[tuple[float, float, str]]:
 
 def _log_axis(low: float, high: float) -> Row:
     """Return a logarithmic axis for response times from ``low`` to ``high`` ms."""
-    first, last = math.log10(max(low, FASTEST)) - 0.1, math.log10(max(high, FASTEST)) + 0.15
+    first, last = math.log10(max(low, MIN_PLOTTED_MS)) - 0.1, math.log10(max(high, MIN_PLOTTED_MS)) + 0.15
     steps = (1, 2, 5) if last - first < 2.5 else (1,)
     ticks = [step * 10.0**power for power in range(math.floor(first), math.ceil(last) + 1) for step in steps]
     texts = [f"{tick:g} ms" if tick < 1000 else f"{tick / 1000:g} s" for tick in ticks]
@@ -55,7 +55,7 @@ def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> li
     """Return a trace that marks the slowest call in each time bin."""
     slowest = [(x, max(own)) for x, own in zip(run.centers, run.binned(points), strict=True) if own]
     trace: Row = {"type": "scatter", "mode": "markers", "name": name, "marker": {"color": color, "symbol": symbol}}
-    trace |= {"x": [x for x, _y in slowest], "y": [round(max(y, FASTEST), 3) for _x, y in slowest]}
+    trace |= {"x": [x for x, _y in slowest], "y": [round(max(y, MIN_PLOTTED_MS), 3) for _x, y in slowest]}
     return [trace | {"hovertemplate": "%{y:,.2f} ms"}] if slowest else []
 
 
@@ -80,12 +80,12 @@ def percentiles(run: Run) -> Iterator[Chart]:
     reads = _answered(run, "reads", "polls")
     bins = [sorted(own) for own in run.binned(reads)]
     typical = statistics.median_low([len(own) for own in bins if own] or [0])
-    tail, top = ("p99", 0.99) if supports(typical, 0.99) else ("max", 1.0)
-    middle = [("p95", 0.95, base.TEAL)] if supports(typical, 0.95) else []
+    tail, top = ("p99", 0.99) if has_enough_samples(typical, 0.99) else ("max", 1.0)
+    middle = [("p95", 0.95, base.TEAL)] if has_enough_samples(typical, 0.95) else []
     data = []
     if reads:
         for name, share, color in (("p50", 0.5, base.BLUE), *middle, (tail, top, base.ORANGE)):
-            values = [max(quantile(own, share), FASTEST) if own else None for own in bins]
+            values = [max(quantile(own, share), MIN_PLOTTED_MS) if own else None for own in bins]
             data.append(base.line(name, run.centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
     data += _markers(run, "slowest create", _answered(run, "creates"), base.GREEN, "diamond")
     data += _markers(run, "slowest delete", _answered(run, "deletes"), base.PURPLE, "square")
@@ -95,7 +95,7 @@ def percentiles(run: Run) -> Iterator[Chart]:
     plotted = [value for trace in data for value in trace["y"] if value is not None]
     limits = [(name, value) for name, value in _limits(run) if name == "p99" and value < 3 * max(plotted)]
     yaxis = _log_axis(min(plotted), max(plotted + [value for _name, value in limits]))
-    shapes = [base.limit(f"{name} limit", value) for name, value in limits]
+    shapes = [base.limit_line(f"{name} limit", value) for name, value in limits]
     worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], top))[:5]
     rows = [(at * run.width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], top)) for at in worst]
     summary = f"Response time of reads and outage polls per {run.width} s, counted from the planned send time"
@@ -107,7 +107,7 @@ def percentiles(run: Run) -> Iterator[Chart]:
         summary += f"; {tail} was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
     yield Chart(
         "latency",
-        base.marked(run, "Latency percentiles", "simulator"),
+        base.title_with_caveats(run, "Latency percentiles", "simulator"),
         f"{summary}.",
         base.over_time(run, data, yaxis, 310, shapes=shapes),
         base.table(["Slowest intervals, from (s)", "Calls", "p50 (ms)", f"{tail} (ms)"], rows),
@@ -120,7 +120,7 @@ def heat_map(run: Run) -> Iterator[Chart]:
     if not calls:
         return
     times = [took for _at, took in calls]
-    low = max(min(times), FASTEST)
+    low = max(min(times), MIN_PLOTTED_MS)
     high = max(4 * low, *times)
     edges = [round(low * (high / low) ** (row / HEAT_ROWS), 4) for row in range(HEAT_ROWS + 1)]
     cells = [[0] * len(run.centers) for _row in range(HEAT_ROWS)]
@@ -158,7 +158,7 @@ def heat_map(run: Run) -> Iterator[Chart]:
     bands = [sum(map(sum, cells[row : row + 4])) for row in range(0, HEAT_ROWS, 4)]
     yield Chart(
         "latency-heat",
-        base.marked(run, "Latency heat map", "simulator"),
+        base.title_with_caveats(run, "Latency heat map", "simulator"),
         f"All {many(len(calls), 'answered call')} by time and response time; the color shows the number of calls.",
         base.over_time(
             run, [heat, *failures], _log_axis(min([low, *failed]), max([high, *failed])), 310, hovermode="closest"
@@ -227,8 +227,8 @@ def distribution(run: Run) -> Iterator[Chart]:
         # The quantile q is drawn at x = 1 / (1 - q). The curve ends at the slowest call.
         x = sorted({2, len(own), *(round(10 ** (step / 20), 2) for step in range(140))})
         x = [one for one in x if one <= len(own)]
-        y = [max(quantile(own, 1 - 1 / one), FASTEST) for one in x]
-        trace = base.line(name, [*x, len(own)], [*y, max(own[-1], FASTEST)], color)
+        y = [max(quantile(own, 1 - 1 / one), MIN_PLOTTED_MS) for one in x]
+        trace = base.line(name, [*x, len(own)], [*y, max(own[-1], MIN_PLOTTED_MS)], color)
         trace["customdata"] = [*(f"p{100 - 100 / one:.5g}" for one in x), "max"]
         data.append(trace | {"hovertemplate": "%{customdata}: %{y:,.2f} ms"})
     limits = _limits(run)
@@ -252,7 +252,7 @@ def distribution(run: Run) -> Iterator[Chart]:
     yaxis = _log_axis(min(plotted), 2 * max(plotted)) | {"fixedrange": True}
     yield Chart(
         "distribution",
-        base.marked(run, "Latency distribution", "simulator"),
+        base.title_with_caveats(run, "Latency distribution", "simulator"),
         "Response time of the answered calls by percentile"
         + (
             "; each marker is a limit, and the reads meet that limit if their curve passes below the marker."
@@ -266,7 +266,7 @@ def distribution(run: Run) -> Iterator[Chart]:
                 (
                     name,
                     len(own),
-                    *(quantile(own, q) if supports(len(own), q) else "–" for q in (0.5, 0.95, 0.99)),
+                    *(quantile(own, q) if has_enough_samples(len(own), q) else "–" for q in (0.5, 0.95, 0.99)),
                     own[-1],
                 )
                 for name, own in ordered.items()

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import PREDICTED, fits
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import PREDICTED, fit_growth_curves
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils._phases.capacity import exponent_text, outcome
@@ -36,7 +36,7 @@ def against_size(run: Run) -> Iterator[Chart]:
     search = run.get("measurements.capacity")
     if not search:
         return
-    things, curves = DIMENSIONS[search["dimension"]], fits(search["sizes"])
+    things, curves = DIMENSIONS[search["dimension"]], fit_growth_curves(search["sizes"])
     rows = sorted((row for row in search["sizes"] if not row["recovery"]), key=lambda row: row["size"])
     for title, unit, figures in CHARTS:
         name, *_others = figures
@@ -63,7 +63,7 @@ def against_size(run: Run) -> Iterator[Chart]:
         cells = [(row["size"], *(row[figure] for figure in figures), outcome(row)) for row in measured]
         yield Chart(
             f"capacity-{name.replace('_', '-')}",
-            base.marked(run, f"{title} against size", "simulator", "hollow"),
+            base.title_with_caveats(run, f"{title} against size", "simulator", "hollow"),
             f"{summary} A red cross is a size that failed.",
             {"data": data, "layout": layout},
             base.table([things, *(f"{label} ({unit})" for label in figures.values()), "outcome"], cells),

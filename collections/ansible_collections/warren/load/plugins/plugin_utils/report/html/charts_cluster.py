@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import standal
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
 
 from . import charts_base as base
-from .series import MALFORMED, NODES, finite, rows, without_round
+from .series import MALFORMED, NODES, finite_float, rows, without_round
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
@@ -123,11 +123,11 @@ def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
                     by_id[key].running.append((event["at"] - run.zero, int(event["of"][key])))
                 for container in event["ended"]:
                     ended.setdefault(container, event["at"] - run.zero)
-    _refine(run, named)
+    _add_sampled_start_times(run, named)
     return list(dict.fromkeys(by_id.values())), ended
 
 
-def _refine(run: Run, named: dict[str, _Service]) -> None:
+def _add_sampled_start_times(run: Run, named: dict[str, _Service]) -> None:
     """Add the containers' start times from the sample files to the services.
 
     These times are more precise than those in the journal, and need no clock correction.
@@ -140,9 +140,9 @@ def _refine(run: Run, named: dict[str, _Service]) -> None:
                 break  # this file has no container samples
             if name in named:
                 with contextlib.suppress(ValueError):
-                    named[name].placed[container] = named[name].sent + max(0.0, finite(scheduling))
+                    named[name].placed[container] = named[name].sent + max(0.0, finite_float(scheduling))
                 with contextlib.suppress(ValueError):
-                    seen[name].setdefault(container, named[name].sent + finite(starting))
+                    seen[name].setdefault(container, named[name].sent + finite_float(starting))
     for name, times in seen.items():
         service = named[name]
         first = min(service.running, default=(math.inf, 0))[0]
@@ -208,7 +208,7 @@ def containers(run: Run) -> Iterator[Chart]:
     )
     yield Chart(
         "containers",
-        base.marked(run, "Containers", "simulator", "hollow"),
+        base.title_with_caveats(run, "Containers", "simulator", "hollow"),
         "The number of the run's containers, as seen by polling. Each container is included until its service is "
         f"deleted; {outcome}{_missed_heartbeats_text(run)}.",
         base.over_time(run, data, base.axis("containers"), 290),
@@ -220,7 +220,7 @@ def workers(run: Run) -> Iterator[Chart]:
     """Chart the ready and down workers, if a worker was ever missing."""
     curves: dict[str, Points] = {}
     first = run.get("environment.workers_ready")
-    polled = [(event["t"], finite(event["ready"])) for event in run.journal if event["event"] == "workers"]
+    polled = [(event["t"], finite_float(event["ready"])) for event in run.journal if event["event"] == "workers"]
     down: set[str] = set()
     for change in run.get("measurements.recovery.changes") or []:
         down = down | {change["node"]} if change["status"] == "down" else down - {change["node"]}
@@ -228,9 +228,9 @@ def workers(run: Run) -> Iterator[Chart]:
     for event in run.journal:
         ready = ((event.get("result") or {}).get("measurements") or {}).get("nodes_ready")
         if event["event"] == "phase-ended" and ready is not None:
-            polled.append((event["t"], finite(ready)))
+            polled.append((event["t"], finite_float(ready)))
     if polled:
-        curves["ready"] = ([(0.0, finite(first))] if first else []) + sorted(polled, key=lambda point: point[0])
+        curves["ready"] = ([(0.0, finite_float(first))] if first else []) + sorted(polled, key=lambda point: point[0])
     # Plot Warren's node gauge only for down workers, because it keeps a stale value when a count drops to 0.
     for process, metrics in run.metrics.items():
         if points := [one for one in metrics.get(NODES + 'role="worker",status="down"}', []) if one[1] > 0]:
@@ -256,7 +256,7 @@ def workers(run: Run) -> Iterator[Chart]:
     ]
     yield Chart(
         "workers",
-        base.marked(run, "Ready workers", "simulator", "hollow"),
+        base.title_with_caveats(run, "Ready workers", "simulator", "hollow"),
         f"{summary}{_missed_heartbeats_text(run)}.",
         base.over_time(run, data, base.axis("workers", **({"dtick": 1} if 0 < most < 6 else {})), 230),
         base.table(["Workers", "At (s)", "Count"], [(name, at, int(count)) for name, at, count in changed]),
@@ -291,7 +291,7 @@ def start_time(run: Run) -> Iterator[Chart]:
     }
     yield Chart(
         "start-time",
-        base.marked(run, "Where a container's start time goes", "simulator", "hollow"),
+        base.title_with_caveats(run, "Where a container's start time goes", "simulator", "hollow"),
         "Mean time of each stage between the create call and a running container. A stage that was not observed "
         f"directly is shown as a range; '{longest['step']}' took at least {quantity(longest['low'], 's')}.",
         {"data": data, "layout": layout},
@@ -319,12 +319,12 @@ def placement(run: Run) -> Iterator[Chart]:
     bars["hovertemplate"] = "%{customdata}: %{y}<extra></extra>"
     every = math.ceil(known / 10)
     xaxis = {"tickvals": list(range(0, known, every)), "ticktext": names[::every], "automargin": True}
-    share = base.limit(f"even share: {number(even)}", even, base.GRAY)
+    share = base.limit_line(f"even share: {number(even)}", even, base.GRAY)
     share["label"] |= {"textposition": "end", "yanchor": "bottom"}
     layout = {"height": 260, "xaxis": xaxis | {"fixedrange": True, "showgrid": False}, "shapes": [share]}
     yield Chart(
         "placement",
-        base.marked(run, "Placement by node", "simulator", "hollow"),
+        base.title_with_caveats(run, "Placement by node", "simulator", "hollow"),
         f"{len(nodes)} of {many(known, 'worker')} got containers; the fullest worker has {nodes[0][1]} of "
         f"{counts.total()}.",
         {"data": [bars], "layout": layout | {"yaxis": base.axis("containers", fixedrange=True)}},

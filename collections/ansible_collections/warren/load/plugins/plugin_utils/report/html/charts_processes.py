@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
     Curve = list[float | None]
 
 MEGABYTE = 1 << 20
-LINES = 6  # with more workers or hosts than this, a chart shows one band instead of a line for each
+MAX_SEPARATE_LINES = 6  # with more workers or hosts than this, a chart shows one band instead of a line for each
 OUTLIERS = 3
 SATURATED = 95  # the CPU use, in percent of all cores, at which a host counts as saturated
 LEAKS = {
@@ -106,7 +106,7 @@ def _band(run: Run, what: str, curves: list[Curve]) -> list[Row]:
     ]
 
 
-def _by_node(
+def _chart_by_process(
     run: Run,
     key: str,
     title: str,
@@ -137,7 +137,7 @@ def _by_node(
     colors = itertools.cycle(base.PALETTE)
     for kind, plural in (("manager", "managers"), ("worker", "workers"), ("host", "hosts"), ("other", "helpers")):
         own = [one for one in ranked if kinds[one] == kind]
-        if len(own) > (len(base.PALETTE) if kind == "manager" else LINES):
+        if len(own) > (len(base.PALETTE) if kind == "manager" else MAX_SEPARATE_LINES):
             bands += _band(run, plural, [curves[one] for one in own])
             usual = statistics.median(peaks[one] for one in own)
             own = [one for one in own[:OUTLIERS] if peaks[one] > usual + abs(usual) / 4]
@@ -150,7 +150,7 @@ def _by_node(
     axis = base.axis(unit or title.lower(), hoverformat=",.1~f") | (yaxis or {})
     yield Chart(
         key,
-        title if key == "host-cpu" else base.marked(run, title, "simulator"),
+        title if key == "host-cpu" else base.title_with_caveats(run, title, "simulator"),
         summary
         + (
             f"; a shaded band stands for a group, and up to {OUTLIERS} outliers above it are drawn as separate lines."
@@ -167,7 +167,7 @@ def cpu(run: Run) -> Iterator[Chart]:
     counters = {one: own.get("process_cpu_seconds_total", []) for one, own in run.metrics.items()}
     counters |= {one: own["cpu_s"] for one, own in run.usage.items() if own["cpu_s"]}
     curves = {one: _peaks(run, _rates(points), 100) for one, points in counters.items()}
-    yield from _by_node(run, "cpu", "CPU by process", "CPU use, where 100 % is one core", "%", curves)
+    yield from _chart_by_process(run, "cpu", "CPU by process", "CPU use, where 100 % is one core", "%", curves)
 
 
 def host_cpu(run: Run) -> Iterator[Chart]:
@@ -183,7 +183,9 @@ def host_cpu(run: Run) -> Iterator[Chart]:
     if any(saturated.values()):
         host = max(saturated, key=saturated.__getitem__)
         what += f"; {clean(host)} reached {SATURATED} % in {saturated[host]} of {len(run.centers)} intervals"
-    yield from _by_node(run, "host-cpu", "CPU by host", what, "%", curves, height=230, yaxis={"range": [0, 105]})
+    yield from _chart_by_process(
+        run, "host-cpu", "CPU by host", what, "%", curves, height=230, yaxis={"range": [0, 105]}
+    )
 
 
 def memory(run: Run) -> Iterator[Chart]:
@@ -193,12 +195,12 @@ def memory(run: Run) -> Iterator[Chart]:
     sizes |= {one: own["rss_bytes"] for one, own in run.usage.items() if own["rss_bytes"]}
     curves = {one: _peaks(run, points, 1 / MEGABYTE) for one, points in sizes.items()}
     limits = [
-        base.limit(f"{one['label']} limit", one["limit"])
+        base.limit_line(f"{one['label']} limit", one["limit"])
         for one in run.get("judgement.objectives") or []
         # Draw a memory limit only if usage exceeds half of it, because a distant limit would flatten the curves.
         if one["id"] in ("manager-memory", "worker-memory") and one["limit"] and (one["value"] or 0) > one["limit"] / 2
     ]
-    yield from _by_node(run, "memory", "Memory", "Resident memory", "MB", curves, shapes=limits)
+    yield from _chart_by_process(run, "memory", "Memory", "Resident memory", "MB", curves, shapes=limits)
 
 
 def goroutines(run: Run) -> Iterator[Chart]:
@@ -211,7 +213,7 @@ def goroutines(run: Run) -> Iterator[Chart]:
     what = "Goroutines of each process that exports them"
     if rate := run.get("measurements.resources.goroutines_growth"):
         what += f"; the fastest sustained growth is {_interval(rate)} per minute"
-    yield from _by_node(run, "goroutines", "Goroutines", what, "", curves)
+    yield from _chart_by_process(run, "goroutines", "Goroutines", what, "", curves)
 
 
 def raft(run: Run) -> Iterator[Chart]:
@@ -223,7 +225,7 @@ def raft(run: Run) -> Iterator[Chart]:
         means = [(at, (s1 - s0) / (n1 - n0)) for (_at, n0, s0), (at, n1, s1) in itertools.pairwise(scrapes) if n1 > n0]
         curves[process] = [max(one) * 1e3 if one else None for one in run.binned(p for p in means if p[1] >= 0)]
     what = "Mean time of a Raft commit, averaged between two metrics scrapes"
-    yield from _by_node(run, "raft", "Raft commit time", what, "ms", curves, height=230, connect_gaps=True)
+    yield from _chart_by_process(run, "raft", "Raft commit time", what, "ms", curves, height=230, connect_gaps=True)
 
 
 def soak(run: Run) -> Iterator[Chart]:
@@ -250,7 +252,7 @@ def soak(run: Run) -> Iterator[Chart]:
         if rate:
             what += f"; the fastest sustained growth is {_interval(rate)} {unit or 'files'} per minute"
         name, yaxis = f"soak-{key.replace('_', '-')}", base.axis(f"change ({unit or 'files'})")
-        for chart in _by_node(run, name, f"Soak trend: {title}", what, unit, curves, yaxis=yaxis):
+        for chart in _chart_by_process(run, name, f"Soak trend: {title}", what, unit, curves, yaxis=yaxis):
             yield dataclasses.replace(chart, summary=f"{what}.")
 
 
@@ -277,7 +279,7 @@ def leaks(run: Run) -> Iterator[Chart]:
         layout = {"height": 270, "showlegend": True, "yaxis": base.axis(base.label(unit), fixedrange=True)}
         yield Chart(
             f"leak-{thing.replace('_', '-')}",
-            base.marked(run, f"Leak trend: {title.lower()}", "simulator"),
+            base.title_with_caveats(run, f"Leak trend: {title.lower()}", "simulator"),
             f"{title} after each round, plotted against the number of services deleted so far; it keeps growing in "
             f"{growing} of {len(rows)} processes.",
             {"data": data, "layout": layout | {"xaxis": base.axis("services deleted", fixedrange=True)}},

@@ -29,8 +29,8 @@ if t.TYPE_CHECKING:
 
     from .series import Row, Run
 
-FRAMES = 400  # maximum number of frames drawn, widest first; limited because each frame is an SVG element
-CHARACTERS = 170  # characters that fit across the graph
+MAX_FRAMES = 400  # maximum number of frames drawn, widest first; limited because each frame is an SVG element
+WIDTH_CHARS = 170  # characters that fit across the graph
 LEVELS = 24  # stack levels shown at once; a click reveals deeper levels
 COLORS = {"warren": "#ee8a5f", "own": "#f6c68a", "library": "#f3dc8c", "runtime": "#d5dbe3"}
 
@@ -52,12 +52,12 @@ def flame_graphs(run: Run) -> Iterator[Chart]:
                 break
 
 
-def _widest(root: Node) -> list[tuple[Node, int, int]]:
+def _widest_frames(root: Node) -> list[tuple[Node, int, int]]:
     """Return the widest frames as (frame, index of its caller, depth), callers first."""
     frames: list[tuple[Node, int, int]] = []
     order = itertools.count()
     waiting = [(-root.width, next(order), root, -1, 1)]
-    while waiting and len(frames) < FRAMES:
+    while waiting and len(frames) < MAX_FRAMES:
         _width, _order, node, caller, depth = heapq.heappop(waiting)
         for called in node.called.values():
             heapq.heappush(waiting, (-called.width, next(order), called, len(frames), depth + 1))
@@ -73,7 +73,7 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
         if (value := sample.values[column]) > 0:
             root.add(sample, value, value, 0, 0.0)
             flat[next((frame.function for place in sample.stack for frame in place.frames), "all")] += value
-    frames = _widest(root)
+    frames = _widest_frames(root)
     nodes = [node for node, _caller, _depth in frames]
     icicle = {
         "type": "icicle",
@@ -84,7 +84,7 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
         "parents": [f"f{caller}" if caller >= 0 else "" for _node, caller, _depth in frames],
         "labels": [base.label(shortened(node.name), 80) for node in nodes],
         # Plotly hides a label that overflows its frame, so truncate each label to what fits on a wide screen.
-        "text": [base.label(shortened(node.name), max(12, CHARACTERS * node.width // root.width)) for node in nodes],
+        "text": [base.label(shortened(node.name), max(12, WIDTH_CHARS * node.width // root.width)) for node in nodes],
         "textinfo": "text",
         "values": [node.width for node in nodes],
         "customdata": [text(node.width) for node in nodes],
@@ -103,7 +103,7 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
     what = "CPU time" if row["profile"] == "cpu" else "heap in use"
     return Chart(
         f"flame-{row['kind']}-{row['profile']}",
-        base.marked(run, f"Flame graph: {what} of {clean(row['process'])}", "simulator"),
+        base.title_with_caveats(run, f"Flame graph: {what} of {clean(row['process'])}", "simulator"),
         f"{text(root.width)} of {what} under load. Callers are drawn above callees, and Warren's own code is dark "
         "orange. Click a frame to zoom.",
         {"data": [icicle], "layout": layout | {"uniformtext": {"minsize": 9, "mode": "hide"}}},

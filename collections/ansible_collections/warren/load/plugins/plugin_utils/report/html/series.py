@@ -66,7 +66,7 @@ class Span(t.NamedTuple):
     end: float | None
 
 
-def finite(text: str | float) -> float:
+def finite_float(text: str | float) -> float:
     """Convert to a finite float. Raises ValueError for invalid text, NaN or infinity."""
     value = float(text)
     if not math.isfinite(value):
@@ -125,7 +125,7 @@ class Run:
     def zero(self) -> float:
         """The start of the run, in Unix seconds."""
         with contextlib.suppress(*MALFORMED):
-            return finite(self.get("timeline.zero"))
+            return finite_float(self.get("timeline.zero"))
         with contextlib.suppress(*MALFORMED):
             return datetime.datetime.fromisoformat(self.get("run.started")).timestamp()
         return float(self._events[0]["t"]) if self._events else 0.0
@@ -136,7 +136,7 @@ class Run:
         for line in _lines(self.folder / "samples" / "journal.jsonl"):
             with contextlib.suppress(*MALFORMED, RecursionError):
                 event = json.loads(line)
-                events.append({**event, "t": finite(event["t"]), "event": str(event["event"])})
+                events.append({**event, "t": finite_float(event["t"]), "event": str(event["event"])})
         return events
 
     @functools.cached_property
@@ -212,7 +212,7 @@ class Run:
             for time, name, metric, value in rows(path, "time", "name", "metric", "value"):
                 if metric.startswith(wanted):
                     try:
-                        point = (float(time) - zero, finite(value) if value else math.nan)
+                        point = (float(time) - zero, finite_float(value) if value else math.nan)
                     except ValueError:
                         continue
                     if abs(point[0]) < LONGEST_RUN:
@@ -284,7 +284,9 @@ class Run:
                 "replicas": "replicas missing",
             }.get(kind)
             if name:
-                yield Span(kind, name, finite(one["start"]), None if one["end"] is None else finite(one["end"]))
+                yield Span(
+                    kind, name, finite_float(one["start"]), None if one["end"] is None else finite_float(one["end"])
+                )
 
 
 def host_label(host: str) -> str:

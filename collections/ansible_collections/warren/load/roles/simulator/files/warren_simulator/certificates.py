@@ -41,7 +41,7 @@ def folder(kind: str, node_id: str = "") -> Path:
     return Path(os.environ.get("HOME", ".")) / ".warren" / "certs" / (f"{kind}-{node_id}" if node_id else kind)
 
 
-def complete(path: Path) -> bool:
+def has_all_files(path: Path) -> bool:
     """Return whether ``path`` contains the certificate, the key and the CA certificate."""
     return all((path / name).exists() for name, _mode in FILES)
 

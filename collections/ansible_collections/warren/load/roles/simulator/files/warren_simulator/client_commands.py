@@ -29,7 +29,7 @@ async def _call(
 ) -> t.Any:
     """Make one RPC to the manager at ``address``. A TLS manager requires the CLI's saved certificate."""
     path = certificates.folder("cli")
-    has_certificate = certificates.complete(path)
+    has_certificate = certificates.has_all_files(path)
     if security is None:
         security = Security(ca_file=str(path / "ca.crt")) if has_certificate else Security()
     try:
@@ -151,13 +151,13 @@ async def cluster_join(arguments: argparse.Namespace) -> None:
 @_command
 async def init_cli(arguments: argparse.Namespace) -> None:
     """Run `init`: request a certificate for the CLI, unless one is already saved."""
-    token = tokens.given(arguments)
+    token = tokens.read_token(arguments)
     if not token:
         raise _CommandError("--token is required")
     print("Initializing CLI certificate... (Warren simulator)")
     print(f"  Manager: {arguments.manager}")
     path = certificates.folder("cli")
-    if certificates.complete(path):
+    if certificates.has_all_files(path):
         print(f"✓ Using existing certificate from {path}")
         print("\n✓ CLI initialized successfully\nYou can now use other Warren CLI commands")
         return

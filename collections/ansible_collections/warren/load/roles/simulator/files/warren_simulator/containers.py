@@ -24,18 +24,18 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
 
-from .hollow import COMPLETE, FAILED, RUNNING, Behaviour, Held, HollowWorker
+from .hollow import COMPLETE, FAILED, RUNNING, Behaviour, HollowWorker, LocalContainer
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 SOCKET = "/run/containerd/containerd.sock"
-STATUS_CHECK = 5.0  # simulated seconds between checks for exited containers
+STATUS_CHECK_INTERVAL = 5.0  # simulated seconds between checks for exited containers
 STOP_GRACE = 10.0  # simulated seconds from SIGTERM to SIGKILL
-DIAL = 10.0  # timeout for connecting to containerd at startup, in real seconds
+CONNECT_TIMEOUT = 10.0  # timeout for connecting to containerd at startup, in real seconds
 
 
-class RuntimeTrouble(Exception):
+class CtrError(Exception):
     """A containerd operation failed. The message is the last line of ctr's error output."""
 
 
@@ -47,8 +47,8 @@ class Containerd:
         # Spawning a process blocks the event loop. Spawn one at a time, so that heartbeats go out in between.
         self._spawning = asyncio.Lock()
 
-    async def ask(self, *words: str) -> str:
-        """Run `ctr` with the given arguments and return its output. Raises RuntimeTrouble if the command fails."""
+    async def run_ctr(self, *words: str) -> str:
+        """Run `ctr` with the given arguments and return its output. Raises CtrError if the command fails."""
         try:
             async with self._spawning:
                 process = await asyncio.create_subprocess_exec(
@@ -58,39 +58,39 @@ class Containerd:
                     stderr=asyncio.subprocess.PIPE,
                 )
         except OSError as error:
-            raise RuntimeTrouble(f"ctr: {error.strerror}") from error
+            raise CtrError(f"ctr: {error.strerror}") from error
         stdout, stderr = await process.communicate()
         if process.returncode:
-            raise RuntimeTrouble((stderr.decode(errors="replace").strip().splitlines() or ["no reason given"])[-1])
+            raise CtrError((stderr.decode(errors="replace").strip().splitlines() or ["no reason given"])[-1])
         return stdout.decode(errors="replace")
 
     async def dial(self) -> None:
-        """Check that containerd responds. Raises RuntimeTrouble if it does not."""
+        """Check that containerd responds. Raises CtrError if it does not."""
         try:
-            async with asyncio_compat.timeout(DIAL):
-                await self.ask("version")
-        except (RuntimeTrouble, TimeoutError) as error:
-            raise RuntimeTrouble(
+            async with asyncio_compat.timeout(CONNECT_TIMEOUT):
+                await self.run_ctr("version")
+        except (CtrError, TimeoutError) as error:
+            raise CtrError(
                 f"failed to initialize containerd runtime: failed to connect to containerd: failed to dial "
                 f'"{self.socket}": {error}'
             ) from error
 
     async def states(self) -> dict[str, str]:
         """Return the status of each container's task, such as ``RUNNING`` or ``STOPPED``, by container id."""
-        rows = [line.split() for line in (await self.ask("tasks", "list")).splitlines()[1:]]
+        rows = [line.split() for line in (await self.run_ctr("tasks", "list")).splitlines()[1:]]
         return {row[0]: row[-1] for row in rows if row}
 
     async def remove(self, container_id: str) -> None:
         """Delete an exited container along with its task, shim and snapshot."""
-        with contextlib.suppress(RuntimeTrouble):  # ctr fails if the container's exit code was not 0
-            await self.ask("tasks", "delete", "--force", container_id)
-        await self.ask("containers", "delete", container_id)
+        with contextlib.suppress(CtrError):  # ctr fails if the container's exit code was not 0
+            await self.run_ctr("tasks", "delete", "--force", container_id)
+        await self.run_ctr("containers", "delete", container_id)
 
 
 class ContainerWorker(HollowWorker):
     """A worker that really runs its containers in containerd. ``clock_factor`` divides the stop grace period."""
 
-    check_every = STATUS_CHECK
+    check_every = STATUS_CHECK_INTERVAL
 
     def __init__(
         self,
@@ -109,7 +109,7 @@ class ContainerWorker(HollowWorker):
     def _start(self, container_id: str, image: str, now: float) -> None:
         self._spawn(self._run_container(container_id, image))
 
-    def _stop(self, container_id: str, held: Held | None, actual: str, now: float) -> None:
+    def _stop(self, container_id: str, held: LocalContainer | None, actual: str, now: float) -> None:
         if held is not None and not held.stopping:
             held.stopping = True
             self._spawn(self._stop_container(container_id))
@@ -122,10 +122,10 @@ class ContainerWorker(HollowWorker):
     async def _run_container(self, container_id: str, image: str) -> None:
         step = "pull image"
         try:
-            await self._containerd.ask("images", "pull", "--plain-http", image)
+            await self._containerd.run_ctr("images", "pull", "--plain-http", image)
             step = "start container"
-            await self._containerd.ask("run", "--detach", "--null-io", image, container_id)
-        except RuntimeTrouble as error:
+            await self._containerd.run_ctr("run", "--detach", "--null-io", image, container_id)
+        except CtrError as error:
             self._say(f"Task {container_id} failed to {step}: {error}")
             self._set_state(container_id, FAILED)
         else:
@@ -133,21 +133,21 @@ class ContainerWorker(HollowWorker):
             self._set_state(container_id, RUNNING)
 
     async def _stop_container(self, container_id: str) -> None:
-        with contextlib.suppress(RuntimeTrouble):  # the container may never have started
-            await self._containerd.ask("tasks", "kill", container_id)
+        with contextlib.suppress(CtrError):  # the container may never have started
+            await self._containerd.run_ctr("tasks", "kill", container_id)
             deadline = asyncio.get_running_loop().time() + self._grace
             while (await self._containerd.states()).get(container_id) == "RUNNING":
                 if asyncio.get_running_loop().time() > deadline:
                     break
                 await asyncio.sleep(self._grace / 10)
             await self._containerd.remove(container_id)
-        self._hold(container_id, Held(COMPLETE, stopped=True))
+        self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
 
     def _set_state(self, container_id: str, state: str) -> None:
         """Set a container's state, unless the container has been stopped or its record has been deleted."""
         held = self.held.get(container_id)
         if held is not None and not held.stopped:
-            self._hold(container_id, Held(state, held.image, stopping=held.stopping))
+            self._hold(container_id, LocalContainer(state, held.image, stopping=held.stopping))
 
     async def check(self) -> None:
         """Detect containers that have exited on their own, mark them complete and delete them."""
@@ -157,7 +157,7 @@ class ContainerWorker(HollowWorker):
         running = [container_id for container_id, held in self.held.items() if held.state == RUNNING]
         try:
             states = await self._containerd.states()
-        except RuntimeTrouble as error:
+        except CtrError as error:
             self._say(f"Failed to get container status: {error}")
             return
         for container_id in running:
@@ -165,5 +165,5 @@ class ContainerWorker(HollowWorker):
             if held is not None and not held.stopping and states.get(container_id) != "RUNNING":
                 self._set_state(container_id, COMPLETE)
                 if "left-tasks" not in self.behaviour.defects:
-                    with contextlib.suppress(RuntimeTrouble):
+                    with contextlib.suppress(CtrError):
                         await self._containerd.remove(container_id)

@@ -18,16 +18,16 @@ if t.TYPE_CHECKING:
     from .clock import Clock
 
 COST_MODELS = ("ideal", "measured")
-BATCH = 64  # maximum entries that hashicorp/raft appends in one round
+MAX_BATCH = 64  # maximum entries that hashicorp/raft appends in one round
 # In real Warren, the control loops' table scans slow down commits, because both compete for the same cores.
 # When table scans use all of the machine's time, commits take (1 + CONTENTION) times as long.
 # The slowdown grows with the square of the scan load, so it barely affects medium-sized clusters.
 CONTENTION = 5.0
-LOAD_MEMORY = 5.0  # time constant of the scan load's moving average, in seconds
+LOAD_TIME_CONSTANT = 5.0  # time constant of the scan load's moving average, in seconds
 
 
 @dataclasses.dataclass(frozen=True)
-class Rates:
+class OperationCosts:
     """The cost of each operation in milliseconds, fitted to measurements of real Warren.
 
     ``round`` is the cost of one batch of commits (network and log fsync). ``apply`` is the additional cost of each
@@ -42,8 +42,8 @@ class Rates:
     record: float = 0.006
 
 
-THREE_MANAGERS = Rates(round=1.4, apply=1.0)
-ONE_MANAGER = Rates(round=0.6, apply=0.6)
+THREE_MANAGERS = OperationCosts(round=1.4, apply=1.0)
+ONE_MANAGER = OperationCosts(round=0.6, apply=0.6)
 
 
 class IdealCosts:
@@ -67,7 +67,7 @@ class MeasuredCosts:
 
     batches = False
 
-    def __init__(self, rates: Rates, clock: Clock) -> None:
+    def __init__(self, rates: OperationCosts, clock: Clock) -> None:
         self.rates = rates
         self._clock = clock
         self._queue: deque[asyncio.Future[None]] = deque()
@@ -76,10 +76,10 @@ class MeasuredCosts:
         self._scanned = 0.0  # seconds recently spent scanning, with exponential decay
         self._scanned_at = 0.0
 
-    def slowness(self) -> float:
+    def slowdown_factor(self) -> float:
         """Return the current slowdown factor relative to an idle machine, based on the recent scan load."""
         now = asyncio.get_running_loop().time()
-        memory = self._clock.real(LOAD_MEMORY)
+        memory = self._clock.real(LOAD_TIME_CONSTANT)
         self._scanned *= math.exp((self._scanned_at - now) / memory)
         self._scanned_at = now
         return 1 + CONTENTION * min(1.0, self._scanned / memory) ** 2
@@ -99,7 +99,7 @@ class MeasuredCosts:
 
     async def _drain_queue(self) -> None:
         while self._queue:
-            batch = [self._queue.popleft() for _number in range(min(BATCH, len(self._queue)))]
+            batch = [self._queue.popleft() for _number in range(min(MAX_BATCH, len(self._queue)))]
             await self._delay(self.rates.round + self.rates.apply * len(batch))
             for turn in batch:
                 if not turn.done():
@@ -108,7 +108,7 @@ class MeasuredCosts:
     async def _delay(self, milliseconds: float) -> None:
         # Sleeps overshoot by up to 1 ms, so measure from when the previous delay should have ended.
         now = asyncio.get_running_loop().time()
-        self._free_at = max(self._free_at, now - 0.005) + self._clock.real(milliseconds / 1000) * self.slowness()
+        self._free_at = max(self._free_at, now - 0.005) + self._clock.real(milliseconds / 1000) * self.slowdown_factor()
         await asyncio.sleep(max(0.0, self._free_at - now))
 
     async def scan(self, records: int, *, loop: bool = False) -> None:
@@ -117,7 +117,7 @@ class MeasuredCosts:
         If ``loop`` is true, the scan belongs to a control loop, and also slows down later commits and scans.
         """
         if records:
-            seconds = self._clock.real(records * self.rates.record / 1000) * self.slowness()
+            seconds = self._clock.real(records * self.rates.record / 1000) * self.slowdown_factor()
             await asyncio.sleep(seconds)
             if loop:
                 self._scanned += seconds
@@ -126,6 +126,6 @@ class MeasuredCosts:
 Costs = IdealCosts | MeasuredCosts
 
 
-def make_costs(model: str, rates: Rates, clock: Clock) -> Costs:
+def make_costs(model: str, rates: OperationCosts, clock: Clock) -> Costs:
     """Return the cost model named ``model``: `ideal` (no delays) or `measured` (the delays of real Warren)."""
     return IdealCosts() if model == "ideal" else MeasuredCosts(rates, clock)

@@ -55,14 +55,14 @@ CALL_DEADLINE = 5.0
 REGISTER_DEADLINE = 10.0
 STOPPED_KEPT = 2.0
 
-SHORTEST_DEADLINE = 1.0  # minimum call timeout in real seconds, because the network is not sped up like the timers
-CHUNK = 800  # maximum container statuses per heartbeat in `changes` mode
-LATE_SHARE = 0.1  # a timer counts as late if it is delayed by more than this fraction of its interval
-QUIET_FOR = 60.0  # real seconds after which quiet mode (heartbeats without container states) expires
+MIN_CALL_TIMEOUT = 1.0  # minimum call timeout in real seconds, because the network is not sped up like the timers
+MAX_STATUSES = 800  # maximum container statuses per heartbeat in `changes` mode
+LATE_FRACTION = 0.1  # a timer counts as late if it is delayed by more than this fraction of its interval
+QUIET_TIMEOUT = 60.0  # real seconds after which quiet mode (heartbeats without container states) expires
 STATS_INTERVAL = 1.0  # real seconds between writes of the stats file
 REGISTER_PAUSE = 0.5
 REGISTERING_AT_ONCE = 16
-ERROR_TEXTS = 50  # maximum distinct error messages to count; further ones are counted as "other errors"
+MAX_ERROR_MESSAGES = 50  # maximum distinct error messages to count; further ones are counted as "other errors"
 
 PENDING, RUNNING, FAILED, COMPLETE = "pending", "running", "failed", "complete"
 DEFECTS = ("leaked-shutdown", "pull-failure", "complete-respawn", "left-tasks", "unnoticed-death")
@@ -97,7 +97,7 @@ class Beat(t.NamedTuple):
 
 
 @dataclasses.dataclass
-class Held:
+class LocalContainer:
     """A worker's local state for one container.
 
     ``stopped`` means that the container was shut down at the manager's request. ``stopping`` means that a real
@@ -120,7 +120,7 @@ class HollowWorker:
     def __init__(self, node_id: str, behaviour: Behaviour, seed: int = 0) -> None:
         self.node_id = node_id
         self.behaviour = behaviour
-        self.held: dict[str, Held] = {}
+        self.held: dict[str, LocalContainer] = {}
         self.states: Counter[str] = Counter()  # the number of held containers in each state
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
@@ -140,12 +140,12 @@ class HollowWorker:
                 seen.add(record.id)
                 held = self.held.get(record.id)
                 if record.desired_state == "running" and held is None:
-                    self._hold(record.id, Held(PENDING, record.image))
+                    self._hold(record.id, LocalContainer(PENDING, record.image))
                     self._start(record.id, record.image, now)
                 elif record.desired_state == "shutdown":
                     self._stop(record.id, held, record.actual_state, now)
                 elif held is not None and held.state == RUNNING and record.actual_state == FAILED:
-                    self._hold(record.id, Held(FAILED, stopping=held.stopping))
+                    self._hold(record.id, LocalContainer(FAILED, stopping=held.stopping))
             for container_id in self.held.keys() - seen:
                 self._forget(container_id)
         self.advance(now)
@@ -153,12 +153,12 @@ class HollowWorker:
     def _start(self, container_id: str, _image: str, now: float) -> None:
         heapq.heappush(self._due, (now + self.behaviour.start_delay, container_id))
 
-    def _stop(self, container_id: str, held: Held | None, actual: str, now: float) -> None:
+    def _stop(self, container_id: str, held: LocalContainer | None, actual: str, now: float) -> None:
         if held is None:
             if not self._leaks_shutdowns and actual != COMPLETE:
-                self._hold(container_id, Held(COMPLETE, stopped=True))
+                self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
         elif not held.stopped:
-            self._hold(container_id, Held(COMPLETE, stopped=True))
+            self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
             if self._leaks_shutdowns:
                 heapq.heappush(self._due, (now + STOPPED_KEPT, container_id))
 
@@ -173,7 +173,7 @@ class HollowWorker:
             if held is None:
                 continue
             if held.state == PENDING:
-                self._hold(container_id, Held(self._state_after_start(held.image)))
+                self._hold(container_id, LocalContainer(self._state_after_start(held.image)))
             elif held.stopped and self._leaks_shutdowns:
                 self._forget(container_id)
 
@@ -185,7 +185,7 @@ class HollowWorker:
             return COMPLETE
         return FAILED if self._random.random() < self.behaviour.fail_fraction else RUNNING
 
-    def _hold(self, container_id: str, held: Held) -> None:
+    def _hold(self, container_id: str, held: LocalContainer) -> None:
         if before := self.held.get(container_id):
             self.states[before.state] -= 1
         self.states[held.state] += 1
@@ -215,9 +215,9 @@ class HollowWorker:
                 self._full_beat = self._encode_beat(self.held)
             return [self._full_beat]
         changed = [container_id for container_id, held in self.held.items() if not held.reported]
-        return [self._encode_beat(changed[start : start + CHUNK]) for start in range(0, len(changed), CHUNK)] or [
-            self._empty_beat
-        ]
+        return [
+            self._encode_beat(changed[start : start + MAX_STATUSES]) for start in range(0, len(changed), MAX_STATUSES)
+        ] or [self._empty_beat]
 
     def _encode_beat(self, container_ids: Iterable[str]) -> Beat:
         states = {container_id: self.held[container_id].state for container_id in container_ids}
@@ -230,7 +230,7 @@ class HollowWorker:
             )
         return Beat(request.SerializeToString(), states)
 
-    def acknowledged(self, beat: Beat) -> None:
+    def mark_acknowledged(self, beat: Beat) -> None:
         """Mark the states in an acknowledged heartbeat as reported, and forget the containers reported as stopped."""
         if beat is self._acknowledged:  # the cached heartbeat was sent again, so no state has changed
             return
@@ -306,7 +306,7 @@ class Fleet:
             HollowWorker(node_id, options.behaviour, options.seed) for node_id in options.node_ids
         ]
         self._started = time.monotonic()
-        self._deadline = max(SHORTEST_DEADLINE, CALL_DEADLINE / options.clock_factor)
+        self._deadline = max(MIN_CALL_TIMEOUT, CALL_DEADLINE / options.clock_factor)
         self._address = options.manager
         self._stop = asyncio.Event()
         self._switch_lock = asyncio.Lock()
@@ -328,14 +328,14 @@ class Fleet:
         """Whether the fleet is in quiet mode, in which heartbeats omit container states."""
         return time.monotonic() < self._quiet_until
 
-    def be_quiet(self, quiet: bool) -> None:
+    def set_quiet(self, quiet: bool) -> None:
         """Turn quiet mode on for a limited time, or turn it off.
 
         In quiet mode heartbeats omit container states, so they cannot overwrite states that another client writes.
         """
         if quiet != self.quiet:
             self.say(f"Hollow workers are {'quiet' if quiet else 'loud'}.")
-        self._quiet_until = time.monotonic() + QUIET_FOR if quiet else 0.0
+        self._quiet_until = time.monotonic() + QUIET_TIMEOUT if quiet else 0.0
 
     async def run(self) -> None:
         """Connect, register all workers, then send heartbeats and polls until ``stop()`` is called.
@@ -464,7 +464,7 @@ class Fleet:
             if pause > 0:
                 await asyncio.sleep(pause)
                 # A tick is late only if our own timer overran. Delays from slow calls are the manager's fault.
-                if time.monotonic() - due > LATE_SHARE * interval:
+                if time.monotonic() - due > LATE_FRACTION * interval:
                     counts.late += 1
             await tick(worker)
             due += interval
@@ -495,7 +495,7 @@ class Fleet:
         for beat in worker.beats(self.quiet):
             if await self._call("Heartbeat", beat.request, "heartbeats", worker.node_id) is None:
                 return
-            worker.acknowledged(beat)
+            worker.mark_acknowledged(beat)
 
     async def _poll(self, worker: HollowWorker) -> None:
         reply = await self._call("ListContainers", worker.poll_request, "polls", worker.node_id)
@@ -504,7 +504,7 @@ class Fleet:
 
     def _count_error(self, error: WarrenError) -> None:
         text = str(error)
-        if text not in self.errors and len(self.errors) >= ERROR_TEXTS:
+        if text not in self.errors and len(self.errors) >= MAX_ERROR_MESSAGES:
             text = "other errors"
         self.errors[text] = self.errors.get(text, 0) + 1
 
@@ -567,8 +567,8 @@ def run_fleet(
         loop = asyncio.get_running_loop()
         for number in (signal.SIGTERM, signal.SIGINT):
             loop.add_signal_handler(number, fleet.stop)
-        loop.add_signal_handler(signal.SIGUSR1, fleet.be_quiet, True)
-        loop.add_signal_handler(signal.SIGUSR2, fleet.be_quiet, False)
+        loop.add_signal_handler(signal.SIGUSR1, fleet.set_quiet, True)
+        loop.add_signal_handler(signal.SIGUSR2, fleet.set_quiet, False)
         if options.until_eof:
             loop.add_reader(sys.stdin, fleet.stop)  # nothing writes to the pipe, so readable means EOF
         await fleet.run()

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 
 from . import tokens
-from .containers import SOCKET, Containerd, ContainerWorker, RuntimeTrouble
+from .containers import SOCKET, Containerd, ContainerWorker, CtrError
 from .hollow import DEFECTS, REGISTER_DEADLINE, Behaviour, FleetOptions, run_fleet
 
 if t.TYPE_CHECKING:
@@ -201,7 +201,7 @@ def _worker_security(arguments: argparse.Namespace) -> Security:
     else:
         _print_line("Worker certificate not found, requesting from manager...")
         reply = asyncio.run(
-            _request_certificate(arguments.manager, resolved, arguments.node_id, tokens.given(arguments))
+            _request_certificate(arguments.manager, resolved, arguments.node_id, tokens.read_token(arguments))
         )
         folder.mkdir(mode=0o700, parents=True, exist_ok=True)
         for path, content, mode in (
@@ -267,7 +267,7 @@ def start_worker(arguments: argparse.Namespace) -> int:
             file=sys.stderr,
         )
         return 1
-    except (OSError, ValueError, RuntimeTrouble) as error:
+    except (OSError, ValueError, CtrError) as error:
         print(f"Error: failed to start worker: {error}", file=sys.stderr)
         return 1
     _print_line("\nShutting down...")

@@ -26,7 +26,7 @@ if t.TYPE_CHECKING:
 
 VERSION = "1.1.0"  # every Warren release reports this version
 COMPONENTS = ("api", "containerd", "raft")
-LONGEST_PROFILE = 300.0  # maximum duration of a CPU profile, in seconds
+MAX_PROFILE_SECONDS = 300.0  # maximum duration of a CPU profile, in seconds
 _PPROF = "/debug/pprof/"
 _PROFILES = ("allocs", "block", "cmdline", "goroutine", "heap", "mutex", "profile", "threadcreate")
 
@@ -127,7 +127,7 @@ class _Handler(BoundedHandler):
                     b"Could not enable CPU profiling: cpu profiling already in use\n",
                 )
             try:
-                return self._binary_response(name, profiles.cpu(min(max(seconds, 0.0), LONGEST_PROFILE)))
+                return self._binary_response(name, profiles.cpu(min(max(seconds, 0.0), MAX_PROFILE_SECONDS)))
             finally:
                 self.server.profiling.release()
         as_text = query.get("debug", ["0"])[0] not in {"", "0"}

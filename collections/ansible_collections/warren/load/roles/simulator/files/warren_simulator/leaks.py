@@ -23,19 +23,19 @@ class Leaks:
         self._never_set = threading.Event()
 
     @property
-    def with_time(self) -> bool:
-        """Whether any per-second leak is enabled, so that second() must be called."""
+    def leaks_over_time(self) -> bool:
+        """Whether any per-second leak is enabled, so that leak_one_second() must be called."""
         return not self._amounts.keys().isdisjoint(("leak", "leak-threads", "leak-files"))
 
-    async def second(self) -> None:
+    async def leak_one_second(self) -> None:
         """Leak one second's worth of memory, threads and files."""
         self._leak(self._amount("leak") * 2**20, self._amount("leak-threads"), self._amount("leak-files"))
 
-    def deleted_service(self) -> None:
+    def on_service_deleted(self) -> None:
         """Leak the configured amount of memory, threads and files after a service is deleted."""
         self._leak(self._amount("kept-memory") * 2**10, self._amount("kept-threads"), self._amount("kept-files"))
 
-    def listed_services(self) -> None:
+    def on_services_listed(self) -> None:
         self._leak(0, self._amount("list-threads"), self._amount("list-files"))
 
     def created_service(self) -> None:

@@ -27,7 +27,7 @@ from .tokens import Tokens
 if t.TYPE_CHECKING:
     from .store import Command
 
-COMMANDS_AT_ONCE = 100  # maximum commands per Raft log entry
+MAX_COMMANDS_PER_ENTRY = 100  # maximum commands per Raft log entry
 
 
 def say(text: str = "") -> None:
@@ -56,8 +56,8 @@ class Manager:
             options.bind_addr,
             key,
             self.store,
-            founds=not options.leader,
-            apply_seconds=lambda seconds: observe("warren_raft_apply_duration_seconds", seconds),
+            bootstrap=not options.leader,
+            on_applied=lambda seconds: observe("warren_raft_apply_duration_seconds", seconds),
         )
         self.replica.deaf = "no-leader" in options.defects
         if not options.leader:
@@ -75,7 +75,7 @@ class Manager:
 
     async def try_commit_all(self, commands: list[Command]) -> bool:
         """Commit ``commands``, in batches if the cost model allows. Return False if leadership is lost."""
-        step = COMMANDS_AT_ONCE if self.costs.batches else 1
+        step = MAX_COMMANDS_PER_ENTRY if self.costs.batches else 1
         try:
             for start in range(0, len(commands), step):
                 batch = commands[start : start + step]

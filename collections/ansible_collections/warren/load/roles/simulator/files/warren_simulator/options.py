@@ -104,7 +104,7 @@ def manager_options(arguments: argparse.Namespace) -> ManagerOptions:
     if _is_unspecified(arguments.bind_addr):
         raise ValueError("local bind address is not advertisable")
     leader = getattr(arguments, "leader", "")
-    token = tokens.given(arguments) if leader else ""
+    token = tokens.read_token(arguments) if leader else ""
     if leader and not token:
         raise ValueError('required flag(s) "token" not set')
     if not 0.01 <= arguments.clock_factor <= 1000:

@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
 
 ACTIVE = frozenset(("pending", "running"))
 NAP_EVERY = 10  # the simulated bug `scheduler-nap` makes the scheduler sleep on every Nth cycle
-SLICE = 0.05  # maximum seconds that a tick plans before it commits and yields to the API handlers
+TIME_SLICE = 0.05  # maximum seconds that a tick plans before it commits and yields to the API handlers
 
 
 def _is_active(container: t.Any) -> bool:
@@ -65,15 +65,15 @@ def plan_global(service: t.Any, node_ids: list[str], containers: list[t.Any]) ->
 
 
 def plan_replicated(
-    service: t.Any, node_ids: list[str], containers: list[t.Any], *, spread: bool, fewer: int = 0, turn: int = 0
+    service: t.Any, node_ids: list[str], containers: list[t.Any], *, spread: bool, withheld: int = 0, turn: int = 0
 ) -> list[Command]:
     """Return commands that bring a service to its replica count. ``node_ids`` and ``containers`` are sorted by id.
 
     Warren picks the node with the fewest containers of the service, but does not count those created in the same tick,
-    so all new containers land on one node. If ``spread`` is true, they are spread over the nodes instead. ``fewer`` is
+    so all new containers land on one node. If ``spread`` is true, they are spread over the nodes instead. ``withheld`` is
     the number of replicas to omit, to simulate a bug. ``turn`` is the index of the node that wins a tie.
     """
-    missing = service.replicas - fewer - sum(map(_is_active, containers))
+    missing = service.replicas - withheld - sum(map(_is_active, containers))
     if missing < 0:
         surplus = [container for container in containers if container.desired_state == "running"]
         return [("steer", container.id, "shutdown", "", "") for container in surplus[:-missing]]
@@ -115,11 +115,11 @@ class Scheduler:
         node_ids = [node.id for node in store.nodes if node.role in roles and node.status == "ready"]
         if not node_ids:
             return  # like Warren, create no pending records when no node is ready
-        await self._misbehave()
+        await self._apply_cycle_defects()
         planned: list[Command] = []
         slice_start = time.monotonic()
         for service in list(store.services):
-            if time.monotonic() - slice_start > SLICE:
+            if time.monotonic() - slice_start > TIME_SLICE:
                 await self._commit(planned)
                 await asyncio.sleep(0)
                 planned, slice_start = [], time.monotonic()
@@ -135,7 +135,9 @@ class Scheduler:
                 fewer -= int(manager.defects.switches.get("extra-replica", 0))
                 if "stuck-scale" in manager.defects:
                     fewer += service.replicas - self._initial_replicas.setdefault(service.id, service.replicas)
-                commands = plan_replicated(service, node_ids, containers, spread=spread, fewer=fewer, turn=self._turn)
+                commands = plan_replicated(
+                    service, node_ids, containers, spread=spread, withheld=fewer, turn=self._turn
+                )
                 self._turn += len(commands) if spread else 0
             if manager.costs.batches:
                 planned += commands
@@ -143,7 +145,7 @@ class Scheduler:
                 await self._commit(commands)
         await self._commit(planned)
 
-    async def _misbehave(self) -> None:
+    async def _apply_cycle_defects(self) -> None:
         """Apply the simulated bugs that affect a whole scheduler cycle."""
         manager, defects = self._manager, self._manager.defects
         self._passes += 1

@@ -21,18 +21,18 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, SERVICE, message
 
 from .raft import CommitError
-from .store import SECOND, field_one, set_time, time_of
+from .store import SECOND, set_time, time_of, wrap_as_field_one
 
 if t.TYPE_CHECKING:
     from .manager import Manager
     from .store import Command, Table
 
-STATES_AT_ONCE = 400  # maximum container states per Raft log entry
+MAX_STATES_PER_ENTRY = 400  # maximum container states per Raft log entry
 HEALTHY_GRACE = 30.0  # seconds before the first health check of a new version
 HEALTHY_DEADLINE = 300.0  # seconds that Warren's deployer waits for a new version to become healthy
 # Values for simulated bugs: the error of a refused write, and the seconds until a deleted service reappears.
 NO_SPACE = "no space left on device"
-COME_BACK = 1.0
+REAPPEAR_DELAY = 1.0
 
 
 class Refused(Exception):
@@ -45,7 +45,7 @@ def _snake_case(name: str) -> str:
 
 def _status_response(name: str) -> bytes:
     """Encode a response whose only field is the status string ``name``."""
-    return field_one(name.encode())
+    return wrap_as_field_one(name.encode())
 
 
 def _new_id() -> str:
@@ -147,10 +147,10 @@ class Service:
                     or stored.runtime_container_id != status.runtime_container_id
                 ):
                     changes.append((status.container_id, status.actual_state, status.runtime_container_id))
-            first, rest = changes[:STATES_AT_ONCE], changes[STATES_AT_ONCE:]
+            first, rest = changes[:MAX_STATES_PER_ENTRY], changes[MAX_STATES_PER_ENTRY:]
             await self._commit(("batch", [beat, ("states", first)]) if first else beat, "update node")
-            for start in range(0, len(rest), STATES_AT_ONCE):
-                await self._commit(("states", rest[start : start + STATES_AT_ONCE]), "update node")
+            for start in range(0, len(rest), MAX_STATES_PER_ENTRY):
+                await self._commit(("states", rest[start : start + MAX_STATES_PER_ENTRY]), "update node")
             return _status_response("ok")
         await self._commit(beat, "update node")
         for status in request.container_statuses:
@@ -239,7 +239,7 @@ class Service:
                 asyncio.get_running_loop().call_later(0.05, self.manager.crash, "panic: defect crash (simulated)")
         finally:
             self.manager.metrics.observe("warren_service_create_duration_seconds", time.perf_counter() - start)
-        return field_one(encoded)
+        return wrap_as_field_one(encoded)
 
     async def update_service(self, request: t.Any) -> bytes:
         start = time.perf_counter()
@@ -261,7 +261,7 @@ class Service:
             await self._commit(("put", "services", encoded), "update service")
         finally:
             self.manager.metrics.observe("warren_service_update_duration_seconds", time.perf_counter() - start)
-        return field_one(encoded)
+        return wrap_as_field_one(encoded)
 
     async def delete_service(self, request: t.Any) -> bytes:
         start = time.perf_counter()
@@ -276,7 +276,7 @@ class Service:
             service = self.store.services.get(request.id)
             await self._commit(("delete", "services", request.id), "delete service")
             if service is not None:
-                self.manager.leaks.deleted_service()
+                self.manager.leaks.on_service_deleted()
                 self._maybe_resurrect(service)
             if "records" in self.manager.defects.repairs:
                 records = self.store.containers.of_service(request.id)
@@ -298,7 +298,7 @@ class Service:
             self._spawn(self._resurrect(service))
 
     async def _resurrect(self, service: t.Any) -> None:
-        await asyncio.sleep(COME_BACK)
+        await asyncio.sleep(REAPPEAR_DELAY)
         await self.manager.try_commit_all([("put", "services", service.SerializeToString())])
 
     def _spawn(self, work: t.Coroutine[t.Any, t.Any, None]) -> None:
@@ -330,7 +330,7 @@ class Service:
                 pass
         await self.manager.costs.scan(len(services) * (2 if "double-read" in defects else 1))
         self.lists += 1
-        self.manager.leaks.listed_services()
+        self.manager.leaks.on_services_listed()
         if defects.hits("list-crash", self.lists):
             self.manager.crash("panic: assignment to entry in nil map (simulated)", "api.(*Server).ListServices")
         if "newest-missing" in defects:
@@ -449,7 +449,7 @@ class Service:
         if "stale-container" in self.manager.defects:
             stale = message("Container").FromString(container.SerializeToString())
             stale.actual_state, stale.runtime_container_id = "pending", ""
-            return field_one(stale.SerializeToString())
+            return wrap_as_field_one(stale.SerializeToString())
         return self.store.containers.encoded(container)
 
     # -- secrets and volumes
@@ -462,7 +462,7 @@ class Service:
         set_time(secret.created_at, time.time_ns())
         await self._commit(("put", "secrets", secret.SerializeToString()), "create secret")
         secret.ClearField("data")
-        return field_one(secret.SerializeToString())
+        return wrap_as_field_one(secret.SerializeToString())
 
     def _encrypt(self, plain: bytes) -> bytes:
         from cryptography.hazmat.primitives.ciphers.aead import AESGCM
@@ -496,7 +496,7 @@ class Service:
         set_time(volume.created_at, time.time_ns())
         encoded = volume.SerializeToString()
         await self._commit(("put", "volumes", encoded), "create volume")
-        return field_one(encoded)
+        return wrap_as_field_one(encoded)
 
     async def get_volume_by_name(self, request: t.Any) -> bytes:
         volume = self.store.volumes.named(request.name)
@@ -589,7 +589,7 @@ class Service:
         set_time(ingress.updated_at, now)
         encoded = ingress.SerializeToString()
         await self._commit(("put", "ingresses", encoded), "create ingress")
-        return field_one(encoded)
+        return wrap_as_field_one(encoded)
 
     async def update_ingress(self, request: t.Any) -> bytes:
         self._require_leader_for_ingress()
@@ -609,7 +609,7 @@ class Service:
         set_time(ingress.updated_at, time.time_ns())
         encoded = ingress.SerializeToString()
         await self._commit(("put", "ingresses", encoded), "update ingress")
-        return field_one(encoded)
+        return wrap_as_field_one(encoded)
 
     async def delete_ingress(self, request: t.Any) -> bytes:
         self._require_leader_for_ingress()
@@ -661,7 +661,7 @@ class Service:
             set_time(stamp, moment)
         encoded = certificate.SerializeToString()
         await self._commit(("put", "certificates", encoded), "create certificate")
-        return field_one(encoded)
+        return wrap_as_field_one(encoded)
 
     async def get_tls_certificate(self, request: t.Any) -> bytes:
         table = self.store.certificates

@@ -93,7 +93,7 @@ def _prepare_tls(manager: Manager) -> certificates.Identity:
     say("✓ Certificate Authority initialized and saved")
     node_id = manager.options.node_id
     path = certificates.folder("manager", node_id)
-    if certificates.complete(path):
+    if certificates.has_all_files(path):
         say(f"✓ Certificate already exists at {path}")
     else:
         say(f"Issuing certificate for manager {node_id}...")
@@ -198,8 +198,8 @@ async def _run_manager(manager: Manager, identity: certificates.Identity | None)
         loops.append(every(FREEZE_PERIOD, manager.freeze))
     if "periodic-stop" in manager.defects:
         loops.append(every(STOP_PERIOD, lambda: manager.freeze("periodic-stop")))
-    if manager.leaks.with_time:
-        loops.append(every(manager.clock.factor, manager.leaks.second))  # once per real second
+    if manager.leaks.leaks_over_time:
+        loops.append(every(manager.clock.factor, manager.leaks.leak_one_second))  # once per real second
     if not options.leader:
         loops.append(manager.announce_itself())
     tasks = [asyncio.ensure_future(each) for each in loops]
@@ -344,7 +344,7 @@ async def _fail_to_join(options: ManagerOptions) -> t.NoReturn:
     if "join-quorum-loss" in options.defects:
         await _send_join(options, Security(mode="tls"))
         say("✓ Successfully joined cluster")
-    elif not certificates.complete(path):
+    elif not certificates.has_all_files(path):
         raise StartError(
             f"failed to join cluster: failed to connect to leader: CLI certificate not found at {path}. Please run "
             "'warren init' to request a certificate from the manager"

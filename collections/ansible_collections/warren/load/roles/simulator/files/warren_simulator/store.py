@@ -52,7 +52,7 @@ def varint(number: int) -> bytes:
     return bytes(out)
 
 
-def field_one(encoded: bytes) -> bytes:
+def wrap_as_field_one(encoded: bytes) -> bytes:
     """Wrap ``encoded`` as protobuf field 1, which is where every response holds its records."""
     return b"\x0a" + varint(len(encoded)) + encoded
 
@@ -123,7 +123,7 @@ class Table:
         """Return the record encoded as field 1 of a response, using the cache."""
         cached = self._encoded.get(record.id)
         if cached is None:
-            cached = self._encoded[record.id] = field_one(record.SerializeToString())
+            cached = self._encoded[record.id] = wrap_as_field_one(record.SerializeToString())
         return cached
 
     def list(self) -> bytes:

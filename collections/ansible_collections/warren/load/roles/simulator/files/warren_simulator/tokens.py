@@ -55,15 +55,15 @@ class Tokens:
         return token.role
 
 
-def add_flags(parser: argparse.ArgumentParser, what: str) -> None:
-    """Add Warren's `--token` flag, with ``what`` as its help text, and the alternative `--token-file`."""
-    parser.add_argument("--token", default="", help=what)
+def add_flags(parser: argparse.ArgumentParser, help_text: str) -> None:
+    """Add Warren's `--token` flag, with ``help_text`` as its help text, and the alternative `--token-file`."""
+    parser.add_argument("--token", default="", help=help_text)
     parser.add_argument(
         "--token-file", default="", metavar="PATH", help="file with that token, which `ps` does not show"
     )
 
 
-def given(arguments: argparse.Namespace) -> str:
+def read_token(arguments: argparse.Namespace) -> str:
     """Return the token from `--token` or `--token-file`, or "" if neither is set.
 
     Raises ValueError if both are set or the file cannot be read.

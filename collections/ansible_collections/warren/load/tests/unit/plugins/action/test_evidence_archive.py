@@ -22,7 +22,7 @@ def repacked(folder: Path, names: list[str], content: bytes = b"") -> Path:
             entry = tarfile.TarInfo(name)
             entry.size, entry.mode, entry.uname = len(content), 0o4755, "\x1b[2J"
             archive.addfile(entry, io.BytesIO(content))
-    evidence._mask(path, Secrets())
+    evidence._mask_archive(path, Secrets())
     return path
 
 
@@ -43,6 +43,6 @@ def test_modes_owners_and_control_characters_are_dropped(tmp_path: Path) -> None
 def test_the_whole_archive_has_a_limit(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, names: list[str], size: int
 ) -> None:
-    monkeypatch.setattr(evidence, "LARGEST", 1 << 20)
+    monkeypatch.setattr(evidence, "MAX_UNPACKED_BYTES", 1 << 20)
     with pytest.raises(ValueError, match="more than 1 MB"):
         repacked(tmp_path, names, bytes(size))

@@ -19,7 +19,7 @@ import pytest
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.callback import quiet
-from ansible_collections.warren.load.plugins.callback.quiet import TALKING
+from ansible_collections.warren.load.plugins.callback.quiet import ACTIONS_WITH_PROGRESS
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 
 ACTIONS = Path(__file__).resolve().parents[4] / "plugins/action"
@@ -50,7 +50,7 @@ def test_what_bypasses_the_callback_is_filtered_too(caplog):
 def test_what_shows_progress_needs_no_sign_of_life() -> None:
     progressing = {path.stem for path in ACTIONS.glob("*.py") if re.search(r"\(ProgressAction\)", path.read_text())}
     assert progressing
-    assert {f"warren.load.{name}" for name in progressing} <= set(TALKING)
+    assert {f"warren.load.{name}" for name in progressing} <= set(ACTIONS_WITH_PROGRESS)
 
 
 class Clock:

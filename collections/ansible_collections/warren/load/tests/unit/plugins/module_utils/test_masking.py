@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import (
     REMOVED,
     Secrets,
-    is_distinct,
+    is_distinctive,
     is_secret,
     masked,
 )
@@ -115,7 +115,7 @@ def test_names_that_are_not(name):
     assert not is_secret(name)
 
 
-@given(st.text(max_size=200), st.text(min_size=6, max_size=20).filter(is_distinct))
+@given(st.text(max_size=200), st.text(min_size=6, max_size=20).filter(is_distinctive))
 def test_no_known_value_is_ever_left(text, value):
     found = Secrets([value]).out_of(f"{text}{value}{text}")
     assert value not in found or value in REMOVED

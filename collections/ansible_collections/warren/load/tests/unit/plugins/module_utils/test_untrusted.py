@@ -63,7 +63,7 @@ def test_json_that_is_nested_deeply_is_refused():
     with pytest.raises(untrusted.TooLarge):
         untrusted.clean(untrusted.load_json("[" * 100_000 + "]" * 100_000))
     deep: list[object] = []
-    for _level in range(untrusted.DEPTH + 1):
+    for _level in range(untrusted.MAX_DEPTH + 1):
         deep = [deep]
     with pytest.raises(untrusted.TooLarge):
         untrusted.clean(deep)
@@ -79,7 +79,7 @@ def test_json_that_is_nested_deeply_is_refused():
     ],
 )
 def test_a_url_is_named_without_what_is_secret_in_it(url, shown):
-    assert untrusted.address(url) == shown
+    assert untrusted.displayable_url(url) == shown
 
 
 def _field(number: int, content: bytes) -> bytes:
@@ -115,5 +115,5 @@ def test_the_largest_cluster_fits_into_a_reply():
         error="failed to pull image: failed to resolve reference: dial tcp 10.0.0.1:443: connection refused",
     )
     size = message("ListContainersResponse")(containers=[record] * 100_000).ByteSize()
-    print(f"100 000 container records: {size / (1 << 20):.1f} MB of {untrusted.megabytes(untrusted.REPLY)}")
-    assert size < untrusted.REPLY
+    print(f"100 000 container records: {size / (1 << 20):.1f} MB of {untrusted.megabytes(untrusted.MAX_REPLY_BYTES)}")
+    assert size < untrusted.MAX_REPLY_BYTES

@@ -68,7 +68,7 @@ def test_what_the_host_cannot_do_is_told_beforehand(run):
 
 
 def test_a_fault_that_is_too_long_is_told_beforehand(run, tmp_path):
-    long = {"kind": "pause", "seconds": watchdog.LONGEST + 1}
+    long = {"kind": "pause", "seconds": watchdog.MAX_DURATION + 1}
     asked = run(state="queried", **long)
     assert asked["possible"] is False
     assert asked["reason"].startswith(
@@ -76,7 +76,7 @@ def test_a_fault_that_is_too_long_is_told_beforehand(run, tmp_path):
     )
     assert run(run_id=RUN, _ansible_check_mode=True, **long)["msg"] == asked["reason"]
     assert run(run_id=RUN, **long)["msg"] == asked["reason"]
-    assert run(state="queried", kind="pause", seconds=watchdog.LONGEST)["possible"] is True
+    assert run(state="queried", kind="pause", seconds=watchdog.MAX_DURATION)["possible"] is True
 
 
 def test_check_mode_does_nothing(run, tmp_path):

@@ -41,7 +41,7 @@ def test_no_run_goes_on_while_one_holds_the_cluster(run, tmp_path, monkeypatch, 
     """Its engines would be stopped, as if nobody waited for them any more."""
     ended = []
     monkeypatch.setattr(resume, "resumed", lambda *_args: {})
-    monkeypatch.setattr(locks, "end_runs", lambda *args: ended.append(args))
+    monkeypatch.setattr(locks, "stop_abandoned_runs", lambda *args: ended.append(args))
     now = locks.uptime()
     locks.acquire(str(tmp_path / "locks/run.json"), locks.new_lock("lab", holder, 600, now, os.getpid()), now)
     result = run()

@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import lo
 from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import compare, markdown
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import cleared, encode, load
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, load, mask_file_content
 from ansible_collections.warren.load.tests.support.secret_forms import DIGEST, FORMS, PACKED, SECRET
 
 VALUE = "vault: of/my+own&1"
@@ -82,8 +82,8 @@ def of_samples(text: str) -> dict[str, bytes]:
     event = json.dumps({"event": "failed", "error": text}).encode()
     samples = gzip.compress(f"0.1,wl-1,failed,{text}\n".encode())
     return {
-        "journal.jsonl": cleared("journal.jsonl", event, KNOWN),
-        "samples.csv.gz": gzip.decompress(cleared("create-samples.csv.gz", samples, KNOWN)),
+        "journal.jsonl": mask_file_content("journal.jsonl", event, KNOWN),
+        "samples.csv.gz": gzip.decompress(mask_file_content("create-samples.csv.gz", samples, KNOWN)),
     }
 
 
@@ -93,7 +93,7 @@ def of_a_host(folder: Path, text: str) -> dict[str, str]:
     log.write_text(f"Manager is running.\n{text}\nFailed to start\n", encoding="utf-8", newline="")
     seen = {"processes": [{"name": "manager-1", "log_file": str(log), "pid": None}]}
     on_node.pack([], seen, str(folder / "packed.tar.gz"), only_logs=True)
-    evidence._mask(folder / "packed.tar.gz", KNOWN)
+    evidence._mask_archive(folder / "packed.tar.gz", KNOWN)
     with tarfile.open(folder / "packed.tar.gz") as archive:
         packed = archive.extractfile("manager-1.log").read().decode()
     assert "Manager is running." in packed
@@ -101,7 +101,7 @@ def of_a_host(folder: Path, text: str) -> dict[str, str]:
     return {
         "archive": packed,
         "last words": "\n".join(supervision.log_tail(str(log))),
-        "first error": log_lines.shown(f"Failed to log in: {text}"),
+        "first error": log_lines.format_line(f"Failed to log in: {text}"),
         "status.json": (folder / "status.json").read_text(),
     }
 

@@ -69,7 +69,7 @@ def test_wrong_replies_of_any_step_fail_with_an_example_however_busy_the_host():
     right = {"answered": 5, "checked": 5, "wrong": 0, "examples": []}
     records = [{"measurements": {"reads": {"replies": wrong}}}, {"measurements": {"replies": right}}, {}]
     audit = {"managers": {"disturbed": 2.0, "disturbance": "manager-1 waited"}}
-    found = row({"replies": replies.measured(records)}, "wrong-replies", audit)
+    found = row({"replies": replies.reply_totals(records)}, "wrong-replies", audit)
     assert (found["verdict"], found["shown"]) == ("fail", "2 (13 of 15 checked)")
     assert found["note"] == "for example, ListServices returned 0 services"
 
@@ -82,8 +82,10 @@ def test_only_a_wait_at_the_time_of_the_slow_calls_excuses_them(starved_at, ahea
     resources = {"managers": [{"name": "manager-1", "host": "node-1", "cpu_wait": series}]}
     slow = {"value": 915.0, "unit": "ms", "low": 700.0, "high": 990.0, "n": 1000}
     latency = {"started": 0, "ended": 60, "slow_spans": [{"start": 30, "end": 31, "calls": 20}]}
-    waits = cpu_waits.of_managers(resources, {"node-1": (ahead, 0.01)})
-    measurements = cpu_waits.annotated({"latency": latency | {"response_time": {"p99": slow}}}, waits, busy=True)
+    waits = cpu_waits.manager_waits(resources, {"node-1": (ahead, 0.01)})
+    measurements = cpu_waits.with_starved_fractions(
+        {"latency": latency | {"response_time": {"p99": slow}}}, waits, busy=True
+    )
     audit = {"managers": {"disturbed": 0.4, "disturbance": "manager-1 waited"}}
     assert row(measurements, "api-latency-p99", audit)["verdict"] == verdict
 
@@ -93,7 +95,9 @@ def test_a_busy_host_lengthens_the_work_of_the_scheduler_but_not_its_period(plac
     resources = {"managers": [{"name": "manager-1", "cpu_wait": " ".join(f"{now}:{700 * now}" for now in range(90))}]}
     slow = {"p99": {"value": 19.9, "unit": "s"}}
     waited = AWAITED | {"overall_scheduling_latency": slow, "scheduler": {"rows": [{"duration": placing}]}}
-    measurements = cpu_waits.annotated({"await": waited}, cpu_waits.of_managers(resources, {}), busy=True)
+    measurements = cpu_waits.with_starved_fractions(
+        {"await": waited}, cpu_waits.manager_waits(resources, {}), busy=True
+    )
     audit = {"managers": {"disturbed": 0.7, "disturbance": "manager-1 waited"}}
     assert row(measurements, "scheduler-latency", audit)["verdict"] == verdict
 
@@ -126,12 +130,15 @@ def test_a_busy_host_does_not_excuse_slow_probe_creates_beside_fast_reads(read_m
     }
     measurements = {"create": {"overall_rate": rate, "overall_server_rate": rate}, "latency": latency}
     audit = {"managers": {"disturbed": 0.75, "disturbance": "the leader waited"}}
-    assert row(cpu_waits.annotated(measurements, waits, busy=True), "service-creation", audit)["verdict"] == verdict
+    assert (
+        row(cpu_waits.with_starved_fractions(measurements, waits, busy=True), "service-creation", audit)["verdict"]
+        == verdict
+    )
 
 
 @pytest.mark.parametrize(("asleep", "excused"), [("", True), (" @12.4 @14.4", True), (" @13.4", False)])
 def test_the_backlog_after_a_stop_does_not_excuse_the_stop(asleep, excused):
     """The kernel books a wait when it ends, so a stop and starvation differ only in the state of the threads."""
     series = " ".join(f"{second + 0.4}:{150 * second + (1300 if second > 13 else 0)}" for second in range(60))
-    share = cpu_waits.Waits(series + asleep).of_tail((0, 60), [{"start": 12.6, "end": 13.7}])
+    share = cpu_waits.Waits(series + asleep).tail_wait_fraction((0, 60), [{"start": 12.6, "end": 13.7}])
     assert (share > 0.9) if excused else (share == 0)

@@ -144,10 +144,10 @@ def test_a_pull_of_an_archive_that_is_written_over_ends(tmp_path: Path) -> None:
     archive = docker(tmp_path / "docker.tar", {"a": LAYER})
     images = registry.Images(str(archive))
     blob = images.blobs[digest(LAYER)]
-    assert images.part(blob) == LAYER
+    assert images.read_blob(blob) == LAYER
     os.utime(archive, ns=(time.time_ns(), time.time_ns() + 10**9))
     with pytest.raises(ValueError, match="written again"):
-        images.part(blob)
+        images.read_blob(blob)
 
 
 def test_what_is_not_there_is_not_found(serve: Any, tmp_path: Path) -> None:

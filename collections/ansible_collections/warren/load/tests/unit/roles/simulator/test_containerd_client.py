@@ -33,7 +33,7 @@ def test_a_burst_of_commands_does_not_hold_up_heartbeats(tmp_path, monkeypatch):
     async def burst():
         beating = asyncio.create_task(heartbeats())
         containerd = Containerd()
-        answers = await asyncio.gather(*(containerd.ask(str(number)) for number in range(5)))
+        answers = await asyncio.gather(*(containerd.run_ctr(str(number)) for number in range(5)))
         beating.cancel()
         return answers
 

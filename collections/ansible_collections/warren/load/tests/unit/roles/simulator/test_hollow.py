@@ -46,7 +46,7 @@ def test_a_new_container_runs_and_every_heartbeat_carries_it():
     for _twice in range(2):
         (beat,) = one.beats()
         assert statuses(beat) == {"a": ("running", "a"), "b": ("running", "b")}
-        one.acknowledged(beat)
+        one.mark_acknowledged(beat)
 
 
 def test_a_start_delay_is_reported_as_pending_without_a_runtime_id():
@@ -67,13 +67,13 @@ def test_a_stopped_container_is_reported_until_acknowledged_and_then_forgotten()
     (beat,) = one.beats()
     assert statuses(beat) == {"a": ("complete", "a")}
     assert statuses(one.beats()[0])  # nobody acknowledged it
-    one.acknowledged(beat)
+    one.mark_acknowledged(beat)
     assert one.beats()[0].states == {}
     # The manager may have dropped the status without a word: the same reply again makes us say it again.
     one.observe(stopping, now=6)
     assert statuses(one.beats()[0]) == {"a": ("complete", "a")}
     one.observe(reply(("a", "shutdown", "complete")), now=9)
-    one.acknowledged(one.beats()[0])
+    one.mark_acknowledged(one.beats()[0])
     one.observe(reply(("a", "shutdown", "complete")), now=12)
     assert one.beats()[0].states == {}
 
@@ -114,7 +114,7 @@ def test_an_unacknowledged_change_meanwhile_is_not_lost():
     one.observe(reply(("a", "running", "pending")), now=0)
     (beat,) = one.beats()
     one.observe(reply(("a", "shutdown", "running")), now=3)
-    one.acknowledged(beat)
+    one.mark_acknowledged(beat)
     assert statuses(one.beats()[0]) == {"a": ("complete", "a")}
 
 
@@ -125,9 +125,9 @@ def test_changes_only_in_chunks():
     beats = one.beats()
     assert [len(beat.states) for beat in beats] == [800, 800, 100]
     for beat in beats[:2]:
-        one.acknowledged(beat)
+        one.mark_acknowledged(beat)
     assert [len(beat.states) for beat in one.beats()] == [100]
-    one.acknowledged(one.beats()[0])
+    one.mark_acknowledged(one.beats()[0])
     assert [len(beat.states) for beat in one.beats()] == [0]  # still a heartbeat
 
 
@@ -175,9 +175,9 @@ def test_images_that_exit_at_once_stay_complete_until_they_are_stopped():
     for _twice in range(2):
         (beat,) = one.beats()
         assert statuses(beat) == {"a": ("complete", "a"), "b": ("running", "b")}
-        one.acknowledged(beat)
+        one.mark_acknowledged(beat)
     one.observe(reply(("a", "shutdown", "complete"), ("b", "running", "running")), now=3)
-    one.acknowledged(one.beats()[0])
+    one.mark_acknowledged(one.beats()[0])
     assert list(one.beats()[0].states) == ["b"]
 
 
@@ -187,7 +187,7 @@ def test_the_leak_of_real_workers():
     one.observe(reply(("a", "running", "pending")), now=0)
     stopping = reply(("a", "shutdown", "running"), ("old", "shutdown", "running"))
     one.observe(stopping, now=3)
-    one.acknowledged(one.beats()[0])
+    one.mark_acknowledged(one.beats()[0])
     assert statuses(one.beats()[0]) == {"a": ("complete", "a")}
     one.advance(5.1)
     assert one.beats()[0].states == {}
@@ -221,7 +221,7 @@ def test_whatever_happens_it_reports_exactly_what_it_holds(steps, mode):
         if isinstance(step, bool):
             for beat in one.beats():
                 if step:
-                    one.acknowledged(beat)
+                    one.mark_acknowledged(beat)
         else:
             # Warren never takes a shutdown back; a worker that has forgotten the container takes it for a new one.
             again = {record[0] for record in step if record[1] == "running"} - one.held.keys()
@@ -355,7 +355,7 @@ def test_a_registration_waits_for_a_leader(monkeypatch):
 
 
 def test_missed_deadlines_are_counted(monkeypatch):
-    monkeypatch.setattr(hollow, "SHORTEST_DEADLINE", 0.05)
+    monkeypatch.setattr(hollow, "MIN_CALL_TIMEOUT", 0.05)
 
     async def scenario():
         async with Manager() as manager:
@@ -389,13 +389,13 @@ def test_texts_of_errors_do_not_grow_without_end():
 
     async def count():
         fleet = Fleet(FleetOptions(node_ids=(), manager="127.0.0.1:1"))
-        for number in range(hollow.ERROR_TEXTS + 30):
+        for number in range(hollow.MAX_ERROR_MESSAGES + 30):
             fleet._count_error(Rejected(f"text {number}"))
         return fleet.errors
 
     errors = asyncio.run(count())
     assert errors["other errors"] == 30
-    assert len(errors) == hollow.ERROR_TEXTS + 1
+    assert len(errors) == hollow.MAX_ERROR_MESSAGES + 1
 
 
 @pytest.mark.parametrize(

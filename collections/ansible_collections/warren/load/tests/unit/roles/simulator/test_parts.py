@@ -55,7 +55,7 @@ def test_measured_commits_cost_a_round_for_a_batch_and_an_apply_each(monkeypatch
     paid = []
 
     async def main():
-        model = costs.MeasuredCosts(costs.Rates(round=1.0, apply=0.5), Clock(1000))
+        model = costs.MeasuredCosts(costs.OperationCosts(round=1.0, apply=0.5), Clock(1000))
 
         async def pay(milliseconds):
             paid.append(milliseconds)
@@ -75,9 +75,9 @@ def test_measured_commits_cost_a_round_for_a_batch_and_an_apply_each(monkeypatch
 def test_scanning_without_end_makes_everything_slow():
     async def main():
         model = costs.MeasuredCosts(costs.THREE_MANAGERS, Clock(1000))
-        before = model.slowness()
+        before = model.slowdown_factor()
         model._scanned = 1000.0
-        return before, model.slowness()
+        return before, model.slowdown_factor()
 
     assert asyncio.run(main()) == (1.0, 1 + costs.CONTENTION)
 

@@ -45,7 +45,7 @@ async def cluster(count):
         members: list[tuple[Replica, Store]] = []
         for number in range(count):
             store = Store()
-            replica = Replica(free_address(), KEY, store, founds=not number)
+            replica = Replica(free_address(), KEY, store, bootstrap=not number)
             undo.callback(replica.close)
             await replica.start()
             members.append((replica, store))
@@ -110,13 +110,13 @@ def test_no_write_waits_for_a_timer(monkeypatch):
 
 def test_a_joiner_gets_the_state_where_the_log_is_gone(monkeypatch):
     async def main():
-        monkeypatch.setattr(core, "LONGEST_LOG", 10)
+        monkeypatch.setattr(core, "MAX_LOG_ENTRIES", 10)
         async with cluster(1) as ((leader, store),):
             for number in range(50):
                 await leader.commit(put(f"s{number}"))
             await leader.commit(("server", "manager-1", leader.address))
             late_store = Store()
-            late = Replica(free_address(), KEY, late_store, founds=False)
+            late = Replica(free_address(), KEY, late_store, bootstrap=False)
             await late.start()
             try:
                 await leader.add_voter(late.address)
@@ -137,7 +137,7 @@ def test_who_died_comes_back_empty_and_is_filled_again():
             dead = members[2][0]
             dead.close()
             again_store = Store()
-            again = Replica(dead.address, KEY, again_store, founds=False)
+            again = Replica(dead.address, KEY, again_store, bootstrap=False)
             await again.start()
             try:
                 await leader.add_voter(again.address)
@@ -218,7 +218,7 @@ def test_a_taken_port_is_an_error():
     async def main():
         async with cluster(1) as ((replica, _store),):
             with pytest.raises(OSError, match="already in use"):
-                await Replica(replica.address, KEY, Store(), founds=True).start()
+                await Replica(replica.address, KEY, Store(), bootstrap=True).start()
 
     asyncio.run(main())
 
@@ -228,7 +228,7 @@ def test_managers_with_another_key_are_strangers():
         async with cluster(1) as ((leader, _store),):
             await leader.commit(put("a"))
             other_store = Store()
-            other = Replica(free_address(), bytes(31) + b"x", other_store, founds=False)
+            other = Replica(free_address(), bytes(31) + b"x", other_store, bootstrap=False)
             await other.start()
             try:
                 with pytest.raises(CommitError):
@@ -285,9 +285,9 @@ def test_strangers_who_say_nothing_make_room():
     async def main():
         async with cluster(1) as ((leader, _store),):
             host, port = leader.address.split(":")
-            silent = [await asyncio.open_connection(host, port) for _number in range(network.STRANGERS + 5)]
+            silent = [await asyncio.open_connection(host, port) for _number in range(network.MAX_UNAUTHENTICATED + 5)]
             try:
-                other = Replica(free_address(), KEY, Store(), founds=False)
+                other = Replica(free_address(), KEY, Store(), bootstrap=False)
                 await other.start()
                 await leader.add_voter(other.address)
                 assert await other.joined(PATIENCE)

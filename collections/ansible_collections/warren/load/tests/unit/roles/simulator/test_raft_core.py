@@ -20,7 +20,7 @@ import pytest
 from warren_simulator.raft import core as algorithm
 from warren_simulator.raft.core import CANDIDATE, LEADER, Core
 from warren_simulator.raft.log import Entry, Log
-from warren_simulator.raft.messages import Append, Appended, Snapshot, Vote, Voted, decode, encode
+from warren_simulator.raft.messages import Append, AppendReply, Snapshot, Vote, VoteReply, decode, encode
 
 
 class Member:
@@ -142,7 +142,7 @@ class Simulation:
         core = self.members[name].core
         wanted = {each for each in self.members if not each.startswith(name[0])} | {name}
         changes = sorted(core.members - wanted) + sorted(wanted - core.members)
-        if changes and core.may_change():
+        if changes and core.may_change_members():
             core.change(self.now, core.members ^ {changes[0]})
             self.settle(name)
 
@@ -154,8 +154,8 @@ class Simulation:
 @pytest.mark.parametrize("seed", range(40))
 def test_nothing_committed_is_lost_or_differs(seed, monkeypatch):
     if seed % 2:
-        monkeypatch.setattr(algorithm, "LONGEST_LOG", 12)  # so that states travel, too
-    monkeypatch.setattr(algorithm, "AT_ONCE", 40)
+        monkeypatch.setattr(algorithm, "MAX_LOG_ENTRIES", 12)  # so that states travel, too
+    monkeypatch.setattr(algorithm, "MAX_APPEND_BYTES", 40)
     chance = random.Random(f"plan {seed}")
     places = "abcde"[: chance.choice((3, 3, 4, 5))]
     simulation = Simulation(seed, places, chance.choice((0, 0.02, 0.2)), chance.choice((0.002, 0.05)), 0.05)
@@ -226,7 +226,11 @@ def test_a_vote_is_given_once_a_term():
     core.receive(5, "b", Vote(3, False, 0, 0))
     core.receive(5, "c", Vote(3, False, 0, 0))
     core.receive(5, "b", Vote(3, False, 0, 0))
-    assert core.outbox == [("b", Voted(3, False, True)), ("c", Voted(3, False, False)), ("b", Voted(3, False, True))]
+    assert core.outbox == [
+        ("b", VoteReply(3, False, True)),
+        ("c", VoteReply(3, False, False)),
+        ("b", VoteReply(3, False, True)),
+    ]
 
 
 def test_what_an_earlier_leader_left_is_committed_by_an_entry_of_the_new_one():
@@ -234,26 +238,26 @@ def test_what_an_earlier_leader_left_is_committed_by_an_entry_of_the_new_one():
     core = Core("a", "abc", bytes, random.Random(1), 0.0)
     core.receive(1, "b", Append(2, 1, 0, 0, 0, (Entry(2, "command", b"old"),)))
     core.tick(9)
-    core.receive(9, "c", Voted(3, True, True))
-    core.receive(9, "c", Voted(3, False, True))
+    core.receive(9, "c", VoteReply(3, True, True))
+    core.receive(9, "c", VoteReply(3, False, True))
     assert (core.role, core.term, core.log.last) == (LEADER, 3, 2)
-    core.receive(9, "c", Appended(3, 9, True, 1))
+    core.receive(9, "c", AppendReply(3, 9, True, 1))
     assert core.commit == 0
-    core.receive(9, "c", Appended(3, 9, True, 2))
+    core.receive(9, "c", AppendReply(3, 9, True, 2))
     assert core.commit == 2
 
 
 def test_members_change_one_at_a_time():
     core = Core("a", "a", bytes, random.Random(1), 0.0)
     core.tick(0)
-    assert not core.may_change()  # nothing of its own term is committed
+    assert not core.may_change_members()  # nothing of its own term is committed
     core.replicate()
-    assert core.may_change()
+    assert core.may_change_members()
     core.change(0, "ab")
     core.replicate()
-    assert not core.may_change()
-    core.receive(0, "b", Appended(core.term, 9, True, 2))
-    assert core.may_change()
+    assert not core.may_change_members()
+    core.receive(0, "b", AppendReply(core.term, 9, True, 2))
+    assert core.may_change_members()
 
 
 def test_members_of_an_entry_that_is_cut_off_do_not_count():
@@ -272,7 +276,7 @@ def test_a_late_state_takes_back_nothing():
     core.receive(1, "b", Snapshot(1, 2, 3, 1, ("a", "b", "c"), b"state"))
     assert core.log.last == 5
     assert core.restored is None
-    assert core.outbox[-1] == ("b", Appended(1, 2, True, 3))
+    assert core.outbox[-1] == ("b", AppendReply(1, 2, True, 3))
 
 
 def test_the_log_forgets_its_beginning_alone():
@@ -291,11 +295,11 @@ def test_the_log_forgets_its_beginning_alone():
     "message",
     [
         Vote(1, True, 2, 3),
-        Voted(1, False, True),
+        VoteReply(1, False, True),
         Append(1, 2, 3, 4, 5),
         Append(1, 2, 3, 4, 5, (Entry(1, "command", b"\n\0"), Entry(2, "noop", b""))),
         Snapshot(1, 2, 3, 4, ("a", "b"), b"state\n"),
-        Appended(1, 2, True, 3),
+        AppendReply(1, 2, True, 3),
     ],
 )
 def test_messages_survive_the_way(message):

@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from warren_simulator.store import MESSAGES, Store, field_one, set_time, time_of
+from warren_simulator.store import MESSAGES, Store, set_time, time_of, wrap_as_field_one
 
 IDS = st.text("abcXYZ09-", min_size=1, max_size=3)
 STATES = st.sampled_from(("pending", "running", "failed", "complete"))
@@ -48,7 +48,7 @@ def test_lists_and_snapshots_are_what_the_records_are(commands):
         table = store.table(kind)
         ids = [record.id for record in table]
         assert ids == sorted(ids)
-        assert table.list() == b"".join(field_one(record.SerializeToString()) for record in table)
+        assert table.list() == b"".join(wrap_as_field_one(record.SerializeToString()) for record in table)
         assert copy.table(kind).list() == table.list()
     assert copy.servers == store.servers
     assert copy.unhealthy == store.unhealthy
@@ -97,4 +97,4 @@ def test_times_survive_their_message(nanoseconds):
 
 @given(st.binary(max_size=300))
 def test_field_one_is_a_field(content):
-    assert message("RequestCertificateResponse").FromString(field_one(content)).certificate == content
+    assert message("RequestCertificateResponse").FromString(wrap_as_field_one(content)).certificate == content

@@ -19,7 +19,7 @@ import math
 import typing as t
 
 from .log import Entry, Log
-from .messages import Append, Appended, Message, Snapshot, Vote, Voted
+from .messages import Append, AppendReply, Message, Snapshot, Vote, VoteReply
 
 if t.TYPE_CHECKING:
     import random
@@ -30,14 +30,16 @@ FOLLOWER, CANDIDATE, LEADER = "follower", "candidate", "leader"
 # The Raft timeouts below are in seconds, and are longer than Warren's 0.5 to 1 s.
 # Shorter timeouts would expire needlessly when the simulator shares two cores with the load generator.
 HEARTBEAT = 0.1
-ELECTION = (1.0, 1.6)  # (min, max) seconds without a leader before a follower starts an election
-ANOTHER_TRY = (0.1, 0.4)  # (min, max) seconds before a candidate without a majority retries
-LOYALTY = ELECTION[0] - 2 * HEARTBEAT  # seconds after a leader's message during which votes are refused
+ELECTION_TIMEOUT = (1.0, 1.6)  # (min, max) seconds without a leader before a follower starts an election
+ELECTION_RETRY = (0.1, 0.4)  # (min, max) seconds before a candidate without a majority retries
+LEADER_STICKINESS = (
+    ELECTION_TIMEOUT[0] - 2 * HEARTBEAT
+)  # seconds after a leader's message during which votes are refused
 LEASE = 1.5  # a leader steps down if it has not heard from a majority for this long
 
-AT_ONCE = 1 << 20  # maximum bytes of entries per message; a larger entry is sent alone
-LONGEST_LOG = 4000  # maximum log entries before the older half is compacted; lagging members then get a snapshot
-LARGEST_LOG = 32 << 20  # maximum bytes of data in the log before it is compacted
+MAX_APPEND_BYTES = 1 << 20  # maximum bytes of entries per message; a larger entry is sent alone
+MAX_LOG_ENTRIES = 4000  # maximum log entries before the older half is compacted; lagging members then get a snapshot
+MAX_LOG_BYTES = 32 << 20  # maximum bytes of data in the log before it is compacted
 
 
 @dataclasses.dataclass
@@ -80,7 +82,7 @@ class Core:
         self._leader_heard_at = -math.inf  # when the last message from a leader arrived
         self._peers: dict[str, _Peer] = {}
         self._message_number = 0
-        self.wake_at = now if self.members == {name} else now + chance.uniform(*ELECTION)
+        self.wake_at = now if self.members == {name} else now + chance.uniform(*ELECTION_TIMEOUT)
 
     @property
     def ready(self) -> bool:
@@ -108,25 +110,25 @@ class Core:
         elif self.name in self.members:
             self._campaign(now, pre_vote=True)
         else:
-            self.wake_at = now + ELECTION[1]
+            self.wake_at = now + ELECTION_TIMEOUT[1]
 
     def receive(self, now: float, sender: str, message: Message) -> None:
         """Handle a message from ``sender``."""
         if isinstance(message, Vote):
             self._on_vote(now, sender, message)
-        elif isinstance(message, Voted):
+        elif isinstance(message, VoteReply):
             self._on_voted(now, sender, message)
-        elif isinstance(message, Appended):
+        elif isinstance(message, AppendReply):
             self._on_appended(now, sender, message)
         elif message.term < self.term:
-            self.outbox.append((sender, Appended(self.term, message.number, False, self.commit)))
+            self.outbox.append((sender, AppendReply(self.term, message.number, False, self.commit)))
         else:
             self._follow(message.term, sender, now)
             self._leader_heard_at = now
             good, last = (
                 self._append_entries(message) if isinstance(message, Append) else self._install_snapshot(message)
             )
-            self.outbox.append((sender, Appended(self.term, message.number, good, last)))
+            self.outbox.append((sender, AppendReply(self.term, message.number, good, last)))
 
     def propose(self, data: bytes, kind: str = "command") -> int:
         """Append an entry to the leader's log and return its index. Call ``replicate`` to send it."""
@@ -142,7 +144,7 @@ class Core:
                 if not peer.awaited and peer.next <= self.log.last:
                     self._send(name, peer)
 
-    def may_change(self) -> bool:
+    def may_change_members(self) -> bool:
         """Return whether this leader may change the membership.
 
         It must have committed an entry in its own term, and have no uncommitted membership change.
@@ -156,7 +158,7 @@ class Core:
     def change(self, now: float, members: Iterable[str]) -> int:
         """Add or remove one member, and return the log entry's index. The change takes effect before it commits."""
         members = frozenset(members)
-        assert self.may_change()
+        assert self.may_change_members()
         assert len(members ^ self.members) == 1
         index = self.propose(json.dumps(sorted(members)).encode(), "members")
         self._set_members(members, now)
@@ -170,7 +172,7 @@ class Core:
             self.applied += 1
             if entry.kind == "members":
                 self._applied_members = frozenset(json.loads(entry.data))
-        if len(self.log) > LONGEST_LOG or self.log.size > LARGEST_LOG:
+        if len(self.log) > MAX_LOG_ENTRIES or self.log.size > MAX_LOG_BYTES:
             self.log.drop(min(self.applied, self.log.start + (len(self.log) + 1) // 2))
 
     # -- elections
@@ -184,13 +186,13 @@ class Core:
             self.term, self._voted_for = term, ""
         self.role, self.leader = FOLLOWER, leader
         self._peers.clear()
-        self.wake_at = now + self._random.uniform(*ELECTION)
+        self.wake_at = now + self._random.uniform(*ELECTION_TIMEOUT)
 
     def _campaign(self, now: float, *, pre_vote: bool) -> None:
         """Start an election. A pre-vote comes first, so that a candidate that cannot win does not disrupt a leader."""
         self.role, self.leader, self._pre_vote = CANDIDATE, "", pre_vote
         self._votes = set()
-        self.wake_at = now + self._random.uniform(*ANOTHER_TRY)
+        self.wake_at = now + self._random.uniform(*ELECTION_RETRY)
         if not pre_vote:
             self.term += 1
             self._voted_for = self.name
@@ -211,7 +213,7 @@ class Core:
         self.tick(now)
 
     def _on_vote(self, now: float, sender: str, message: Vote) -> None:
-        has_leader = self.role == LEADER or now - self._leader_heard_at < LOYALTY
+        has_leader = self.role == LEADER or now - self._leader_heard_at < LEADER_STICKINESS
         granted = (
             message.term >= self.term
             and not has_leader
@@ -223,10 +225,10 @@ class Core:
             granted = granted and self._voted_for in {"", sender}
             if granted:
                 self._voted_for = sender
-                self.wake_at = now + self._random.uniform(*ELECTION)
-        self.outbox.append((sender, Voted(message.term if granted else self.term, message.pre_vote, granted)))
+                self.wake_at = now + self._random.uniform(*ELECTION_TIMEOUT)
+        self.outbox.append((sender, VoteReply(message.term if granted else self.term, message.pre_vote, granted)))
 
-    def _on_voted(self, now: float, sender: str, message: Voted) -> None:
+    def _on_voted(self, now: float, sender: str, message: VoteReply) -> None:
         if not message.granted:
             if message.term > self.term:
                 self._follow(message.term, "", now)
@@ -257,13 +259,13 @@ class Core:
             previous = max(peer.next - 1, log.start)
             term = log.term(previous)
             assert term is not None
-            entries = () if heartbeat else log.after(previous, AT_ONCE)
+            entries = () if heartbeat else log.after(previous, MAX_APPEND_BYTES)
             message = Append(self.term, self._message_number, previous, term, self.commit, entries)
         if not heartbeat:
             peer.awaited = self._message_number
         self.outbox.append((name, message))
 
-    def _on_appended(self, now: float, sender: str, message: Appended) -> None:
+    def _on_appended(self, now: float, sender: str, message: AppendReply) -> None:
         if message.term > self.term:
             self._follow(message.term, "", now)
         peer = self._peers.get(sender)

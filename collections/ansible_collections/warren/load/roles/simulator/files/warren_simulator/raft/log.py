@@ -57,11 +57,11 @@ class Log:
         self._entries.append(entry)
         self.size += len(entry.data)
 
-    def after(self, index: int, most: int) -> tuple[Entry, ...]:
-        """Return the entries after ``index``, up to ``most`` bytes in total. The first entry ignores this limit."""
+    def after(self, index: int, max_bytes: int) -> tuple[Entry, ...]:
+        """Return the entries after ``index``, up to ``max_bytes`` bytes in total. The first entry ignores this limit."""
         first = end = index - self.start
         size = 0
-        while end < len(self._entries) and (end == first or size + len(self._entries[end].data) <= most):
+        while end < len(self._entries) and (end == first or size + len(self._entries[end].data) <= max_bytes):
             size += len(self._entries[end].data)
             end += 1
         return tuple(self._entries[first:end])

@@ -24,7 +24,7 @@ class Vote(t.NamedTuple):
     last_term: int
 
 
-class Voted(t.NamedTuple):
+class VoteReply(t.NamedTuple):
     """The reply to a vote request."""
 
     term: int
@@ -54,7 +54,7 @@ class Snapshot(t.NamedTuple):
     state: bytes
 
 
-class Appended(t.NamedTuple):
+class AppendReply(t.NamedTuple):
     """The reply to an Append or a Snapshot message.
 
     If ``good`` is true, the follower's log matches the leader's up to index ``last``. Otherwise the leader should retry
@@ -68,9 +68,9 @@ class Appended(t.NamedTuple):
 
 
 Request = Vote | Append | Snapshot
-Reply = Voted | Appended
+Reply = VoteReply | AppendReply
 Message = Request | Reply
-_KINDS: dict[str, type[Message]] = {kind.__name__: kind for kind in (Vote, Voted, Append, Snapshot, Appended)}
+_KINDS: dict[str, type[Message]] = {kind.__name__: kind for kind in (Vote, VoteReply, Append, Snapshot, AppendReply)}
 
 
 def encode(message: Message) -> bytes:

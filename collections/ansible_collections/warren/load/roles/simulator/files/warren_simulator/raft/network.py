@@ -31,13 +31,13 @@ LIFE = 8
 HELLO = len(MAGIC) + NONCE
 ANSWER = NONCE + LIFE + CODE
 HEAD = struct.Struct(">I")
-LARGEST_FRAME = 256 << 20  # maximum frame size in bytes; a snapshot of 100 000 containers needs a fifth of this
-LARGEST_BACKLOG = 64 << 20  # frames are dropped once this many bytes are waiting to be sent to a peer
+MAX_FRAME_BYTES = 256 << 20  # maximum frame size in bytes; a snapshot of 100 000 containers needs a fifth of this
+MAX_BACKLOG_BYTES = 64 << 20  # frames are dropped once this many bytes are waiting to be sent to a peer
 
 HANDSHAKE_TIMEOUT = 3.0  # seconds that a peer has to complete the handshake
-STRANGERS = 32  # maximum unauthenticated connections; beyond this the oldest is closed
+MAX_UNAUTHENTICATED = 32  # maximum unauthenticated connections; beyond this the oldest is closed
 CONNECTION_RETRY = 0.2
-KEPT_FOR_LATER = 8  # maximum messages queued per peer while connecting
+MAX_QUEUED_MESSAGES = 8  # maximum messages queued per peer while connecting
 
 
 def _hmac(key: bytes, *parts: bytes) -> bytes:
@@ -100,7 +100,7 @@ class _Connection(asyncio.Protocol):
 
     def send(self, data: bytes) -> None:
         """Send a frame, or drop it if the connection is closed or the peer has stopped reading."""
-        if self.open and self._transport.get_write_buffer_size() < LARGEST_BACKLOG:
+        if self.open and self._transport.get_write_buffer_size() < MAX_BACKLOG_BYTES:
             self._sent += 1
             self._transport.write(
                 b"".join((HEAD.pack(len(data)), self._frame_hmac(type(self), self._sent, data), data))
@@ -112,7 +112,7 @@ class _Connection(asyncio.Protocol):
         if len(self._buffer) < start:
             return False
         (size,) = HEAD.unpack_from(self._buffer)
-        if size > LARGEST_FRAME:
+        if size > MAX_FRAME_BYTES:
             self.abort()
         if len(self._buffer) < start + size:
             return False
@@ -131,7 +131,7 @@ class _Listener(_Connection):
 
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         super().connection_made(transport)
-        self._network.greet(self)
+        self._network.track_unauthenticated(self)
 
     def connection_lost(self, exc: Exception | None) -> None:
         super().connection_lost(exc)
@@ -215,12 +215,12 @@ class Network:
         for connection in (*self._unauthenticated, *self._authenticated, *self._outgoing.values()):
             connection.abort()
 
-    def greet(self, connection: _Listener) -> None:
+    def track_unauthenticated(self, connection: _Listener) -> None:
         """Track a new unauthenticated connection and start its handshake timer.
 
         If there are too many unauthenticated connections, close the oldest.
         """
-        if len(self._unauthenticated) >= STRANGERS:
+        if len(self._unauthenticated) >= MAX_UNAUTHENTICATED:
             oldest = next(iter(self._unauthenticated))
             self.forget(oldest)
             oldest.abort()
@@ -262,7 +262,7 @@ class Network:
             link.send(data)
             return
         waiting = self._queued.setdefault(name, [])
-        if len(waiting) < KEPT_FOR_LATER:
+        if len(waiting) < MAX_QUEUED_MESSAGES:
             waiting.append(data)
         if name not in self._dial_tasks:
             self._dial_tasks[name] = asyncio.create_task(self._dial(name))

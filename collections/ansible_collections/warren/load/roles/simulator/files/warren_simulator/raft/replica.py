@@ -17,7 +17,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
 
 from .core import LEADER, Core
-from .messages import Appended, Voted, decode, encode
+from .messages import AppendReply, VoteReply, decode, encode
 from .network import Network, address_of
 
 if t.TYPE_CHECKING:
@@ -52,8 +52,8 @@ _from_json = json.JSONDecoder(object_hook=_decode_bytes).decode
 class Replica:
     """A manager's Raft replica. Create it inside the running event loop, then ``await start()``.
 
-    ``address`` is its Raft address, and ``key`` is the cluster's shared key. If ``founds`` is true, the replica starts
-    a new single-member cluster; otherwise it waits for a leader to add it. ``apply_seconds`` is called with the time
+    ``address`` is its Raft address, and ``key`` is the cluster's shared key. If ``bootstrap`` is true, the replica starts
+    a new single-member cluster; otherwise it waits for a leader to add it. ``on_applied`` is called with the time
     that each command took to apply.
     """
 
@@ -63,18 +63,18 @@ class Replica:
         key: bytes,
         store: Store,
         *,
-        founds: bool,
-        apply_seconds: Callable[[float], None] = lambda _seconds: None,
+        bootstrap: bool,
+        on_applied: Callable[[float], None] = lambda _seconds: None,
     ) -> None:
         self.address = address
         self.deaf = False  # if true, never report a leader; set by the simulated bug `no-leader`
         self.leading = asyncio.Event()  # set while this manager is the leader and accepts writes
         self._loop = asyncio.get_running_loop()
         self._store = store
-        self._apply_seconds = apply_seconds
+        self._on_applied = on_applied
         self._network = Network(address, key, self._on_frame)
         name = self._network.name
-        self._core = Core(name, [name] if founds else [], self._snapshot, random.Random(), self._loop.time())
+        self._core = Core(name, [name] if bootstrap else [], self._snapshot, random.Random(), self._loop.time())
         self._pending: dict[int, asyncio.Future[None]] = {}  # uncommitted writes by log index
         self._joined = asyncio.Event()
         self._timer: asyncio.TimerHandle | None = None
@@ -136,7 +136,7 @@ class Replica:
         outbox, core.outbox = core.outbox, []
         for name, message in outbox:
             data = self._frame(message)
-            if answer and name == requester and isinstance(message, (Voted, Appended)):
+            if answer and name == requester and isinstance(message, (VoteReply, AppendReply)):
                 answer(data)
             else:
                 self._network.send(name, data)
@@ -159,7 +159,7 @@ class Replica:
             self._store.apply(command)
         except Exception as error:  # one bad command must not block all later entries
             print(f"Failed to apply {command[0]}: {error}", file=sys.stderr, flush=True)
-        self._apply_seconds(time.perf_counter() - start)
+        self._on_applied(time.perf_counter() - start)
 
     def _update_leadership(self) -> None:
         core = self._core
@@ -236,7 +236,7 @@ class Replica:
 
     async def _toggle_member(self, name: str) -> None:
         """Add the member ``name`` to the cluster, or remove it if it is already a member."""
-        while self.is_leader and not self._core.may_change():  # noqa: ASYNC110 - no single event to wait on
+        while self.is_leader and not self._core.may_change_members():  # noqa: ASYNC110 - no single event to wait on
             await asyncio.sleep(0.01)  # another membership change is in progress
         if not self.is_leader:
             raise CommitError(LEADERSHIP_LOST)

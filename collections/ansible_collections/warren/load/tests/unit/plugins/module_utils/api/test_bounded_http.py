@@ -45,12 +45,12 @@ def ask(address, *parts):
 
 def test_a_request_has_a_size(address):
     assert b" 204 " in ask(address, GOOD)
-    assert ask(address, b"GET /" + b"x" * bounded_http.LARGEST_REQUEST) == b""
-    assert ask(address, b"GET / HTTP/1.1\r\n", b"X: " + b"y" * bounded_http.LARGEST_REQUEST) == b""
+    assert ask(address, b"GET /" + b"x" * bounded_http.MAX_REQUEST_BYTES) == b""
+    assert ask(address, b"GET / HTTP/1.1\r\n", b"X: " + b"y" * bounded_http.MAX_REQUEST_BYTES) == b""
 
 
 def test_who_says_nothing_makes_room(address):
-    silent = [socket.create_connection(address, 20) for _number in range(bounded_http.CONNECTIONS + 5)]
+    silent = [socket.create_connection(address, 20) for _number in range(bounded_http.MAX_CONNECTIONS + 5)]
     assert b" 204 " in ask(address, GOOD)
     assert silent[0].recv(1) == b""
     for link in silent:

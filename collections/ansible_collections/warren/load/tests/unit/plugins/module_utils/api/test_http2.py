@@ -286,7 +286,7 @@ def test_a_reply_without_end_is_read_no_further_than_its_budget(capsys: pytest.C
             sent += 16384
         with capsys.disabled():
             print(f"\nan endless reply is refused after {sent / (1 << 20):.2f} MB")
-        assert sent <= untrusted.REPLY + 2 * 16384
+        assert sent <= untrusted.MAX_REPLY_BYTES + 2 * 16384
         assert isinstance(reply.error, ReplyTooLarge)
         connection.end("done")
 

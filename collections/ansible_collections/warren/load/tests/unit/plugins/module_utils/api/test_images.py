@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.api.images import unfit
+from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 
 
 @pytest.mark.parametrize(
@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.images import unfi
     ],
 )
 def test_a_whole_name(image: str) -> None:
-    assert unfit(image) == ""
+    assert image_name_error(image) == ""
 
 
 @pytest.mark.parametrize(
@@ -34,6 +34,6 @@ def test_a_whole_name(image: str) -> None:
     ],
 )
 def test_a_name_that_containerd_could_not_pull(image: str, whole: str) -> None:
-    sentence = unfit(image)
+    sentence = image_name_error(image)
     assert sentence.startswith(f"warren_load_image is '{image}', which ")
     assert sentence.endswith(f"such as {whole}.")

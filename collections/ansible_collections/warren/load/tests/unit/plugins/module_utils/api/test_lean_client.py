@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import PLA
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
-    LONGEST,
+    MAX_ERROR_LENGTH,
     DeadlineExceeded,
     NoLeader,
     NotFound,
@@ -193,9 +193,11 @@ def test_a_reply_that_is_too_large() -> None:
             Client(manager.address, PLAINTEXT, Dialect.CONTAINERS) as client,
             _lean(manager) as lean,
         ):
-            error = await _error(lean.raw("GetSecretByName", TIMEOUT), _asking(untrusted.REPLY))
+            error = await _error(lean.raw("GetSecretByName", TIMEOUT), _asking(untrusted.MAX_REPLY_BYTES))
             with pytest.raises(WarrenError) as caught:
-                await client.call("GetSecretByName", message("GetSecretByNameRequest")(name=str(untrusted.REPLY)))
+                await client.call(
+                    "GetSecretByName", message("GetSecretByNameRequest")(name=str(untrusted.MAX_REPLY_BYTES))
+                )
             assert type(error) is type(caught.value) is ReplyTooLarge
             assert vars(error) == vars(caught.value)
             assert "exceeds the limit of 64 MB" in str(error)
@@ -239,7 +241,7 @@ def test_a_refusal_is_the_error_that_grpc_gives(code: str, text: str, kind: type
             assert type(error) is type(caught.value) is kind
             assert (error.code, error.details, error.method) == (
                 code,
-                untrusted.line(text[:LONGEST]),
+                untrusted.line(text[:MAX_ERROR_LENGTH]),
                 "GetSecretByName",
             )
             assert vars(error) == vars(caught.value)
@@ -693,7 +695,9 @@ def test_a_call_that_the_server_refuses_to_begin_is_sent_again_at_once(monkeypat
         async with server.running(), LeanClient(server.address, PLAINTEXT, Dialect.CONTAINERS) as lean:
             call = lean.raw("ListNodes", TIMEOUT)
             with monkeypatch.context() as patched:
-                patched.setattr(lean_client, "LOOK_PERIOD", 1000.0)  # nothing but the refusal itself brings it back
+                patched.setattr(
+                    lean_client, "MAX_CHECK_INTERVAL", 1000.0
+                )  # nothing but the refusal itself brings it back
                 assert await call(b"") == b""
         async with server.running(), LeanClient(server.address, PLAINTEXT, Dialect.CONTAINERS) as lean:
             await lean.raw("ListNodes", TIMEOUT)(b"")
@@ -730,7 +734,7 @@ def test_a_reply_after_the_deadline_is_none() -> None:
 
 
 def test_deadlines_need_no_look(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(lean_client, "LOOK_PERIOD", 1000.0)
+    monkeypatch.setattr(lean_client, "MAX_CHECK_INTERVAL", 1000.0)
 
     async def scenario() -> None:
         server = Http2Server(lambda _peer, _stream: None)

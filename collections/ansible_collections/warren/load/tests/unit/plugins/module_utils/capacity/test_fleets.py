@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import Fleets, failing
+from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import Fleets, describe_failed_calls
 
 
 def stats(seconds=0.0, cpu=0.0, missed_by=None, errors=None, **heartbeats):
@@ -28,14 +28,15 @@ def stats(seconds=0.0, cpu=0.0, missed_by=None, errors=None, **heartbeats):
 
 def test_only_failures_since_the_first_snapshot_count():
     before = stats(sent=10, failed=5, missed=5, missed_by={"worker-2": 5})
-    assert failing(before, stats(sent=20, failed=6, missed=6, missed_by={"worker-2": 6})) == ""
+    assert describe_failed_calls(before, stats(sent=20, failed=6, missed=6, missed_by={"worker-2": 6})) == ""
     after = stats(sent=20, failed=8, missed=8, missed_by={"worker-2": 5, "worker-1": 3})
-    assert failing(before, after) == "the heartbeat of worker-1 took longer than its deadline 3 times"
+    assert describe_failed_calls(before, after) == "the heartbeat of worker-1 took longer than its deadline 3 times"
 
 
 def test_refusals_are_quoted():
     assert (
-        failing({}, stats(sent=9, failed=4, errors={"not the leader": 4})) == "4 of 9 heartbeats failed: not the leader"
+        describe_failed_calls({}, stats(sent=9, failed=4, errors={"not the leader": 4}))
+        == "4 of 9 heartbeats failed: not the leader"
     )
 
 
@@ -49,6 +50,6 @@ def test_refusals_are_quoted():
     ],
 )
 def test_workers_that_fall_short_are_named(tmp_path, after, words):
-    found = Fleets(None, [], "20261123-120102-4f1a", tmp_path).gave_out(stats(), stats(**after))
+    found = Fleets(None, [], "20261123-120102-4f1a", tmp_path).health_problem(stats(), stats(**after))
     assert words in found
     assert bool(found) == bool(words)

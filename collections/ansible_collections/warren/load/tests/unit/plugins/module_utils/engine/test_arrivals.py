@@ -10,7 +10,13 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS, RISING, lasting, parts, schedule
+from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import (
+    KINDS,
+    RISING,
+    parts,
+    schedule,
+    schedule_duration,
+)
 
 RATES = st.floats(0.1, 10_000)
 
@@ -50,8 +56,8 @@ def test_what_is_offered_is_the_rate_that_was_planned():
 def test_each_part_of_a_schedule_that_rises_has_the_rate_it_says(kind):
     calls, rate = 60_000, 200.0
     offsets = schedule(kind, rate, calls, 7)
-    found = parts(kind, rate, lasting(kind, rate, calls))
-    assert found[-1].end == pytest.approx(lasting(kind, rate, calls))
+    found = parts(kind, rate, schedule_duration(kind, rate, calls))
+    assert found[-1].end == pytest.approx(schedule_duration(kind, rate, calls))
     assert found[-1].high == rate
     for part in found:
         due = sum(part.begin <= offset < part.end for offset in offsets)

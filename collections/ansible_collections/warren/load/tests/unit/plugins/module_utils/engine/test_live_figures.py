@@ -9,10 +9,10 @@ from ansible_collections.warren.load.plugins.module_utils.engine.live_figures im
 
 def test_a_sampled_burst_counts_with_all_its_calls():
     figures, recording = LiveFigures(), Recording()
-    watch = figures.watching()
-    assert figures.text() == ", 0 errors"
+    watch = figures.update_callback()
+    assert figures.progress_text() == ", 0 errors"
     for count, seconds, failure in ((20000, 0.002, None), (150, 9.0, None), (150, 0.3, None), (3, 60.0, "refused")):
         for _call in range(count):
             recording.add(len(recording), 0.0, 0.0, seconds, failure)
         watch(recording)
-    assert figures.text() == final_text(recording) == ", p50 2 ms, p99 300 ms, 3 errors"
+    assert figures.progress_text() == final_text(recording) == ", p50 2 ms, p99 300 ms, 3 errors"

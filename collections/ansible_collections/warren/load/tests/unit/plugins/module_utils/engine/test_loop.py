@@ -38,6 +38,6 @@ def test_sigterm_is_a_stop_that_ends_a_pause_at_once():
 
 
 def test_garbage_is_frozen_for_the_length_of_a_block():
-    with loop.collected():
+    with loop.frozen_gc():
         assert gc.get_freeze_count() > 0
     assert gc.get_freeze_count() == 0

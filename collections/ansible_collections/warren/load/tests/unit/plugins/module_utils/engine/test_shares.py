@@ -19,7 +19,13 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, Share, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
-from ansible_collections.warren.load.plugins.module_utils.engine.shares import Merged, Part, merged_audit, pack, unpack
+from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
+    MergedRecording,
+    Part,
+    merge_audits,
+    pack,
+    unpack,
+)
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import totals
 
 FIT = {
@@ -82,7 +88,7 @@ def test_merged_parts_have_the_statistics_of_one_recording(seed):
         )
         for at, due in enumerate(schedule("poisson", 100.0, 1000, seed))
     ]
-    merged = Merged([unpack(pack(recorded(calls[place::3])), range(place, 1000, 3)) for place in range(3)])
+    merged = MergedRecording([unpack(pack(recorded(calls[place::3])), range(place, 1000, 3)) for place in range(3)])
     whole = recorded(calls).recording
     assert totals(merged, 1000) == totals(whole, 1000)
     assert totals(merged.only(lambda at: at < 400), 400) == totals(whole.only(lambda at: at < 400), 400)
@@ -92,7 +98,7 @@ def test_a_stall_excuses_only_the_calls_of_the_generator_that_stalled():
     stalled, running = recorded([(0, 1.0, 1.0, 1.1, None)]), recorded([(1, 1.01, 1.01, 1.11, None)])
     stalled.recording.began = 500.0  # each has its own monotonic clock
     stalled.stalls.add(501.0, 501.08)
-    merged = Merged([unpack(pack(stalled), range(0, 2, 2)), running])
+    merged = MergedRecording([unpack(pack(stalled), range(0, 2, 2)), running])
     assert merged.waits(10.0) == pytest.approx([100, 100])
     assert merged.waits(10.0, Stalls().within) == pytest.approx([20, 100])
     assert merged.only(lambda at: at == 0).waits(10.0, Stalls().within) == pytest.approx([20])
@@ -104,7 +110,7 @@ def test_unsent_calls_and_replies_travel_with_a_part():
     part.recording.replies.add(Reply("ListServices", b"", b"\xff\x00", 0.0, array.array("l", [1])))
     arrived = unpack(pack(part), range(1, 10, 2))
     assert arrived.recording.replies.kept == part.recording.replies.kept
-    merged = Merged([recorded([]), arrived])
+    merged = MergedRecording([recorded([]), arrived])
     assert (merged.unanswered, merged.refused, merged.left_out) == ([(3, 0.3)], 1, 2)
 
 
@@ -132,7 +138,7 @@ def test_a_part_that_does_not_fit_the_schedule_is_refused(change):
 
 def test_the_audit_has_the_worst_figures_and_names_the_generator():
     busy = FIT | {"send_lag_p99_ms": 80.0, "valid": False, "reasons": ["it was late"], "shortfall": "3 were not sent"}
-    audit = merged_audit({"a": FIT, "b": busy}, ["c was lost"])
+    audit = merge_audits({"a": FIT, "b": busy}, ["c was lost"])
     assert (audit["send_lag_p99_ms"], audit["steal"], audit["valid"], audit["offered"]) == (80.0, None, False, False)
     assert (audit["reasons"], audit["shortfall"]) == (["b: it was late"], "c was lost; b: 3 were not sent")
-    assert merged_audit({"a": FIT, "b": FIT}) == FIT
+    assert merge_audits({"a": FIT, "b": FIT}) == FIT

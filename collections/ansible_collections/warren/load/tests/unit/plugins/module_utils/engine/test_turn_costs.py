@@ -8,9 +8,9 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.engine import turn_costs
 from ansible_collections.warren.load.plugins.module_utils.engine.recording import Recording
-from ansible_collections.warren.load.plugins.module_utils.engine.turns import Slots, alternating
+from ansible_collections.warren.load.plugins.module_utils.engine.turns import Slots, alternating_offsets
 
-OFFSETS = alternating(100, 2000, 1)
+OFFSETS = alternating_offsets(100, 2000, 1)
 SLOTS = Slots(0.0, OFFSETS[::2], OFFSETS[1::2])
 
 
@@ -24,12 +24,12 @@ def simulate(call, burst):
         answered = sum(done <= moment for done in recording.done)
         return answered * call + sum(min(burst, max(0.0, moment - begin)) for begin in (2, 7, 12, 17))
 
-    return [(moment, used(moment)) for moment in (offset - turn_costs.AHEAD for offset in OFFSETS)], recording
+    return [(moment, used(moment)) for moment in (offset - turn_costs.READ_LEAD_TIME for offset in OFFSETS)], recording
 
 
 @pytest.mark.parametrize(("call", "burst"), [(0.001, 0.1), (0.001, 0.5), (0.002, 0.1)])
 def test_background_work_and_calls_do_not_count_for_each_other(call, burst):
-    found = turn_costs.costs(*simulate(call, burst))
+    found = turn_costs.cpu_costs(*simulate(call, burst))
     assert found["cpu_per_call"]["value"] == pytest.approx(1e3 * call, rel=0.02)
     assert found["background_cpu"]["value"] == pytest.approx(100 * burst / 5, rel=0.08)
 
@@ -37,9 +37,9 @@ def test_background_work_and_calls_do_not_count_for_each_other(call, burst):
 def test_costs_are_unknown_without_readings_or_quiet_time():
     readings, recording = simulate(0.02, 0.1)
     for given in (readings, []):
-        assert [one["value"] for one in turn_costs.costs(given, recording).values()] == [None, None]
+        assert [one["value"] for one in turn_costs.cpu_costs(given, recording).values()] == [None, None]
 
 
 @pytest.mark.parametrize(("call", "percent"), [(0.003, 0), (0.005, 50), (0.007, 100)])
 def test_calls_that_outlast_their_turn_are_counted(call, percent):
-    assert turn_costs.overlap(SLOTS, simulate(call, 0)[1])["value"] == pytest.approx(percent, abs=5)
+    assert turn_costs.overlap_percent(SLOTS, simulate(call, 0)[1])["value"] == pytest.approx(percent, abs=5)

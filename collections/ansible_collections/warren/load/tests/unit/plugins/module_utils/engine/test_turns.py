@@ -26,11 +26,11 @@ def pair(tmp_path):
 async def take(side, after=0.0):
     await asyncio.sleep(after)
     with Reporter(side.own, "latency", 600) as reporter:
-        return await side.take(reporter, 100, 200)
+        return await side.wait_for_slots(reporter, 100, 200)
 
 
 def test_two_runs_get_alternate_calls_of_one_schedule(pair, monkeypatch):
-    monkeypatch.setattr(turns, "LEAD", 600)
+    monkeypatch.setattr(turns, "START_DELAY", 600)
 
     async def both():
         return await asyncio.gather(take(pair[0]), take(pair[1], after=0.05))
@@ -46,21 +46,21 @@ def test_two_runs_get_alternate_calls_of_one_schedule(pair, monkeypatch):
 
 @pytest.mark.parametrize("end", [turns.Turns.leave, lambda side: shutil.rmtree(side.own)], ids=["failed", "killed"])
 def test_nobody_waits_for_a_run_that_has_ended(pair, end, monkeypatch):
-    monkeypatch.setattr(turns, "MEET_TIMEOUT", 3600)
-    assert pair[0].awaits("latency")
+    monkeypatch.setattr(turns, "SYNC_TIMEOUT", 3600)
+    assert pair[0].other_is_pending("latency")
     end(pair[1])
-    assert not pair[0].awaits("latency")
+    assert not pair[0].other_is_pending("latency")
     assert len(asyncio.run(take(pair[0])).own) == 200
 
 
 def test_a_run_goes_on_alone_if_the_other_never_arrives(pair, monkeypatch):
-    monkeypatch.setattr(turns, "MEET_TIMEOUT", 0.3)
+    monkeypatch.setattr(turns, "SYNC_TIMEOUT", 0.3)
     began = time.monotonic()
     assert asyncio.run(take(pair[0])).start >= began + 0.3
 
 
 def test_only_a_run_of_a_round_takes_turns(pair, tmp_path):
     with Reporter(tmp_path, "latency", 600) as reporter:
-        assert turns.Turns.of(reporter) is None
+        assert turns.Turns.load_for_run(reporter) is None
         pair[0].save(tmp_path)
-        assert turns.Turns.of(reporter) == pair[0]
+        assert turns.Turns.load_for_run(reporter) == pair[0]

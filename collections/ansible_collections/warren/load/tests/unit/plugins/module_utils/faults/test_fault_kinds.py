@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults import fault_ki
 from ansible_collections.warren.load.plugins.module_utils.faults import host as host_faults
 from ansible_collections.warren.load.plugins.module_utils.faults import network as network_faults
 from ansible_collections.warren.load.plugins.module_utils.faults import process as process_faults
-from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask, FaultError
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import FaultError, FaultRequest
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table, supervision
 
 linux_only = pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
@@ -52,9 +52,9 @@ except OSError as error:
 """
 CUT = """
 import json, sys
-from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import FaultRequest
 from ansible_collections.warren.load.plugins.module_utils.faults.network import Cut
-kind, ask = Cut(), Ask("cut", "manager-1", addresses=["10.99.0.1:7946"])
+kind, ask = Cut(), FaultRequest("cut", "manager-1", addresses=["10.99.0.1:7946"])
 verb = sys.argv[1]
 if verb == "refuse":
     sys.exit(print(kind.refusal(ask)))
@@ -67,7 +67,7 @@ else:
 
 
 def refusal(kind, **more):
-    return fault_kinds.KINDS[kind]().refusal(Ask(kind, "worker-1", **more))
+    return fault_kinds.KINDS[kind]().refusal(FaultRequest(kind, "worker-1", **more))
 
 
 # --- network ----------------------------------------------------------------------------------------------------------
@@ -144,11 +144,11 @@ def test_a_host_is_cut_off_on_warrens_ports_alone_and_reached_again(two_hosts):
     assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 reaches the others again"
     assert asked(two_hosts, 1, "10.99.0.1", 7946) == "ping"
     assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 was already reconnected"
-    assert str(network_faults.RULE) not in two_hosts(0, "ip", "rule", "show")
+    assert str(network_faults.RULE_PRIORITY) not in two_hosts(0, "ip", "rule", "show")
 
 
 def test_a_rule_of_others_that_has_the_preference_of_the_trial_stays(two_hosts):
-    theirs = str(network_faults.RULE + 1)
+    theirs = str(network_faults.RULE_PRIORITY + 1)
     two_hosts(0, "ip", "rule", "add", "pref", theirs, "to", "10.98.0.0/24", "blackhole")
     assert two_hosts(0, PYTHON, "-c", CUT, "refuse") == "None"
     assert [line for line in two_hosts(0, "ip", "rule", "show").splitlines() if line.startswith(theirs)] == [
@@ -210,7 +210,7 @@ def test_packet_loss_is_told_to_tc_and_taken_back(program, tmp_path):
     record = f'echo "$*" >> {tmp_path}/ran'
     program("tc", f"case $2 in show) echo qdisc netem 8001: root loss 2.5%;; *) {record};; esac")
     kind = network_faults.PacketLoss()
-    plan = kind.prepare(Ask("packet_loss", "worker-1", interface="lo", loss=2.5))
+    plan = kind.prepare(FaultRequest("packet_loss", "worker-1", interface="lo", loss=2.5))
     kind.apply(plan)
     assert kind.undo(plan) == "worker-1 no longer loses packets"
     program("tc", f"case $2 in show) echo qdisc noqueue 0: root;; *) {record};; esac")
@@ -233,7 +233,7 @@ def test_packet_loss_of_a_host_that_cannot_be_asked_is_not_undone(program):
     assert kind.undo(plan) == "worker-1 had already stopped losing packets"
 
 
-PLAN = {"name": "manager-1", "ports": [7946], "preference": network_faults.RULE}
+PLAN = {"name": "manager-1", "ports": [7946], "preference": network_faults.RULE_PRIORITY}
 SHOWN = {"-4": '"-4 rule show"|"rule show"', "-6": '"-6 rule show"'}
 NO_SUCH_RULE = "echo RTNETLINK answers: No such file or directory >&2; exit 2"
 
@@ -269,7 +269,7 @@ def test_a_kernel_without_ipv6_can_be_cut_off(program, monkeypatch, tmp_path):
         "*": f'echo "$*" >> {tmp_path}/ran',
     }
     program("ip", f'case "$*" in {" ".join(f"{words}) {what};;" for words, what in cases.items())} esac')
-    kind, ask = network_faults.Cut(), Ask("cut", "manager-1", addresses=["10.0.0.1:7946"])
+    kind, ask = network_faults.Cut(), FaultRequest("cut", "manager-1", addresses=["10.0.0.1:7946"])
     assert kind.refusal(ask) is None
     kind.apply(kind.prepare(ask))
     assert len((tmp_path / "ran").read_text().splitlines()) == 3  # one to try, one for each side
@@ -301,7 +301,7 @@ def clock(monkeypatch):
 
 def test_a_clock_goes_wrong_and_right_again(clock):
     kind = host_faults.ClockStep()
-    plan = kind.prepare(Ask("clock_step", "worker-1", offset=-45.0))
+    plan = kind.prepare(FaultRequest("clock_step", "worker-1", offset=-45.0))
     kind.apply(plan)
     assert clock["off"] == pytest.approx(-45, abs=0.1)
     assert kind.undo(plan) == "the clock of worker-1 is right again"
@@ -312,7 +312,7 @@ def test_a_clock_goes_wrong_and_right_again(clock):
 
 def test_a_clock_that_a_time_service_put_right_is_left_alone(clock):
     kind = host_faults.ClockStep()
-    plan = kind.prepare(Ask("clock_step", "worker-1", offset=45.0))
+    plan = kind.prepare(FaultRequest("clock_step", "worker-1", offset=45.0))
     kind.apply(plan)
     clock["off"] = 0.4
     assert kind.undo(plan) == "the clock of worker-1 was right already"
@@ -389,7 +389,10 @@ def test_a_program_that_is_not_there_is_said():
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_a_slow_disk_gets_the_limit_of_its_whole_disk_and_the_old_one_back(slow):
     group, options = slow
-    kind, ask = host_faults.SlowDisk(), Ask("slow_disk", "worker-1", bytes_per_second=100000, iops=20, **options)
+    kind, ask = (
+        host_faults.SlowDisk(),
+        FaultRequest("slow_disk", "worker-1", bytes_per_second=100000, iops=20, **options),
+    )
     (group / "io.max").write_text("254:0 rbps=max wbps=5 riops=max wiops=max\n")
     assert kind.refusal(ask) is None
     plan = kind.prepare(ask)
@@ -449,4 +452,4 @@ def test_what_another_user_runs_is_a_sentence(tmp_path, monkeypatch):
 
 def test_a_kind_that_does_not_exist_is_a_sentence():
     with pytest.raises(FaultError, match=r"^warren_load_fault is 'flood': choose one of kill, pause, cut"):
-        watchdog.kind_of("flood")
+        watchdog.create_kind("flood")

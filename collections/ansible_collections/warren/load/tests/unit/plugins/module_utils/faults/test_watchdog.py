@@ -24,7 +24,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds
 from ansible_collections.warren.load.plugins.module_utils.faults import process as process_faults
 from ansible_collections.warren.load.plugins.module_utils.faults import watchdog as faults
-from ansible_collections.warren.load.plugins.module_utils.faults.kind import Ask, FaultError, Kind
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import FaultError, FaultRequest, Kind
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, standalone, supervision
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -124,7 +124,7 @@ def folder(tmp_path):
 
 
 def ask(pid_file, kind="pause", **more):
-    return Ask(kind, "manager-1", pid_file=pid_file, **more)
+    return FaultRequest(kind, "manager-1", pid_file=pid_file, **more)
 
 
 def arm(folder, asked, *, seconds=60.0, lease=0.0, fault_id="one", run_id=RUN, **more):
@@ -148,7 +148,7 @@ def until(condition, patience=20.0):
 
 
 def undone(folder, fault_id="one"):
-    until(lambda: not faults.read(os.path.join(folder, fault_id)).going)
+    until(lambda: not faults.read(os.path.join(folder, fault_id)).needs_undo)
     return faults.read(os.path.join(folder, fault_id))
 
 
@@ -156,14 +156,14 @@ def test_a_process_is_paused_and_goes_on_when_told(folder, sleeper):
     state, done = arm(folder, ask(sleeper))
     assert (done, state.state, state.plan["pid"]) == (True, "active", pid_of(sleeper))
     assert stopped(sleeper)
-    assert faults.watchdog_runs(folder, "one")
+    assert faults.watchdog_is_running(folder, "one")
     watchdog = supervision.running_record(f"{folder}/one/pid.json")
     assert os.getsid(watchdog.pid) == watchdog.pid  # a session of its own
     (after,) = faults.undo(folder, RUN)
     assert not stopped(sleeper)
     assert (after.state, after.undone_by, after.outcome) == ("undone", "told", "manager-1 is running again")
     assert after.ended >= after.began >= state.armed
-    assert not faults.watchdog_runs(folder, "one")
+    assert not faults.watchdog_is_running(folder, "one")
     assert faults.undo(folder) == []  # and again, to no effect
 
 
@@ -187,7 +187,7 @@ def test_clusters_of_one_host_have_watchdogs_of_their_own(tmp_path, monkeypatch)
     monkeypatch.setattr(supervision, "start", start)
     for cluster in ("blue", "green", "blue"):
         with pytest.raises(FaultError):
-            arm(str(tmp_path / cluster), Ask("memory_pressure", "manager-1", memory=1))
+            arm(str(tmp_path / cluster), FaultRequest("memory_pressure", "manager-1", memory=1))
     assert all(unit.startswith("warren-load-fault-one-") for unit in units)
     assert units[0] == units[2] != units[1]
 
@@ -204,7 +204,7 @@ def test_it_is_undone_when_nobody_renews_it(folder, sleeper):
     for _turn in range(6):  # longer than the lease
         time.sleep(0.25)
         assert [state.id for state in faults.renew(folder, RUN)] == ["one"]
-    assert faults.read(f"{folder}/one").going
+    assert faults.read(f"{folder}/one").needs_undo
     assert undone(folder).undone_by == "lease"
     assert not stopped(sleeper)
     assert faults.renew(folder, RUN) == []
@@ -226,7 +226,7 @@ def test_it_is_undone_when_its_folder_is_removed(folder, sleeper):
 def test_it_outlives_the_task_that_armed_it(folder, sleeper):
     code = (
         "import sys, time; from ansible_collections.warren.load.plugins.module_utils.faults import kind, watchdog\n"
-        f"watchdog.arm({folder!r}, 'one', kind.Ask('pause', 'manager-1', pid_file={sleeper!r}), {RUN!r}, "
+        f"watchdog.arm({folder!r}, 'one', kind.FaultRequest('pause', 'manager-1', pid_file={sleeper!r}), {RUN!r}, "
         "seconds=1.5, lease=0)\nprint('armed', flush=True)\ntime.sleep(60)"
     )
     collections = str(Path(faults.__file__).parents[6])
@@ -251,7 +251,7 @@ def test_it_outlives_the_task_that_armed_it(folder, sleeper):
 def test_the_fault_of_a_watchdog_that_was_killed_is_undone_from_its_record(folder, sleeper):
     arm(folder, ask(sleeper))
     os.kill(supervision.read_record(f"{folder}/one/pid.json").pid, signal.SIGKILL)
-    until(lambda: not faults.watchdog_runs(folder, "one"))
+    until(lambda: not faults.watchdog_is_running(folder, "one"))
     assert stopped(sleeper)
     (state,) = faults.undo(folder)
     assert (state.state, state.undone_by, stopped(sleeper)) == ("undone", "cleanup", False)
@@ -260,7 +260,7 @@ def test_the_fault_of_a_watchdog_that_was_killed_is_undone_from_its_record(folde
 def test_a_fault_from_before_a_restart_of_the_host_is_over(folder, sleeper, monkeypatch):
     arm(folder, ask(sleeper))
     os.kill(supervision.read_record(f"{folder}/one/pid.json").pid, signal.SIGKILL)
-    until(lambda: not faults.watchdog_runs(folder, "one"))
+    until(lambda: not faults.watchdog_is_running(folder, "one"))
     monkeypatch.setattr(process_table, "boot_id", lambda: "another")
     assert faults.undo(folder)[0].undone_by == "restart"
     assert stopped(sleeper)  # nothing was done: what the record names belongs to another boot
@@ -280,7 +280,7 @@ def test_two_faults_at_once_are_a_sentence_unless_asked_for(folder, sleeper):
         arm(folder, ask(sleeper, "kill"), fault_id="two", run_id="20261124-000000-bbbb")
     assert supervision.running_record(sleeper)
     assert arm(folder, ask(sleeper))[1] is False  # the very same
-    _state, done = arm(folder, Ask("memory_pressure", "manager-1", memory=1), fault_id="two", together=True)
+    _state, done = arm(folder, FaultRequest("memory_pressure", "manager-1", memory=1), fault_id="two", together=True)
     assert done
     assert [state.id for state in faults.undo(folder)] == ["one", "two"]
 
@@ -291,7 +291,9 @@ def test_who_arms_waits_for_who_arms(folder):
     os.makedirs(folder)
     with open(os.path.join(folder, "guard"), "w", encoding="utf-8") as guard:
         fcntl.flock(guard, fcntl.LOCK_EX)
-        other = threading.Thread(target=lambda: done.append(arm(folder, Ask("memory_pressure", "manager-1", memory=1))))
+        other = threading.Thread(
+            target=lambda: done.append(arm(folder, FaultRequest("memory_pressure", "manager-1", memory=1)))
+        )
         other.start()
         time.sleep(0.5)
         assert faults.states(folder) == []
@@ -354,7 +356,7 @@ def test_a_process_that_ends_before_the_fault_is_a_sentence(folder, sleeper, mon
     with pytest.raises(FaultError, match=r"^No such process: manager-1 .* ended before the fault"):
         arm(folder, ask(sleeper))
     assert faults.read(f"{folder}/one").state == "failed"
-    assert not faults.watchdog_runs(folder, "one")
+    assert not faults.watchdog_is_running(folder, "one")
 
 
 @pytest.mark.parametrize(
@@ -372,7 +374,7 @@ def test_wrong_use(folder, sleeper, options, sentence):
 
 
 def test_memory_is_held_and_given_back(folder):
-    state, _done = arm(folder, Ask("memory_pressure", "worker-1", memory=48))
+    state, _done = arm(folder, FaultRequest("memory_pressure", "worker-1", memory=48))
     watchdog = supervision.running_record(f"{folder}/one/pid.json")
     assert process_table.usage(watchdog.pid).rss > 48 << 20
     assert state.state == "active"
@@ -384,7 +386,7 @@ def test_memory_is_held_and_given_back(folder):
 def test_an_undo_that_fails_is_said_and_can_be_tried_again(folder, sleeper, monkeypatch):
     arm(folder, ask(sleeper))
     os.kill(supervision.read_record(f"{folder}/one/pid.json").pid, signal.SIGKILL)
-    until(lambda: not faults.watchdog_runs(folder, "one"))
+    until(lambda: not faults.watchdog_is_running(folder, "one"))
 
     def refuse(*_arguments):
         raise PermissionError(1, "Operation not permitted")
@@ -393,7 +395,7 @@ def test_an_undo_that_fails_is_said_and_can_be_tried_again(folder, sleeper, monk
         patched.setattr(process_faults, "send", refuse)
         with pytest.raises(FaultError, match=r"^Fault `pause` on manager-1: Operation not permitted"):
             faults.undo(folder)
-    assert faults.read(f"{folder}/one").going
+    assert faults.read(f"{folder}/one").needs_undo
     assert faults.undo(folder)[0].error == ""
     assert not stopped(sleeper)
 
@@ -409,11 +411,11 @@ def test_a_full_disk_keeps_no_fault_from_its_end(place, counted, full_disk, monk
     assert counted.done == ["applied", "undone"]
     assert (watchdog.state.state, watchdog.state.undone_by) == ("undone", "deadline")
     # It could not be recorded, so cleanup undoes it again.
-    assert faults.read(f"{place}/one").going
+    assert faults.read(f"{place}/one").needs_undo
     full_disk(False)
     (state,) = faults.undo(place)
     assert (state.state, state.undone_by, state.outcome) == ("undone", "cleanup", "all is well")
-    assert not faults.read(f"{place}/one").going
+    assert not faults.read(f"{place}/one").needs_undo
 
 
 def test_who_cannot_say_that_the_fault_is_done_undoes_it(place, counted, monkeypatch):
@@ -466,7 +468,7 @@ def test_what_cannot_be_armed_for_want_of_space_is_no_fault(place, counted, monk
 
     monkeypatch.setattr(standalone, "write", refuse)
     with pytest.raises(OSError, match="No space left"):
-        arm(place, Ask("counted", "manager-1"))
+        arm(place, FaultRequest("counted", "manager-1"))
     assert faults.states(place) == []
 
 
@@ -477,7 +479,7 @@ def test_a_watchdog_that_does_not_start_leaves_nothing(place, counted, monkeypat
 
     monkeypatch.setattr(supervision, "start", refuse)
     with pytest.raises((OSError, FaultError), match=r"No space left|Nothing was done to manager-1"):
-        arm(place, Ask("counted", "manager-1"))
+        arm(place, FaultRequest("counted", "manager-1"))
     assert counted.done == ["undone"]
     assert faults.read(f"{place}/one").state == "failed"
 
@@ -490,5 +492,5 @@ def test_a_fault_that_stays_after_a_failed_start_is_said(place, counted, monkeyp
 
     monkeypatch.setattr(supervision, "start", refuse)
     with pytest.raises(FaultError, match=r"^Not yet\.$"):
-        arm(place, Ask("counted", "manager-1"))
-    assert faults.read(f"{place}/one").going
+        arm(place, FaultRequest("counted", "manager-1"))
+    assert faults.read(f"{place}/one").needs_undo

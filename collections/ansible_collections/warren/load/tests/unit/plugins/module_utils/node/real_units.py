@@ -36,7 +36,7 @@ def unit(tmp_path: Path) -> Iterator[Callable[[str], Program]]:
         )
 
     yield make
-    systemd.forget(name)
+    systemd.remove_unit(name)
 
 
 ENDLESS = "import os, time; print('ready', os.environ['HOME'], flush=True); time.sleep(600)"

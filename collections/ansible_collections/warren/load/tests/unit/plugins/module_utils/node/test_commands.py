@@ -24,7 +24,7 @@ def test_what_a_command_prints(argv: list[str], told: str) -> None:
 
 
 def test_a_command_that_takes_too_long_says_nothing() -> None:
-    assert commands.output(["sh", "-c", "echo early; exec sleep 60"], patience=0.1) == ""
+    assert commands.output(["sh", "-c", "echo early; exec sleep 60"], timeout=0.1) == ""
 
 
 def test_the_callers_time_zone_changes_nothing(monkeypatch: pytest.MonkeyPatch) -> None:

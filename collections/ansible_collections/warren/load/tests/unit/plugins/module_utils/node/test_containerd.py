@@ -39,10 +39,12 @@ def test_a_container_whose_image_is_still_pulled_comes_later(monkeypatch):
         "content": lambda: f"REF SIZE AGE\nlayer-sha256:1 {clock.now} MB 1 second\n" if clock.now < 40 else "REF",
         "snapshots": lambda: f"KEY\nextract-1-a sha256:2 {clock.now}\n" if 40 <= clock.now < 70 else "KEY\n",
     }
-    monkeypatch.setattr(containerd, "ask", lambda _address, what, *_words, **_options: answers[what]())
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: {"a": "stopped"} if clock.now > 70 else {})
-    monkeypatch.setattr(containerd, "PULL", 100.0)
-    assert containerd.left_of("", ["a"], patience=15) == {"a": "stopped"}
+    monkeypatch.setattr(containerd, "run_ctr", lambda _address, what, *_words, **_options: answers[what]())
+    monkeypatch.setattr(
+        containerd, "container_states", lambda _address, _patience=0.0: {"a": "stopped"} if clock.now > 70 else {}
+    )
+    monkeypatch.setattr(containerd, "PULL_TIMEOUT", 100.0)
+    assert containerd.wait_for_removal("", ["a"], stall_timeout=15) == {"a": "stopped"}
 
 
 @pytest.mark.parametrize(
@@ -55,8 +57,8 @@ def test_a_container_whose_image_is_still_pulled_comes_later(monkeypatch):
 )
 def test_what_containerd_does_is_shown_without_zeros(monkeypatch, there, pulls, told):
     monkeypatch.setattr(containerd, "_active_pulls", lambda _address: ["layer-sha256:1 2.1 MB"] * pulls)
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: there)
-    assert containerd.doing("") == told
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: there)
+    assert containerd.describe_progress("") == told
 
 
 def test_a_pull_that_somebody_gave_up_is_not_waited_for(monkeypatch):
@@ -67,25 +69,25 @@ def test_a_pull_that_somebody_gave_up_is_not_waited_for(monkeypatch):
         "snapshots": "KEY\nextract-1-a sha256:2 Active\n",
     }
     monkeypatch.setattr(
-        containerd, "ask", lambda _address, what, *_words, **_options: said[what].replace("%d", str(int(clock.now)))
+        containerd, "run_ctr", lambda _address, what, *_words, **_options: said[what].replace("%d", str(int(clock.now)))
     )
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: {})
-    assert containerd.left_of("", ["a"], patience=15) == {}
-    assert clock.now <= containerd.STILL + 2 * containerd.PAUSE
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: {})
+    assert containerd.wait_for_removal("", ["a"], stall_timeout=15) == {}
+    assert clock.now <= containerd.PULL_STALL_TIMEOUT + 2 * containerd.POLL_INTERVAL
 
 
 def test_pulls_that_go_on_for_ever_are_waited_for_a_minute(monkeypatch):
     clock = Clock(monkeypatch)
     monkeypatch.setattr(containerd, "_active_pulls", lambda _address: [f"layer-sha256:1 {clock.now} MB"])
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: {})
-    assert containerd.left_of("", ["a"], patience=15) == {}
-    assert clock.now == containerd.PULL
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: {})
+    assert containerd.wait_for_removal("", ["a"], stall_timeout=15) == {}
+    assert clock.now == containerd.PULL_TIMEOUT
 
 
 def test_images_are_at_hand_if_all_are(monkeypatch):
-    monkeypatch.setattr(containerd, "ask", lambda *_words: "registry.example/a:1\nsha256:00\n")
-    assert sampler.images_at_hand(["registry.example/a:1"]) is True
-    assert sampler.images_at_hand(["registry.example/a:1", "registry.example/b:1"]) is False
+    monkeypatch.setattr(containerd, "run_ctr", lambda *_words: "registry.example/a:1\nsha256:00\n")
+    assert sampler.images_present(["registry.example/a:1"]) is True
+    assert sampler.images_present(["registry.example/a:1", "registry.example/b:1"]) is False
 
 
 @pytest.mark.parametrize("count", [1, 25, 1000])
@@ -101,18 +103,18 @@ def test_containers_are_removed_side_by_side(monkeypatch, count):
         with lock:
             going_on += 1
             most = max(most, going_on)
-            if most == min(containerd.SIDE_BY_SIDE, -(-count // containerd.AT_ONCE)):
+            if most == min(containerd.PARALLEL_DELETES, -(-count // containerd.DELETE_BATCH_SIZE)):
                 enough.set()
         assert enough.wait(60)
         with lock:
             going_on -= 1
             deleted[what] += [word for word in words if word != "--force"]
 
-    monkeypatch.setattr(containerd, "ask", ask)
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: {"others": "running"})
+    monkeypatch.setattr(containerd, "run_ctr", ask)
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: {"others": "running"})
     ids = [f"no-such-{number}" for number in range(count)]
     assert containerd.remove("", ids) == set()
-    assert most <= containerd.SIDE_BY_SIDE
+    assert most <= containerd.PARALLEL_DELETES
     assert sorted(deleted["tasks"]) == sorted(deleted["containers"]) == sorted(ids)
 
 
@@ -126,21 +128,21 @@ def test_a_slow_host_may_take_several_rounds(monkeypatch, rounds, left):
             del there[words[-1]]
             raise containerd.ContainerdError("containerd did not answer within 30 s")
 
-    monkeypatch.setattr(containerd, "ask", ask)
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience=0.0: dict(there))
+    monkeypatch.setattr(containerd, "run_ctr", ask)
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: dict(there))
     assert containerd.remove("", ["0", "1", "2"]) == left
 
 
 def test_a_busy_containerd_is_not_called_silent(monkeypatch):
     """It took more than 30 s for a list while 150 containers ended on a machine with too little CPU."""
 
-    def ask(_address, *words, patience=containerd.PATIENCE, **_options):
+    def ask(_address, *words, patience=containerd.CTR_TIMEOUT, **_options):
         if patience < 120:
             raise containerd.ContainerdError(f"containerd did not answer within {patience:g} s")
         return "" if "list" not in words else "one" if "--quiet" in words else "TASK PID STATUS\none 7 RUNNING"
 
-    monkeypatch.setattr(containerd, "ask", ask)
-    assert containerd.left_of("", ["one"], patience=0) == {"one": "running"}
+    monkeypatch.setattr(containerd, "run_ctr", ask)
+    assert containerd.wait_for_removal("", ["one"], stall_timeout=0) == {"one": "running"}
     assert containerd.remove("", ["one"]) == {"one"}
 
 
@@ -148,7 +150,7 @@ def test_who_removes_hears_that_containerd_is_silent(monkeypatch):
     def refuse(*_words, **_options):
         raise containerd.ContainerdError("nobody listens")
 
-    monkeypatch.setattr(containerd, "ask", refuse)
+    monkeypatch.setattr(containerd, "run_ctr", refuse)
     with pytest.raises(containerd.ContainerdError, match="nobody listens"):
         containerd.remove("", [str(number) for number in range(100)])
 
@@ -165,18 +167,20 @@ def test_what_warren_still_removes_is_not_left(monkeypatch, step, stays):
         return ours | stays | {"others": "running"}
 
     monkeypatch.setattr(containerd, "_active_pulls", lambda _address: [])
-    monkeypatch.setattr(containerd, "look", look)
-    monkeypatch.setattr(containers, "started_by", lambda _address: {})  # skip a scan of all processes on each poll
-    assert containerd.left_of("", ["0"], patience=0) == {"0": "running"}
-    assert containerd.left_of("", [*"01234", "left"], patience=15) == stays
+    monkeypatch.setattr(containerd, "container_states", look)
+    monkeypatch.setattr(
+        containers, "running_by_container", lambda _address: {}
+    )  # skip a scan of all processes on each poll
+    assert containerd.wait_for_removal("", ["0"], stall_timeout=0) == {"0": "running"}
+    assert containerd.wait_for_removal("", [*"01234", "left"], stall_timeout=15) == stays
     assert clock.now == 10 * step + (15 if stays else 0)
 
 
 def test_a_container_that_restarts_for_ever_is_left(monkeypatch):
     clock = Clock(monkeypatch)
     states = ["running", "stopped"] * 10
-    monkeypatch.setattr(containerd, "look", lambda _address, _patience: {"a": states[int(clock.now)]})
-    assert list(containerd.left_of("", ["a"], patience=15)) == ["a"]
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience: {"a": states[int(clock.now)]})
+    assert list(containerd.wait_for_removal("", ["a"], stall_timeout=15)) == ["a"]
 
 
 @pytest.mark.parametrize(("ran", "until"), [("run", None), ("", 10.0)])
@@ -194,9 +198,9 @@ def test_a_watch_that_was_killed_says_so(tmp_path, monkeypatch, ran, until):
 @pytest.mark.parametrize("ours", [True, False])
 def test_a_shim_that_containerd_forgot_is_counted_and_killed(tmp_path, monkeypatch, ours):
     address, name = str(tmp_path / "sock"), f"forgotten-{os.getpid()}"
-    monkeypatch.setattr(containerd, "PAUSE", 0.01)
-    monkeypatch.setattr(containerd, "socket", lambda: address)
-    monkeypatch.setattr(containerd, "ask", lambda *_words, **_options: "")
+    monkeypatch.setattr(containerd, "POLL_INTERVAL", 0.01)
+    monkeypatch.setattr(containerd, "socket_path", lambda: address)
+    monkeypatch.setattr(containerd, "run_ctr", lambda *_words, **_options: "")
     program = tmp_path / "containerd-shim"
     program.symlink_to(shutil.which("sh"))
     words = [program, "-c", "sh -c 'echo; read x'; read x", "-namespace", "warren", "-id", name, "-address", address]

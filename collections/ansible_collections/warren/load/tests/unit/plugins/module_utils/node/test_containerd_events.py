@@ -44,7 +44,7 @@ WRONG: dict[str, list[object]] = {
 def ctr(request, monkeypatch):
     """What ctr prints, by command. A test may change it."""
     recorded = json.loads(request.param.read_text())
-    monkeypatch.setattr(containerd, "ask", lambda _address, *words, **_options: recorded.get(" ".join(words), ""))
+    monkeypatch.setattr(containerd, "run_ctr", lambda _address, *words, **_options: recorded.get(" ".join(words), ""))
     return recorded
 
 
@@ -52,11 +52,11 @@ def watched(monkeypatch, stdout, stderr=""):
     """The lives and unreadable records that a watch makes of a ctr that prints this, and ends."""
     script = "import sys; print(sys.argv[1], end='', flush=True); print(sys.argv[2], end='', file=sys.stderr)"
     monkeypatch.setattr(containerd, "ctr_command", lambda *_words: [sys.executable, "-c", script, stdout, stderr])
-    monkeypatch.setattr(containerd_events, "SETTLED", 600.0)
+    monkeypatch.setattr(containerd_events, "SUBSCRIBE_DELAY", 600.0)
     lines: list[str] = []
     tally = Tally()
-    containerd_events.Watch(lines.append)._follow("")
-    return {life[0]: life[1:] for life in containerd_events.lives(lines, tally.add)["lives"]}, tally.rows()
+    containerd_events.EventRecorder(lines.append)._follow("")
+    return {life[0]: life[1:] for life in containerd_events.parse_lifetimes(lines, tally.add)["lives"]}, tally.rows()
 
 
 def test_every_supported_series_is_recorded():
@@ -79,10 +79,10 @@ def test_events(ctr, monkeypatch):
 
 def test_lists(ctr, monkeypatch):
     bad: list[str] = []
-    assert containerd.look("", 1.0, bad.append) == STATES
+    assert containerd.container_states("", 1.0, bad.append) == STATES
     assert bad == []
-    assert containerd.doing("") == "1 download, 6 created, 2 running"
-    assert containerd.missing("", ["127.0.0.1:5000/archived:latest", "other"]) == ["other"]
+    assert containerd.describe_progress("") == "1 download, 6 created, 2 running"
+    assert containerd.missing_images("", ["127.0.0.1:5000/archived:latest", "other"]) == ["other"]
     monkeypatch.setattr(containerd, "SOCKETS", ("/",))
     monkeypatch.setattr(commands, "output", lambda _argv: ctr["containers list"])
     assert footprint._known_containers(Tally()) == 6
@@ -100,10 +100,10 @@ def test_the_role_recognises_the_boot_line(ctr):
 def test_an_unreadable_task_is_reported_and_is_no_death(ctr, old, new):
     ctr["tasks list"] = ctr["tasks list"].replace(old, new)
     bad: list[str] = []
-    found = containerd.look("", 1.0, bad.append)
+    found = containerd.container_states("", 1.0, bad.append)
     assert (found["runs"], found["killed"], len(bad)) == ("running", "stopped", 1)
     result = clean({"ids": ["runs"], "known": None, "orphans": False, "patience": 0}, check_mode=True)
-    assert [(row["source"], row["count"]) for row in result["unreadable"]] == [(containerd.LISTS, 1)]
+    assert [(row["source"], row["count"]) for row in result["unreadable"]] == [(containerd.LIST_OUTPUT_LABEL, 1)]
     assert evidence._container_counts() == {"unreadable": " ".join(bad[0].split())}
 
 
@@ -121,7 +121,7 @@ def test_an_unreadable_task_is_reported_and_is_no_death(ctr, old, new):
     ],
 )
 def test_an_unreadable_event(line):
-    assert containerd_events.event(line)[1:] == (containerd_events.UNREADABLE, "ctr events", line)
+    assert containerd_events.parse_event_line(line)[1:] == (containerd_events.UNREADABLE, "ctr events", line)
 
 
 def test_events_that_ctr_drops_are_counted_and_its_other_messages_are_not(ctr, monkeypatch):
@@ -133,7 +133,7 @@ def test_events_that_ctr_drops_are_counted_and_its_other_messages_are_not(ctr, m
 
 def test_times_keep_their_zone():
     same = ("2026-12-18T04:53:41.5Z", "2026-12-18T05:53:41.5+01:00", "2026-12-17 23:23:41.5 -0530 XST")
-    assert {containerd_events.unix(text) for text in same} == {1797569621.5}
+    assert {containerd_events.parse_timestamp(text) for text in same} == {1797569621.5}
 
 
 # As ctr 1.6.20 printed them.
@@ -150,20 +150,20 @@ def test_events_become_lines():
         (STARTED, 1797569621.238883, ("start", "one", "")),
         (EXITED % "one", 1797569621.433675, ("exit", "one", "137")),
     ):
-        found = containerd_events.event(line)
+        found = containerd_events.parse_event_line(line)
         assert found[0] == pytest.approx(when, abs=1e-5)
         assert found[1:] == told
     for nothing in (EXITED % "exec-1", "", STARTED.replace("start", "create")):
-        assert containerd_events.event(nothing)[1:] == ("", "", "")
+        assert containerd_events.parse_event_line(nothing)[1:] == ("", "", "")
     assert (
-        containerd_events.unix("2026-12-18 04:53:41 +0000 UTC")
-        == containerd_events.unix("2026-12-18T04:53:41Z")
+        containerd_events.parse_timestamp("2026-12-18 04:53:41 +0000 UTC")
+        == containerd_events.parse_timestamp("2026-12-18T04:53:41Z")
         == 1797569621.0
     )
 
 
 def test_lines_become_lives():
-    told = containerd_events.lives(
+    told = containerd_events.parse_lifetimes(
         [
             "10.0,answers,,\n",
             "12.0,seen,old,stopped\n",
@@ -191,7 +191,7 @@ def test_lines_become_lives():
 
 
 def test_a_containerd_that_is_not_there_is_silent_once(tmp_path, monkeypatch):
-    monkeypatch.setattr(containerd_events, "RETRY", 0.01)
+    monkeypatch.setattr(containerd_events, "RETRY_DELAY", 0.01)
     asked = threading.Semaphore(0)
     lines: list[str] = []
 
@@ -199,8 +199,8 @@ def test_a_containerd_that_is_not_there_is_silent_once(tmp_path, monkeypatch):
         asked.release()
         raise containerd.ContainerdError("nobody listens")
 
-    monkeypatch.setattr(containerd, "ask", refuse)
-    watch = containerd_events.Watch(lines.append, str(tmp_path / "no.sock"))
+    monkeypatch.setattr(containerd, "run_ctr", refuse)
+    watch = containerd_events.EventRecorder(lines.append, str(tmp_path / "no.sock"))
     watch.start()
     for _time in range(3):
         assert asked.acquire(timeout=30)
@@ -212,35 +212,35 @@ def test_a_containerd_that_is_not_there_is_silent_once(tmp_path, monkeypatch):
 @pytest.mark.parametrize("order", [1, -1])
 def test_a_container_that_was_listed_before_it_started_has_not_died(order):
     lines = ["12,seen,a,stopped", "12.5,start,a,"][::order]
-    assert containerd_events.lives(lines)["lives"] == [["a", 12.5, None, None, False]]
-    assert containerd_events.lives([*lines, "40,seen,a,stopped"])["lives"] == [["a", 12.5, 40.0, None, False]]
+    assert containerd_events.parse_lifetimes(lines)["lives"] == [["a", 12.5, None, None, False]]
+    assert containerd_events.parse_lifetimes([*lines, "40,seen,a,stopped"])["lives"] == [["a", 12.5, 40.0, None, False]]
 
 
 def test_a_watch_that_is_full_says_so(monkeypatch):
-    monkeypatch.setattr(containerd_events, "MOST", 2)
+    monkeypatch.setattr(containerd_events, "MAX_EVENTS", 2)
     lines: list[str] = []
-    watch = containerd_events.Watch(lines.append)
+    watch = containerd_events.EventRecorder(lines.append)
     for when in (1.0, 2.0, 3.0):
         watch._write_event(when, "start", str(when), "")
-    assert containerd_events.lives(lines)["until"] == 2.0
+    assert containerd_events.parse_lifetimes(lines)["until"] == 2.0
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
 def test_a_containerd_that_hangs_is_silent_until_it_answers(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)  # the path of a socket must be short
-    monkeypatch.setattr(containerd_events, "PULSE", 0.001)
-    monkeypatch.setattr(containerd, "PATIENCE", 0.01)
-    monkeypatch.setattr(containerd, "ask", lambda *_words, **_options: "")
+    monkeypatch.setattr(containerd_events, "HANG_CHECK_INTERVAL", 0.001)
+    monkeypatch.setattr(containerd, "CTR_TIMEOUT", 0.01)
+    monkeypatch.setattr(containerd, "run_ctr", lambda *_words, **_options: "")
     monkeypatch.setattr(containerd, "ctr_command", lambda *_words: ["sleep", "600"])
     lines: queue.Queue[str] = queue.Queue()
-    watch = containerd_events.Watch(lambda line: lines.put(line.partition(",")[2]), "sock")
+    watch = containerd_events.EventRecorder(lambda line: lines.put(line.partition(",")[2]), "sock")
     with socket.socket(socket.AF_UNIX) as server:
         server.bind("sock")
         server.listen()
         watch.start()
         try:
             assert [lines.get(timeout=30), lines.get(timeout=30)] == ["answers,,\n", "silent,,it hangs\n"]
-            monkeypatch.setattr(containerd, "hangs", lambda _address: False)
+            monkeypatch.setattr(containerd, "is_hung", lambda _address: False)
             assert lines.get(timeout=30) == "answers,,\n"
         finally:
             watch.close()

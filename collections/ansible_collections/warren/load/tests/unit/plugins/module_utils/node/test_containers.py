@@ -73,7 +73,7 @@ def test_containers_are_told_from_their_shims_and_from_those_of_others(shim: Shi
     shim("warren", SHIM)
     shim("warren", IDLE)  # its container has just ended
     shim("warren-other", SHIM)
-    seen = containers.look()
+    seen = containers.measure_containers()
     assert seen is not None
     assert seen.count == 1
     assert 32 << 20 < seen.memory < 64 << 20
@@ -83,9 +83,9 @@ def test_containers_are_told_from_their_shims_and_from_those_of_others(shim: Shi
 def test_a_strangers_shim_is_none(shim: Shim, monkeypatch: pytest.MonkeyPatch) -> None:
     """Everybody can call a process so; it would be measured, and taken for what is left of a run."""
     shim("warren", IDLE)
-    assert containers.shims({"0f3c"})
+    assert containers.shim_pids({"0f3c"})
     monkeypatch.setattr(process_table, "users", lambda _pid: {65534})
-    assert containers.shims({"0f3c"}) == {}
+    assert containers.shim_pids({"0f3c"}) == {}
 
 
 def test_a_worker_has_a_row_for_its_containers(shim: Shim, tmp_path: Path) -> None:
@@ -94,7 +94,7 @@ def test_a_worker_has_a_row_for_its_containers(shim: Shim, tmp_path: Path) -> No
     shim("warren", SHIM)
     watching.tick(1.0, pages=True)
     watching.close()
-    row = process_rows.row_of(
+    row = process_rows.row_from_samples(
         target,
         series_files.read_series(str(tmp_path / "resources.csv"))["worker-1"],
         series_files.read_metrics(str(tmp_path / "metrics.csv"))["worker-1"],
@@ -103,7 +103,7 @@ def test_a_worker_has_a_row_for_its_containers(shim: Shim, tmp_path: Path) -> No
     assert row["containers"]["count_peak"] >= 1
     assert row["containers"]["memory_peak"]["value"] > 32
     assert row["containers"]["memory_peak"]["unit"] == "MB"
-    assert process_rows.containers_of({}) is None
+    assert process_rows.summarise_containers({}) is None
 
 
 def test_where_the_kernel_hides_what_is_shared(monkeypatch: pytest.MonkeyPatch) -> None:

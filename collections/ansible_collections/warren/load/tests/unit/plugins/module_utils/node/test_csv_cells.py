@@ -29,7 +29,7 @@ def test_samples_hold_no_formula(text, tmp_path):
     found = cells(table.path.read_bytes().decode())
     table.close()
     assert not [cell for cell in found if cell.lstrip(" ").startswith(tuple("=+-@\t\r"))]
-    assert [csv_cells.unguarded(found[at]) for at in (0, 5)] == [text, text]
+    assert [csv_cells.unescape_formula(found[at]) for at in (0, 5)] == [text, text]
 
 
 def test_numbers_stay_numbers():

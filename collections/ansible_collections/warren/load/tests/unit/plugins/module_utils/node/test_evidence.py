@@ -79,9 +79,9 @@ def test_of_others_only_the_port_is_told() -> None:
 
 def test_embedded_containerd_counts(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(containerd, "SOCKETS", (str(tmp_path / "embedded"), str(tmp_path / "external")))
-    assert not evidence.look([], str(tmp_path))["containerd"]
+    assert not evidence.inspect_host([], str(tmp_path))["containerd"]
     (tmp_path / "embedded").touch()
-    assert evidence.look([], str(tmp_path))["containerd"]
+    assert evidence.inspect_host([], str(tmp_path))["containerd"]
 
 
 @pytest.mark.parametrize(

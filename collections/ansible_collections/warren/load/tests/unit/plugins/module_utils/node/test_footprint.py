@@ -33,30 +33,32 @@ def bolt(path, metas, free=None, pages=10, entries=()):
 
 def test_free_pages_hold_nothing(tmp_path):
     path = bolt(tmp_path / "warren.db", [meta(6, 8, 2), meta(7, 9, 2)], entries=(4, 5, 6))
-    assert footprint.database(path) == footprint.Database(10 * PAGE, 6 * PAGE, 7)
+    assert footprint.database_stats(path) == footprint.Database(10 * PAGE, 6 * PAGE, 7)
 
 
 def test_the_later_transaction_holds_and_a_broken_page_does_not(tmp_path):
-    assert footprint.database(bolt(tmp_path / "a", [meta(9, 8, 2), meta(8, 9, 2)])).used == 8 * PAGE
-    assert footprint.database(bolt(tmp_path / "b", [meta(9, 8, 2, magic=1), meta(8, 7, 2)])).used == 7 * PAGE
+    assert footprint.database_stats(bolt(tmp_path / "a", [meta(9, 8, 2), meta(8, 9, 2)])).used == 8 * PAGE
+    assert footprint.database_stats(bolt(tmp_path / "b", [meta(9, 8, 2, magic=1), meta(8, 7, 2)])).used == 7 * PAGE
 
 
 def test_a_long_free_list_and_none(tmp_path):
-    path = bolt(tmp_path / "a", [meta(1, 70000, 2), meta(2, 70000, 2)], free=footprint.MANY, entries=(66000, 4, 5))
-    assert footprint.database(path).used == 4000 * PAGE
+    path = bolt(
+        tmp_path / "a", [meta(1, 70000, 2), meta(2, 70000, 2)], free=footprint.COUNT_OVERFLOW, entries=(66000, 4, 5)
+    )
+    assert footprint.database_stats(path).used == 4000 * PAGE
     kept_elsewhere = [meta(1, 9, footprint.NO_FREELIST), meta(2, 9, footprint.NO_FREELIST)]
-    assert footprint.database(bolt(tmp_path / "b", kept_elsewhere)).used == 9 * PAGE
+    assert footprint.database_stats(bolt(tmp_path / "b", kept_elsewhere)).used == 9 * PAGE
 
 
 @pytest.mark.parametrize("content", [b"", b"x" * 100, b"\0" * 3 * PAGE])
 def test_what_is_no_database(tmp_path, content):
     (tmp_path / "warren.db").write_bytes(content)
-    assert footprint.database(str(tmp_path / "warren.db")) is None
-    assert footprint.database(str(tmp_path / "nothing")) is None
+    assert footprint.database_stats(str(tmp_path / "warren.db")) is None
+    assert footprint.database_stats(str(tmp_path / "nothing")) is None
 
 
 def test_a_page_that_is_half_written(tmp_path):
-    assert footprint.database(bolt(tmp_path / "a", [meta(9, 8, 1 << 63), meta(8, 9, 2)])) is None
+    assert footprint.database_stats(bolt(tmp_path / "a", [meta(9, 8, 1 << 63), meta(8, 9, 2)])) is None
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -77,7 +79,7 @@ def test_what_a_process_holds(tmp_path, monkeypatch):
         try:
             child.stdout.readline()
             target = Target("manager-1", metrics_url="http://127.0.0.1:9090/metrics", pid=child.pid)
-            told = footprint.look([target, Target("manager-2", pid_file=str(tmp_path / "none"))])
+            told = footprint.measure_footprint([target, Target("manager-2", pid_file=str(tmp_path / "none"))])
         finally:
             child.kill()
     (row,) = told["rows"]
@@ -94,7 +96,7 @@ def test_what_a_process_holds(tmp_path, monkeypatch):
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_without_pages_the_rest_is_told():
-    row = footprint.look([Target("worker-1", kind="worker", pid=1)])["rows"][0]
+    row = footprint.measure_footprint([Target("worker-1", kind="worker", pid=1)])["rows"][0]
     assert (row["heap"], row["goroutines"]) == (None, None)
     assert row["containers"] is not None
 
@@ -122,7 +124,7 @@ def fake_ctr(tmp_path, monkeypatch):
 
 
 def worker():
-    told = footprint.look([Target("worker-1", kind="worker", pid=1)])
+    told = footprint.measure_footprint([Target("worker-1", kind="worker", pid=1)])
     return told["rows"][0]["containers_known"], told["unavailable"]
 
 
@@ -131,14 +133,14 @@ def test_containers_that_containerd_knows_are_counted(fake_ctr, monkeypatch):
     assert worker() == (2, [])
     fake_ctr.write_text("#!/bin/sh\necho 'CONTAINER    IMAGE    RUNTIME'\n")
     assert worker() == (0, [])
-    manager = footprint.look([Target("manager-1", pid=1)])["rows"][0]
+    manager = footprint.measure_footprint([Target("manager-1", pid=1)])["rows"][0]
     assert manager["containers_known"] is None
 
 
 def test_where_ctr_does_not_say_nothing_is_known(fake_ctr, monkeypatch):
-    monkeypatch.setattr(containers, "look", lambda: containers.Containers(3, 1, 1))
+    monkeypatch.setattr(containers, "measure_containers", lambda: containers.Containers(3, 1, 1))
     fake_ctr.write_text("#!/bin/sh\nexit 1\n")
     assert worker() == (None, ["The containers on the host of worker-1 cannot be counted: ctr did not list them."])
-    monkeypatch.setattr(containers, "look", lambda: containers.Containers(0, 0, 0))
+    monkeypatch.setattr(containers, "measure_containers", lambda: containers.Containers(0, 0, 0))
     monkeypatch.setattr(containerd, "SOCKETS", ())
     assert worker() == (None, [])

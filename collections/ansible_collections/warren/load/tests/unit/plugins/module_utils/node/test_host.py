@@ -12,7 +12,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.action.host_info import offset
+from ansible_collections.warren.load.plugins.action.host_info import estimate_clock_offset
 from ansible_collections.warren.load.plugins.module_utils.node import commands, host, process_table
 
 VM_STAT = """Mach Virtual Memory Statistics: (page size of 16384 bytes)
@@ -25,7 +25,7 @@ Pages throttled:                              0.
 
 
 def test_a_host_tells_what_it_is(tmp_path: Path) -> None:
-    facts, unavailable = host.look(str(tmp_path / "not/yet"), "generator")
+    facts, unavailable = host.gather_facts(str(tmp_path / "not/yet"), "generator")
     assert unavailable == []
     assert facts["cores"] >= 1
     assert facts["memory"] > facts["memory_available"] > 0
@@ -38,7 +38,7 @@ def test_what_a_system_does_not_tell_is_null_and_a_sentence(monkeypatch: pytest.
     monkeypatch.setattr(process_table, "PROC", str(tmp_path / "none"))
     monkeypatch.setattr(commands, "output", lambda _argv: "")
     monkeypatch.setattr("platform.processor", lambda: "")
-    facts, unavailable = host.look(str(tmp_path), "manager-1")
+    facts, unavailable = host.gather_facts(str(tmp_path), "manager-1")
     assert (facts["memory"], facts["memory_available"], facts["cpu_model"]) == (None, None, None)
     assert "The free memory is unknown for manager-1." in unavailable
     assert len(unavailable) == 3
@@ -69,11 +69,11 @@ def test_a_script_is_the_program_of_its_python(tmp_path: Path) -> None:
     ) as child:
         assert child.stdout is not None
         child.stdout.readline()
-        found, why = host.program(child.pid)
+        found, why = host.identify_program(child.pid)
         child.communicate()
     digest = hashlib.sha256(script.read_bytes()).hexdigest()
     assert (found, why) == ({"path": str(script), "sha256": digest, "version": ""}, "")
-    assert host.program(child.pid)[0] is None
+    assert host.identify_program(child.pid)[0] is None
 
 
 @pytest.mark.parametrize(
@@ -89,4 +89,10 @@ def test_a_version_without_the_words_before_it(printed: str, version: str, tmp_p
 
 def test_a_clock_is_known_within_the_time_of_the_question() -> None:
     """Asked at 100, answered at 102; the host said 105.5 to 106: it is 4 to 5.5 s ahead."""
-    assert offset(100.0, 102.0, (105.5, 106.0)) == {"value": 4.75, "unit": "s", "low": 4.0, "high": 5.5, "n": 1}
+    assert estimate_clock_offset(100.0, 102.0, (105.5, 106.0)) == {
+        "value": 4.75,
+        "unit": "s",
+        "low": 4.0,
+        "high": 5.5,
+        "n": 1,
+    }

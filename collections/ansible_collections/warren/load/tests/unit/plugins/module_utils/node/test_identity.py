@@ -30,11 +30,13 @@ ARGV = ["warren", "worker", "start"]
 )
 def test_a_malformed_mark_of_another_process_is_ignored(value, tmp_path, monkeypatch):
     pid_file = str(tmp_path / "node/pid.json")
-    mark = identity.mark(pid_file, ARGV)[identity.MARK].encode()
+    mark = identity.marker_environment(pid_file, ARGV)[identity.MARKER_VARIABLE].encode()
     malformed = value.replace(b"DIGEST", mark.split(b":")[1]).replace(b"FOLDER", bytes(tmp_path.resolve()))
     marks = {os.getppid(): malformed, os.getpid(): mark}
     monkeypatch.setattr(process_table, "pids", lambda: list(marks))
-    monkeypatch.setattr(process_table, "environment", lambda pid: [f"{identity.MARK}=".encode() + marks[pid]])
+    monkeypatch.setattr(
+        process_table, "environment", lambda pid: [f"{identity.MARKER_VARIABLE}=".encode() + marks[pid]]
+    )
     monkeypatch.setattr(process_table, "command_line", lambda _pid: ARGV)
-    assert identity.marked_nodes(str(tmp_path)) == ["node"]
-    assert identity.lost_record(pid_file).pid == os.getpid()
+    assert identity.running_node_names(str(tmp_path)) == ["node"]
+    assert identity.recover_record(pid_file).pid == os.getpid()

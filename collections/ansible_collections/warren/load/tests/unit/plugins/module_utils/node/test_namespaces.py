@@ -9,7 +9,7 @@ import gc
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import namespaces
-from ansible_collections.warren.load.plugins.module_utils.node.namespaces import mounted_below
+from ansible_collections.warren.load.plugins.module_utils.node.namespaces import mounts_under
 
 MOUNTS = [
     "21 1 8:1 / / rw,relatime - ext4 /dev/sda rw",
@@ -22,13 +22,13 @@ MOUNTS = [
 
 
 def test_what_is_mounted_in_a_folder_is_told_from_the_inside_out() -> None:
-    assert mounted_below("/run", MOUNTS) == ["/run/a b", "/run/netns/blue", "/run/netns"]
-    assert mounted_below("/var", MOUNTS) == []
+    assert mounts_under("/run", MOUNTS) == ["/run/a b", "/run/netns/blue", "/run/netns"]
+    assert mounts_under("/var", MOUNTS) == []
 
 
 def test_what_is_shared_with_the_machine_is_never_unmounted() -> None:
     with pytest.raises(OSError, match="the mount is shared with the machine"):
-        mounted_below("/run", [*MOUNTS, "27 22 0:9 / /run/lock rw shared:7 - tmpfs tmpfs rw"])
+        mounts_under("/run", [*MOUNTS, "27 22 0:9 / /run/lock rw shared:7 - tmpfs tmpfs rw"])
 
 
 def test_the_forked_child_runs_no_finalizer(monkeypatch) -> None:
@@ -49,5 +49,5 @@ def test_the_forked_child_runs_no_finalizer(monkeypatch) -> None:
 
     monkeypatch.setattr(namespaces, "_call_libc", unshare)
     with pytest.raises(namespaces.NamespaceError, match=r"^0 finalizers ran$"):
-        namespaces.hold("host", [], "mark")
+        namespaces.create_namespaces("host", [], "mark")
     assert gc.isenabled()

@@ -17,7 +17,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import netns_hosts, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.netns import resources
-from ansible_collections.warren.load.plugins.module_utils.node.netns_hosts import Host, NetnsError, Network, Wanted
+from ansible_collections.warren.load.plugins.module_utils.node.netns_hosts import Host, NetnsError, Network, NetworkSpec
 
 linux_only = pytest.mark.skipif(sys.platform != "linux", reason="needs Linux")
 
@@ -29,8 +29,8 @@ def network(*names: str) -> Network:
     return made
 
 
-def wanted(**values: Any) -> Wanted:
-    return Wanted(**{"owner": "/inventory", "range": "10.9.0.0/16", "hosts": {"worker-1": "workers"}} | values)
+def wanted(**values: Any) -> NetworkSpec:
+    return NetworkSpec(**{"owner": "/inventory", "range": "10.9.0.0/16", "hosts": {"worker-1": "workers"}} | values)
 
 
 @pytest.fixture
@@ -109,7 +109,7 @@ def test_what_is_recorded_is_read_again(tmp_path: Path) -> None:
     place._write(network("worker-1"))
     assert netns_hosts.read(str(tmp_path), "blue") == network("worker-1")
     (tmp_path / "stray").write_text("no network")
-    assert list(netns_hosts.listed(str(tmp_path))) == ["blue"]
+    assert list(netns_hosts.list_networks(str(tmp_path))) == ["blue"]
 
 
 @pytest.mark.parametrize("content", ["", "{", "[]", json.dumps({"owner": "x", "hosts": [{"color": "blue"}]})])
@@ -118,7 +118,7 @@ def test_a_broken_record_is_a_sentence(tmp_path: Path, content: str) -> None:
     (tmp_path / "blue/network.json").write_text(content)
     with pytest.raises(NetnsError, match=r"network\.json, which records the hosts, is broken: run hosts-down"):
         netns_hosts.read(str(tmp_path), "blue")
-    assert netns_hosts.listed(str(tmp_path)) == {}
+    assert netns_hosts.list_networks(str(tmp_path)) == {}
 
 
 def test_a_pid_that_another_process_has_got_is_no_host() -> None:
@@ -129,8 +129,8 @@ def test_a_pid_that_another_process_has_got_is_no_host() -> None:
 def test_a_host_does_not_outlive_a_restart_of_the_machine(monkeypatch: pytest.MonkeyPatch) -> None:
     """Whoever gets the pid at the same time after it would have root enter their namespaces."""
     host = Host("worker-1", "workers", "10.9.0.1")
-    assert not host.held_by(os.getpid())
+    assert not host.record_holder(os.getpid())
     assert host.running
-    assert host.held_by(os.getpid())
+    assert host.record_holder(os.getpid())
     monkeypatch.setattr(process_table, "boot_id", lambda: "the next")
     assert not host.running

@@ -56,8 +56,8 @@ def test_features_are_asked_for(tmp_path: Path) -> None:
 
 
 def test_another_architecture_is_refused_before_it_runs(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(programs, "own_system", lambda: "linux")
-    monkeypatch.setattr(programs, "own_architecture", lambda: "amd64")
+    monkeypatch.setattr(programs, "local_system", lambda: "linux")
+    monkeypatch.setattr(programs, "local_architecture", lambda: "amd64")
     monkeypatch.setattr(commands, "output", lambda *_: pytest.fail("it was run"))
     with pytest.raises(programs.ProgramError, match="was built for arm64, and this host is amd64"):
         programs.features(elf(tmp_path / "p", 183))

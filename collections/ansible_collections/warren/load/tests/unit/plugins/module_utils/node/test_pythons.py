@@ -28,7 +28,7 @@ def make_python(folder: Path, name: str, version: str) -> str:
 
 
 def test_a_newer_python_has_another_name(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(pythons, "USUAL_PLACES", ())
+    monkeypatch.setattr(pythons, "FALLBACK_DIRS", ())
     monkeypatch.setenv("PATH", str(tmp_path))
     old = make_python(tmp_path, "python3", "3 9")
     monkeypatch.setattr(sys, "executable", old)  # the one that Ansible took
@@ -53,9 +53,9 @@ def packed(folder: Path, **modules: str) -> tuple[str, str]:
 
 def test_libraries_are_replaced_when_nothing_uses_them(tmp_path: Path) -> None:
     parent = str(tmp_path / "libraries")
-    folders = [pythons.place(parent, asked, OWN) for asked in "abc"]
+    folders = [pythons.library_folder(parent, asked, OWN) for asked in "abc"]
     for number, folder in enumerate(folders[:2]):
-        pythons.take(*packed(tmp_path / str(number), version__py=f"NUMBER = {number}\n"), folder, OWN)
+        pythons.install_libraries(*packed(tmp_path / str(number), version__py=f"NUMBER = {number}\n"), folder, OWN)
         if not number:
             program = "import sys, version; print(version.NUMBER, sys.flags.no_site, flush=True); input()"
             user = subprocess.Popen(
@@ -66,16 +66,16 @@ def test_libraries_are_replaced_when_nothing_uses_them(tmp_path: Path) -> None:
     there = {name for name in os.listdir(parent) if not name.startswith(".")}
     assert there == {os.path.basename(folder) for folder in folders[:2]}
     user.communicate("\n")
-    pythons.take(*packed(tmp_path / "2", version__py="NUMBER = 2\n"), folders[2], OWN)
+    pythons.install_libraries(*packed(tmp_path / "2", version__py="NUMBER = 2\n"), folders[2], OWN)
     if sys.platform == "linux":
         assert {name for name in os.listdir(parent) if not name.startswith(".")} == {os.path.basename(folders[2])}
 
 
 def test_what_arrives_changed_or_does_not_run_is_not_kept(tmp_path: Path) -> None:
-    folder = pythons.place(str(tmp_path / "libraries"), "a", OWN)
+    folder = pythons.library_folder(str(tmp_path / "libraries"), "a", OWN)
     archive, sha256 = packed(tmp_path / "1", broken__so="not for this machine")
     with pytest.raises(PythonError, match="were corrupted in transfer to this host"):
-        pythons.take(archive, sha256[::-1], folder, OWN)
+        pythons.install_libraries(archive, sha256[::-1], folder, OWN)
     with pytest.raises(PythonError, match=r"do not run on .* \(ImportError: .*\): install what is missing there"):
-        pythons.take(archive, sha256, folder, OWN)
+        pythons.install_libraries(archive, sha256, folder, OWN)
     assert [path.name for path in (tmp_path / "libraries").iterdir()] == [".warren-load"]

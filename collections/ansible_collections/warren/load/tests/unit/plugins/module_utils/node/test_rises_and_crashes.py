@@ -28,7 +28,7 @@ def risen(goroutines=lambda _second: 37, files=lambda _second: 12, memory=lambda
         private=sizes,
         open_files=[files(second) for second in SECONDS],
     )
-    return rising_usage.of_process(series, [goroutines(second) for second in SECONDS], (10.0, 70.0))
+    return rising_usage.find_rising(series, [goroutines(second) for second in SECONDS], (10.0, 70.0))
 
 
 def test_a_steady_manager_has_no_rise():

@@ -86,7 +86,7 @@ def plant(as_nobody: AsNobody, folder: Path, **files: str) -> None:
 def test_a_folder_is_made_for_us_alone_and_marked(tmp_path: Path) -> None:
     state_folder.make(str(tmp_path / "a/b"))
     assert [(tmp_path / name).stat().st_mode & 0o777 for name in ("a", "a/b")] == [0o700, 0o700]
-    assert state_folder.made_here(str(tmp_path / "a/b"))
+    assert state_folder.created_by_us(str(tmp_path / "a/b"))
     assert not state_folder.check(str(tmp_path / "none"))
 
 
@@ -171,7 +171,7 @@ def test_a_planted_pid_file_has_nothing_killed(open_place: Path, as_nobody: AsNo
         lambda path: profiler.start(path, "r", [], cpu_seconds=0, interval=0, seconds=1),
         lambda path: profiler.collect(path, "r"),
         lambda path: lock.acquire(f"{path}/x.json", lock.new_lock("c", "r", 60, 0, None), 0),
-        lambda path: lock.end_runs(path, 0),
+        lambda path: lock.stop_abandoned_runs(path, 0),
         watchdog.undo,
         lambda path: supervision.start(supervision.Program("p", ["true"], f"{path}/pid.json", f"{path}/log")),
     ],
@@ -189,7 +189,7 @@ def test_nothing_is_done_in_a_planted_folder(open_place: Path, as_nobody: AsNobo
     ("use", "nothing"),
     [
         (
-            lambda path, digest: program_module.settle(
+            lambda path, digest: program_module.ensure_installed(
                 {"files": {"any": {"path": "x", "sha256": digest}}, "dest": path, "in_place": False}, True
             )["changed"],
             True,
@@ -211,7 +211,7 @@ def test_what_is_planted_between_a_look_and_its_use_is_not_ours(
     """Whoever renames a folder of theirs to and fro is there at the wrong moment sooner or later."""
     place, look = tmp_path / "state", state_folder.check
     digest = hashlib.sha256(PLANTED).hexdigest()
-    python = pythons.place(str(place), "x", pythons.find())
+    python = pythons.library_folder(str(place), "x", pythons.find())
 
     def check(path: str) -> bool:
         found = look(path)
@@ -229,7 +229,7 @@ def test_what_is_planted_between_a_look_and_its_use_is_not_ours(
 
 
 def settle_libraries(path: str) -> dict[str, Any]:
-    return python_libraries.settle({"python": "", "dest": path, "asked": "x", "arrived": None}, True)
+    return python_libraries.ensure_installed({"python": "", "dest": path, "asked": "x", "arrived": None}, True)
 
 
 def test_a_record_that_others_can_write_to_is_not_believed(tmp_path: Path) -> None:
@@ -308,7 +308,7 @@ def test_names_do_not_make_a_folder_ours(tmp_path: Path, files: dict[str, str], 
     for name, content in files.items():
         (tmp_path / "sandbox" / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "sandbox" / name).write_text(content)
-    assert state_folder.made_here(str(tmp_path / "sandbox")) is ours
+    assert state_folder.created_by_us(str(tmp_path / "sandbox")) is ours
 
 
 @pytest.mark.parametrize("name", ["", ".", "..", "../x", "/x", "a/b", "-x", ".x", "x\n", "a b", "x" * 101, "é"])
@@ -342,11 +342,11 @@ def serving(folder: Path, *more: str) -> tuple[supervision.Program, str]:
 def test_a_program_is_stopped_though_its_pid_file_is_gone(tmp_path: Path) -> None:
     program, address = serving(tmp_path / "node")
     os.unlink(program.pid_file)
-    assert ports.taken(address)
-    assert identity.lost_record(str(tmp_path / "other/pid.json"), [address]) is None
-    assert identity.marked_nodes(str(tmp_path)) == ["node"]
+    assert ports.is_in_use(address)
+    assert identity.recover_record(str(tmp_path / "other/pid.json"), [address]) is None
+    assert identity.running_node_names(str(tmp_path)) == ["node"]
     assert supervision.stop(program.pid_file, 10) == (True, False)
-    assert not ports.taken(address)
+    assert not ports.is_in_use(address)
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -401,14 +401,17 @@ def test_a_mark_that_a_stranger_gives_a_process_is_not_ours(open_place: Path, mo
     shutil.copy(shutil.which("sleep") or "sleep", program)
     program.chmod(mode)
     pid_file = open_place / "sandbox/manager-1/pid.json"
-    marks = {namespaces.MARK: f"{open_place}/warren/manager-1", **identity.mark(str(pid_file), ["wait", "60"])}
+    marks = {
+        namespaces.LABEL_VARIABLE: f"{open_place}/warren/manager-1",
+        **identity.marker_environment(str(pid_file), ["wait", "60"]),
+    }
     with subprocess.Popen(
         [str(program), "60"], env=marks, user=NOBODY.pw_uid, group=NOBODY.pw_gid, extra_groups=[], cwd="/"
     ) as planted:
         try:
             assert namespaces.holders(str(open_place)) == {}
-            assert identity.lost_record(str(pid_file)) is None
-            assert identity.marked_nodes(str(open_place / "sandbox")) == []
+            assert identity.recover_record(str(pid_file)) is None
+            assert identity.running_node_names(str(open_place / "sandbox")) == []
         finally:
             planted.kill()
 
@@ -431,7 +434,7 @@ def test_a_strangers_program_is_not_taken_for_warrens_and_never_run(open_place: 
             for place in (program, open_place / "warren (deleted)"):
                 place.write_text(f"#!/bin/sh\necho v1; touch {ran}\n")
                 place.chmod(0o755)
-            told, _why = host.program(planted.pid)
+            told, _why = host.identify_program(planted.pid)
             assert told is not None
             assert told["version"] == ""
             assert not ran.exists()
@@ -450,7 +453,7 @@ def test_the_address_decides_between_two_with_the_same_command_line(
             assert record is not None
             assert identity.find(match=f"--mark={tmp_path.name}$", listens=address) == (record.pid, "")
         assert identity.find(match=f"--mark={tmp_path.name}$")[1].startswith("2 processes on the host match")
-        monkeypatch.setattr(process_table, "is_safe", lambda _pid: False)  # as if a user of their own ran them
+        monkeypatch.setattr(process_table, "is_trusted", lambda _pid: False)  # as if a user of their own ran them
         assert identity.find(match=f"--mark={tmp_path.name}$", listens=pair[0][1])[0] is not None
     finally:
         for program, _address in pair:
@@ -468,5 +471,5 @@ def test_a_process_that_may_not_be_seen_is_not_said_to_be_gone(monkeypatch: pyte
 
     with monkeypatch.context() as hidden:
         hidden.setattr(os, "kill", refused)
-        assert held.stale(1.0) is None
-    assert held.stale(1.0) is not None
+        assert held.stale_reason(1.0) is None
+    assert held.stale_reason(1.0) is not None

@@ -159,7 +159,7 @@ def test_whoever_has_the_port_cannot_write_on_the_screen() -> None:
     ) as stranger:
         assert stranger.stdout is not None
         port = int(stranger.stdout.readline())
-        told = ports.owner(f"127.0.0.1:{port}")
+        told = ports.describe_listener(f"127.0.0.1:{port}")
         stranger.kill()
     assert told == f"PASS {'x' * 55} (process {stranger.pid})"
 
@@ -277,7 +277,7 @@ def test_a_port_that_must_be_free_is_taken(tmp_path: Path, host: str, kind: str)
         program.port_remedies = {port: "set warren_load_raft_address"}
         with pytest.raises(supervision.SupervisionError, match=who + "set warren_load_raft_address"):
             supervision.start(program)
-    assert not ports.taken(port)
+    assert not ports.is_in_use(port)
 
 
 @pytest.mark.parametrize(
@@ -295,7 +295,7 @@ def test_what_only_root_may_do_is_refused_before_anything_starts(
     monkeypatch.setattr(ports, "_bind_errno", lambda address: errno.EACCES if address.endswith(("443", "53")) else 0)
     monkeypatch.setattr(os, "access", lambda path, mode: not str(path).startswith("/run"))
     with pytest.raises(SupervisionError) as caught:
-        supervision.check_rights(program(folder, **needs))
+        supervision.check_permissions(program(folder, **needs))
     assert str(caught.value) == (
         f"node cannot start: it needs to {said}, which {state_folder.user_name(os.geteuid())} is not allowed to do; "
         "run the playbook with sudo, or set ansible_become to true if this is a remote host."
@@ -303,10 +303,10 @@ def test_what_only_root_may_do_is_refused_before_anything_starts(
 
 
 def test_an_address_that_is_not_ours_is_not_taken(monkeypatch: pytest.MonkeyPatch) -> None:
-    assert not ports.taken("192.0.2.1:8080")
+    assert not ports.is_in_use("192.0.2.1:8080")
     with socket.create_server(("127.0.0.1", 0)) as taken:
         monkeypatch.setattr(process_table, "pids", list)
-        assert ports.owner(f"127.0.0.1:{taken.getsockname()[1]}") == "another program"
+        assert ports.describe_listener(f"127.0.0.1:{taken.getsockname()[1]}") == "another program"
 
 
 def test_what_is_named_twice_is_removed_once(tmp_path: Path) -> None:
@@ -325,6 +325,6 @@ def test_without_proc_a_search_does_not_run_ps_for_each_process(
     output = Mock(wraps=commands.output)
     monkeypatch.setattr(commands, "output", output)
     monkeypatch.setattr(process_table, "PROC", str(tmp_path))
-    assert identity.marked_nodes(str(tmp_path)) == []
+    assert identity.running_node_names(str(tmp_path)) == []
     assert process_table.command_lines()[os.getpid()]
     assert output.call_count == 2

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.causes import grouped
+from ansible_collections.warren.load.plugins.module_utils.objectives.causes import group_by_cause
 
 SLOW = ["reads-during-create-p99", "failed-creations"]
 
@@ -23,4 +23,4 @@ SLOW = ["reads-during-create-p99", "failed-creations"]
     ],
 )
 def test_missing_containers_explain_a_slow_api_only_if_the_scheduler_is_behind(missed, groups):
-    assert [[entry["id"] for entry in group] for group in grouped([{"id": name} for name in missed])] == groups
+    assert [[entry["id"] for entry in group] for group in group_by_cause([{"id": name} for name in missed])] == groups

@@ -11,7 +11,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
-from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latencies
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import percentiles
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import with_gaps
 
@@ -20,7 +20,9 @@ def judged(times, missing=0, statistic="p99", **keys):
     row = {"id": "reads", "label": f"Reads {statistic}", "sentence": "Fast.", "source": "test", "statistic": statistic}
     row |= {"path": f"latency.response_time.{statistic}", "unit": "ms", "direction": "below", "limits": {"target": 500}}
     random.Random(1).shuffle(times)
-    found = judge({"latency": {"response_time": latencies(times, missing)}}, {}, load_rows([row | keys]), scale="small")
+    found = judge(
+        {"latency": {"response_time": latency_summary(times, missing)}}, {}, load_rows([row | keys]), scale="small"
+    )
     return found["judgements"][0] | {"green": found["green"]}
 
 
@@ -66,12 +68,16 @@ def test_slow_answered_calls_fail_whatever_is_missing():
 
 
 def test_a_report_line_shows_only_what_the_samples_support():
-    (few,), (more,) = (percentiles("Reads", latencies(fast(count), 0)) for count in (3, 100))
+    (few,), (more,) = (percentiles("Reads", latency_summary(fast(count), 0)) for count in (3, 100))
     assert (few.text, more.text) == ("p50 2.33ms, max 2.67ms", "p50 2.49ms, p95 2.94ms, max 2.99ms")
 
 
 def test_merged_rounds_keep_their_missing_calls_and_their_maximum():
-    rounds = [latencies([5, 6], 0)["p99"], latencies([], 3)["p99"], latencies([*fast(200), 50], 0)["p99"]]
+    rounds = [
+        latency_summary([5, 6], 0)["p99"],
+        latency_summary([], 3)["p99"],
+        latency_summary([*fast(200), 50], 0)["p99"],
+    ]
     merged = with_gaps(rounds[0], rounds)
     assert (merged["missing"], merged["worst"], merged["max"]) == (3, None, 50)
 

@@ -150,7 +150,7 @@ def test_a_claim_without_details_still_binds(cluster):
 
 
 def test_cleanup_gives_the_cluster_up_and_counts_no_claim(run_phase, cluster, monkeypatch):
-    monkeypatch.setattr(purge, "QUIET", 0.02)
+    monkeypatch.setattr(purge, "SETTLE_TIME", 0.02)
     take(cluster, claimant())
     fill(cluster, services=2)
     ticking(cluster)
@@ -160,7 +160,7 @@ def test_cleanup_gives_the_cluster_up_and_counts_no_claim(run_phase, cluster, mo
 
 
 def test_cleanup_of_dead_runs_spares_one_that_begins_meanwhile(run_phase, cluster, monkeypatch):
-    monkeypatch.setattr(purge, "QUIET", 0.02)
+    monkeypatch.setattr(purge, "SETTLE_TIME", 0.02)
     fill(cluster, OTHER_RUN_ID, services=3)
     ticking(cluster)
     delete = cleanup.Cleanup.delete_services

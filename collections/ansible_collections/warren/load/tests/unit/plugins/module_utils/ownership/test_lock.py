@@ -86,7 +86,7 @@ def test_an_owner_on_another_host_is_believed_until_its_time_is_over(path: str) 
 def test_an_owner_on_another_host_is_known_by_its_run_s_lease(
     path: str, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(locks, "LOOK", 0.01)
+    monkeypatch.setattr(locks, "LEASE_WATCH_SECONDS", 0.01)
     runs = str(tmp_path / "runs")
     locks.acquire(path, lock("one", 0, expiry=9999.0), NOW)
     lease = tmp_path / "runs/one/lease"
@@ -99,7 +99,7 @@ def test_an_owner_on_another_host_is_known_by_its_run_s_lease(
     set_back(lease, locks.SILENCE + 1)
     held = locks.read(path)
     assert held is not None
-    assert held.stale(NOW + 5000, runs) == f"its owner {held.owner} has been silent for 601 s"
+    assert held.stale_reason(NOW + 5000, runs) == f"its owner {held.owner} has been silent for 601 s"
     lease.unlink()
     lease.symlink_to("lease.taken/nowhere")  # its ansible-playbook said that it ended
     assert locks.acquire(path, lock("two"), NOW + 501, runs) is not None
@@ -172,7 +172,7 @@ def test_a_lock_that_may_not_be_read_is_not_taken_over(path: str, monkeypatch: p
         raise PermissionError(13, "Permission denied", name)
 
     with monkeypatch.context() as other_user:
-        other_user.setattr(state_folder, "reading", refused)
+        other_user.setattr(state_folder, "open_trusted", refused)
         with pytest.raises(PermissionError):
             locks.acquire(path, lock("two"), NOW)
     held = locks.read(path)
@@ -189,7 +189,7 @@ def test_engines_that_nobody_waits_for_lose_their_lease(tmp_path: Path) -> None:
             json.dumps({"pid": pid, "pid_start": process_table.start_time(pid) or ""})
         )
         (tmp_path / run_id / "lease").touch()
-    assert locks.end_runs(str(tmp_path), 10) == ["alive"]
+    assert locks.stop_abandoned_runs(str(tmp_path), 10) == ["alive"]
     assert process_table.start_time(engine.pid) is None
     assert not (tmp_path / "alive" / "lease").exists()
     assert (
@@ -211,7 +211,7 @@ def test_engines_beside_a_phase_end_too(tmp_path: Path) -> None:
         (tmp_path / name / "status.json").write_text(
             json.dumps({"pid": engines[-1].pid, "pid_start": process_table.start_time(engines[-1].pid)})
         )
-    assert locks.end_runs(str(tmp_path), 10) == ["other", "run"]
+    assert locks.stop_abandoned_runs(str(tmp_path), 10) == ["other", "run"]
     assert [engine.wait(10) for engine in engines] == [0, 0]
 
 
@@ -222,7 +222,7 @@ def test_there_is_no_controller_above_a_plain_process() -> None:
 def test_an_engine_that_only_starts_finds_its_lease_gone(tmp_path: Path) -> None:
     (tmp_path / "starting").mkdir()
     (tmp_path / "starting" / "lease").touch()
-    assert locks.end_runs(str(tmp_path), 10) == []
+    assert locks.stop_abandoned_runs(str(tmp_path), 10) == []
     assert os.path.lexists(tmp_path / "starting" / "lease")
     assert not os.path.exists(tmp_path / "starting" / "lease")
 

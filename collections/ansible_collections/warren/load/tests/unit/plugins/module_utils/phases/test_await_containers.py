@@ -61,7 +61,7 @@ def test_it_waits_until_all_run_and_measures_by_the_servers_stamps(run_phase, cl
     assert 0.01 <= measured["create_to_running_resolution"]["value"] < 1.0
     assert measured["create_to_running_resolution"]["n"] == 4
     assert measured["poll_bytes"] > 0
-    assert measured["poll_cpu_estimate"] == pytest.approx(3 * 4 * await_containers.DECODE)
+    assert measured["poll_cpu_estimate"] == pytest.approx(3 * 4 * await_containers.DECODE_SECONDS)
     assert measured["poll_share"] == pytest.approx(100 * measured["poll_time"] / measured["duration"])
     assert measured["states"] == {"running": 4}
     assert ran.status["text"] == "4 of 4 containers running, 4 placed on nodes"
@@ -122,7 +122,7 @@ def test_what_fails_again_and_again_is_not_waited_for(run_phase, cluster):
 
 def test_without_a_ready_worker_there_is_no_use_in_waiting(run_phase, cluster, monkeypatch):
     monkeypatch.setattr(await_containers, "NODES_EVERY", 0.0)
-    monkeypatch.setattr(await_containers, "HOPELESS", 0.05)
+    monkeypatch.setattr(await_containers, "NO_WORKER_TIMEOUT", 0.05)
     create_services(run_phase, services=1, replicas=1)
     cluster.nodes.append(message("Node")(id="worker-2", role="worker", status="down"))
 
@@ -188,7 +188,7 @@ def test_what_runs_at_the_first_look_is_known_to_within_its_whole_time(run_phase
 
 def test_looks_that_take_long_are_further_apart(run_phase, cluster, monkeypatch):
     create_services(run_phase, services=1, replicas=1)
-    monkeypatch.setattr(await_containers, "LOOK_SHARE", 1000)
+    monkeypatch.setattr(await_containers, "POLL_INTERVAL_FACTOR", 1000)
 
     def on_look(_looks):
         time.sleep(0.001)

@@ -23,7 +23,7 @@ class Wait:
         self.now, self.deadline, self.captures, self.reason = 0, deadline, [], None
         self.limits = {"scheduler-latency": 10.0} if limits is None else limits
         monkeypatch.setattr(await_pace, "time", types.SimpleNamespace(monotonic=lambda: self.now))
-        self.pace = await_pace.Pace(expected, self)
+        self.pace = await_pace.ProgressMonitor(expected, self)
         while self.now < deadline and state(self.now)[0] < expected:
             if reason := self.pace.reason_to_give_up(*state(self.now)):
                 self.reason = reason

@@ -27,7 +27,7 @@ def node(name="worker-1", status="ready", age=2.0, role="worker"):
 
 def missing(records, nodes, **more):
     given = {"unscheduled": 0, "lost": 0, "silent": 1.0, "now": NOW}
-    return await_report.missing(records, nodes, **given | more)
+    return await_report.explain_missing(records, nodes, **given | more)
 
 
 def test_ticks_count_what_was_there_at_the_end_of_each():
@@ -41,7 +41,7 @@ def test_ticks_count_what_was_there_at_the_end_of_each():
 
 def test_a_long_wait_has_longer_ticks_and_no_more_rows():
     rows = await_report.ticks([(0.0, 1)], [], [3600.0])
-    assert len(rows) <= await_report.MOST_TICKS
+    assert len(rows) <= await_report.MAX_ROWS
     assert rows[0]["t"] == 20.0
     assert rows[-1]["running"] == 1
 
@@ -68,7 +68,7 @@ def test_a_tick_of_the_scheduler_is_told_by_the_order_of_its_services():
 def test_many_ticks_are_counted_and_not_all_told():
     found = await_report.scheduler_ticks([(5.0 * turn, "a", "worker-1") for turn in range(500)], [])
     assert found["count"] == 500
-    assert len(found["rows"]) == await_report.MOST_TICKS
+    assert len(found["rows"]) == await_report.MAX_ROWS
 
 
 def test_a_scheduler_that_did_nothing_had_no_tick():
@@ -148,7 +148,9 @@ def test_failures_by_their_text_and_those_without_one_by_their_image():
 
 def test_of_one_tick_a_latency_is_one_draw():
     """However many containers: what is more than a tick is the scheduler's, the rest the moment of the create."""
-    spread = await_report.by_ticks({"p99": number(6.1, "s", 150, 6.0, 6.1), "max": number(None, "s", 0)}, 1, 5.0)
+    spread = await_report.add_tick_intervals(
+        {"p99": number(6.1, "s", 150, 6.0, 6.1), "max": number(None, "s", 0)}, 1, 5.0
+    )
     assert spread["p99"] | {"low": round(spread["p99"]["low"] or 0, 3)} == {
         "value": 6.1,
         "unit": "s",
@@ -162,10 +164,10 @@ def test_of_one_tick_a_latency_is_one_draw():
 
 
 def test_what_a_look_saw_may_have_been_so_since_the_one_before():
-    (seen,) = await_report.by_looks({"p50": number(6.34871, "s", 150, 6.3, 6.4)}, 1.0).values()
+    (seen,) = await_report.adjust_for_polling({"p50": number(6.34871, "s", 150, 6.3, 6.4)}, 1.0).values()
     assert (seen["value"], seen["low"], seen["high"]) == (6.3, 5.3, 6.4)
 
 
 def test_without_a_measured_period_none_is_assumed():
-    (p99,) = await_report.by_ticks({"p99": number(17.0, "s", 150, 16.9, 17.1)}, 1).values()
+    (p99,) = await_report.add_tick_intervals({"p99": number(17.0, "s", 150, 16.9, 17.1)}, 1).values()
     assert (p99["low"], p99["high"], p99["coverage"]) == (None, None, "1 pass")

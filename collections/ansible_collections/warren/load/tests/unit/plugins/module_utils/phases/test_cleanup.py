@@ -22,7 +22,7 @@ OPTIONS = cleanup.Options(RUN_ID, interval=0.01)
 
 @pytest.fixture(autouse=True)
 def _no_wait_for_late_records(monkeypatch):
-    monkeypatch.setattr(purge, "QUIET", 0.02)
+    monkeypatch.setattr(purge, "SETTLE_TIME", 0.02)
 
 
 def fill(cluster, run_id=RUN_ID, services=4, replicas=3):
@@ -302,17 +302,17 @@ def test_hollow_workers_are_quiet_while_records_are_driven_out(run_phase, cluste
     ticking(cluster)
     sent = []
     monkeypatch.setattr(
-        supervision, "send", lambda pid_file, name: sent.append((pid_file, name, len(cluster.services)))
+        supervision, "send_signal", lambda pid_file, name: sent.append((pid_file, name, len(cluster.services)))
     )
     run_phase(cleanup, cleanup.Options(RUN_ID, interval=0.01, hollow_workers="/srv/pid.json"))
     assert sent == [("/srv/pid.json", "USR1", 4), ("/srv/pid.json", "USR2", 0)]
 
 
 def test_hollow_workers_are_asked_again_as_long_as_it_takes(run_phase, cluster, monkeypatch):
-    monkeypatch.setattr(purge, "ASK_AGAIN", 0.02)
+    monkeypatch.setattr(purge, "SIGNAL_INTERVAL", 0.02)
     fill(cluster)  # and the reconciler never ticks
     sent = []
-    monkeypatch.setattr(supervision, "send", lambda _pid_file, name: sent.append(name))
+    monkeypatch.setattr(supervision, "send_signal", lambda _pid_file, name: sent.append(name))
     run_phase(cleanup, cleanup.Options(RUN_ID, interval=0.01, hollow_workers="/srv/pid.json"), deadline=0.3)
     assert sent.count("USR1") > 3
     assert sent[-1] == "USR2"
@@ -321,7 +321,7 @@ def test_hollow_workers_are_asked_again_as_long_as_it_takes(run_phase, cluster, 
 def test_no_fleet_no_signal(run_phase, cluster, monkeypatch):
     fill(cluster)
     ticking(cluster)
-    monkeypatch.setattr(supervision, "send", lambda *_arguments: pytest.fail("nobody was to be signalled"))
+    monkeypatch.setattr(supervision, "send_signal", lambda *_arguments: pytest.fail("nobody was to be signalled"))
     run_phase(cleanup, OPTIONS)
 
 

@@ -8,7 +8,11 @@ from types import SimpleNamespace
 
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
-from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import Roll, of_run, of_runs
+from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import (
+    ContainerRecorder,
+    ids_by_run,
+    service_histories,
+)
 
 
 def record(container, service):
@@ -23,7 +27,7 @@ def test_a_journal_knows_every_container_once(tmp_path):
             if phase == "await":
                 reporter.event("create", service="first")
                 reporter.event("created", service="first", id="s1")
-            roll = Roll(reporter)
+            roll = ContainerRecorder(reporter)
             for _look in range(2):
                 roll.take([record(container, "s1") for container in seen])
             if phase == "cleanup":
@@ -31,7 +35,7 @@ def test_a_journal_knows_every_container_once(tmp_path):
     events = list(journal.read(folder / "journal.jsonl"))
     times = {event["event"]: event["t"] for event in events}
     assert [event["of"] for event in events if event["event"] == "containers"] == [{"s1": ["a"]}, {"s1": ["b"]}]
-    assert of_run(events) == [
+    assert service_histories(events) == [
         {
             "id": "s1",
             "replicas": None,
@@ -42,7 +46,7 @@ def test_a_journal_knows_every_container_once(tmp_path):
         }
     ]
     (tmp_path / "sampler").mkdir()
-    assert of_runs(str(tmp_path)) == {"20261123-120102-4f1a": ["a", "b"]}
-    assert of_runs(str(tmp_path / "nowhere")) == {}
+    assert ids_by_run(str(tmp_path)) == {"20261123-120102-4f1a": ["a", "b"]}
+    assert ids_by_run(str(tmp_path / "nowhere")) == {}
     folder.rename(tmp_path / "cleanup")
-    assert of_runs(str(tmp_path)) == {"cleanup": ["a", "b"]}
+    assert ids_by_run(str(tmp_path)) == {"cleanup": ["a", "b"]}

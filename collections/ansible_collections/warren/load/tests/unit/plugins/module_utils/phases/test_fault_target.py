@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.fault_target im
 
 
 def found(managers=3, dead=(), workers=None, leader="manager-2", dialect="tasks"):
-    """A cluster as cluster_info.look() has it; ``workers``: how many containers each holds."""
+    """A cluster as cluster_info.read_state() has it; ``workers``: how many containers each holds."""
     names = [f"manager-{number}" for number in range(1, managers + 1)]
     workers = {"worker-1": 0, "worker-2": 0} if workers is None else workers
     return {

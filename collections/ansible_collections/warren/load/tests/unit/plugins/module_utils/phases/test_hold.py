@@ -28,7 +28,7 @@ from .conftest import OTHER_RUN_ID, RUN_ID
 
 @pytest.fixture(autouse=True)
 def _no_wait_for_late_records(monkeypatch):
-    monkeypatch.setattr(purge, "QUIET", 0.02)
+    monkeypatch.setattr(purge, "SETTLE_TIME", 0.02)
     monkeypatch.setattr(cleanup.Cleanup, "_pause", lambda _self: 0.01)
 
 
@@ -218,7 +218,7 @@ def test_an_outage_in_the_middle_of_a_churn(run_phase, cluster, monkeypatch, met
     fill(cluster)
     working(cluster)
     broken_after(cluster, monkeypatch, method, count)
-    monkeypatch.setattr(hold, "YOUNG", 0.0)
+    monkeypatch.setattr(hold, "GRACE_PERIOD", 0.0)
     held = run_phase(churned(2), options(churn=20)).measurements
     churn = held["churn"]
     assert (churn["deleted"], churn["created"], churn["failed"]) == (2, 2, 0)
@@ -258,7 +258,7 @@ def test_where_every_create_is_refused_no_more_is_deleted(run_phase, cluster, mo
     fill(cluster)
     working(cluster)
     refusing(cluster, monkeypatch)
-    monkeypatch.setattr(hold, "YOUNG", grace)
+    monkeypatch.setattr(hold, "GRACE_PERIOD", grace)
     held = run_phase(churned(3), options(churn=20)).measurements
     assert (held["churn"]["deleted"], held["churn"]["created"], held["churn"]["failed"]) == (2, 0, 3)
     assert (len(ours(cluster)), held["least"]) == (8, least)
@@ -316,7 +316,7 @@ def test_rows_are_as_many_however_long(run_phase, cluster, monkeypatch):
         held = hold._Hold(cluster, options, reporter)
         for look in range(1000):
             monkeypatch.setattr(hold._Hold, "elapsed", look * options.seconds / 1000)
-            held._row(10, 20, 20 + look)
+            held._update_timeline(10, 20, 20 + look)
         reporter.progress(1, 1, "s", "")
         return {"ticks": held.rows}
 

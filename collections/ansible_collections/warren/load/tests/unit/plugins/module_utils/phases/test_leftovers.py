@@ -19,7 +19,7 @@ from .test_hold import churned, options
 
 @pytest.fixture(autouse=True)
 def _quick(monkeypatch):
-    monkeypatch.setattr(purge, "QUIET", 0.02)
+    monkeypatch.setattr(purge, "SETTLE_TIME", 0.02)
     monkeypatch.setattr(cleanup.Cleanup, "_pause", lambda _self: 0.002)
 
 
@@ -109,7 +109,7 @@ def test_churn_counts_only_records_that_stay(run_phase, cluster, orphans, behind
 
 
 def test_a_slow_reconciler_does_not_make_the_held_load_short(run_phase, cluster, monkeypatch):
-    monkeypatch.setattr(hold, "YOUNG", 0.2)
+    monkeypatch.setattr(hold, "GRACE_PERIOD", 0.2)
     fill(cluster)  # the reconciler takes longer than the hold
     measured = run_phase(hold, options(churn=25, seconds=0.8), deadline=1.0).measurements
     assert measured["short_looks"] == 0 < measured["looks"]

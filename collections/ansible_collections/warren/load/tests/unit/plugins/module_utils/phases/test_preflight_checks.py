@@ -12,10 +12,10 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import (
     Wanted,
     findings,
-    leaderless,
     memory_needed,
-    nobody,
+    no_leader_message,
     refusals,
+    unreachable_message,
 )
 
 RAFT = {f"manager-{number}": f"10.0.0.{number}:7946" for number in (1, 2, 3)}
@@ -286,12 +286,12 @@ def test_a_clock_that_may_be_right_is_not_accused() -> None:
     ],
 )
 def test_why_nobody_answers(hosts: list[dict[str, Any]], remedy: str) -> None:
-    assert remedy in nobody("nothing answers at x:1", hosts)
+    assert remedy in unreachable_message("nothing answers at x:1", hosts)
 
 
 def test_who_answers_where_nobody_leads() -> None:
     seen = cluster(managers=[manager(1), manager(2, reachable=False)])
     assert (
-        leaderless(seen, 15)
+        no_leader_message(seen, 15)
         == "no manager reported a leader within 15 s, and of the cluster's 3 managers, manager-1 answered"
     )

@@ -15,8 +15,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Unre
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     owning_run,
     probe_name,
-    probing_run,
     run_id_of,
+    run_id_of_probe,
     service_name,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
@@ -31,12 +31,12 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     slow_calls,
     throughput,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import by_run, foreign
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import by_run, foreign_service_names
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import (
     Probe,
+    add_scheduler_ticks,
     measurements,
     probe_times,
-    with_ticks,
 )
 
 from .conftest import OTHER_RUN_ID, RUN_ID
@@ -69,10 +69,10 @@ def scheduler(cluster, monkeypatch):
 
 def test_a_probe_is_owned_by_its_run_but_is_no_part_of_its_load(cluster):
     name = probe_name(RUN_ID, 7)
-    assert (probing_run(name), owning_run(name), run_id_of(name)) == (RUN_ID, RUN_ID, None)
-    assert probing_run(service_name(RUN_ID, 7)) is owning_run(f"{name}-mine") is None
+    assert (run_id_of_probe(name), owning_run(name), run_id_of(name)) == (RUN_ID, RUN_ID, None)
+    assert run_id_of_probe(service_name(RUN_ID, 7)) is owning_run(f"{name}-mine") is None
     services = [cluster.add_service(name)]
-    assert (foreign(services), by_run(services, [])) == ([], {RUN_ID: {"services": 1, "containers": 0}})
+    assert (foreign_service_names(services), by_run(services, [])) == ([], {RUN_ID: {"services": 1, "containers": 0}})
 
 
 def test_each_slot_has_one_probe_at_a_seeded_moment():
@@ -107,7 +107,7 @@ def test_probes_are_timed_journaled_and_deleted(run_phase, cluster, scheduler, t
     assert cluster.services == {}
     names = {one.service_name for one in cluster.containers.values()}
     assert names == {probe_name(RUN_ID, 1 + index) for index in range(sum(one["probes"]["sent"] for one in steps))}
-    rows = container_ids.of_run(journal.read(tmp_path / "journal.jsonl"))
+    rows = container_ids.service_histories(journal.read(tmp_path / "journal.jsonl"))
     assert {one for row in rows for one in row["ids"]} == set(cluster.containers)
     assert all(row["probe"] and row["deleted"] for row in rows)
 
@@ -130,7 +130,7 @@ def test_a_backlog_of_probes_is_polled_in_one_call(run_phase, cluster, monkeypat
 
     monkeypatch.setattr(cluster, "read", read)
     monkeypatch.setattr(probe_services, "PLACEMENT_TIMEOUT", 0.3)
-    monkeypatch.setattr(probe_services, "MOST_POLLED_SINGLY", 0)
+    monkeypatch.setattr(probe_services, "MAX_SINGLE_POLLS", 0)
     probes = run_phase(latency, options()).measurements["probes"]
     assert (probes["unplaced"], asked[-1], cluster.services) == (0, "", {})
     assert probes["scheduling_latency"]["max"]["value"] == pytest.approx(0.5, abs=1e-4)
@@ -196,7 +196,7 @@ def test_a_window_counts_only_ticks_that_were_measured(period, text):
         "response_time": {"p99": {"coverage": "over 60 s"}},
         "methods": [],
     }
-    assert with_ticks(calls)["response_time"]["p99"]["coverage"] == calls["window"]["sees"] == text
+    assert add_scheduler_ticks(calls)["response_time"]["p99"]["coverage"] == calls["window"]["sees"] == text
 
 
 def test_cleanup_removes_the_probes_of_a_killed_run_and_counts_them_apart(run_phase, cluster):
@@ -260,7 +260,7 @@ def test_probes_that_miss_a_limit_are_repeated_unmeasured(limited, cluster, tmp_
     ran = limited(limits)
     assert (ran.reason, cluster.services) == (reason, {})
     assert len(ran.repeated) >= least
-    rows = container_ids.of_run(journal.read(tmp_path / "journal.jsonl"))
+    rows = container_ids.service_histories(journal.read(tmp_path / "journal.jsonl"))
     assert len(rows) - len(set(ran.repeated)) == ran.probes["sent"] == sum(ran.creates["answered"].values())
     assert {one for row in rows for one in row["ids"]} == set(cluster.containers)
     assert all(row["probe"] and row["deleted"] for row in rows)

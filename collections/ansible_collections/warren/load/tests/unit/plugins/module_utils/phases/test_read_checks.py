@@ -122,7 +122,7 @@ def refused(fails, error=DeadlineExceeded):
     leader.call = call
     with call_times.recording() as calls:
         leader.check()
-    return {row["method"] for row in rpcs.measured([{"rpcs": calls.counts()}], {})["rows"] if row["refused"]}
+    return {row["method"] for row in rpcs.rpc_totals([{"rpcs": calls.counts()}], {})["rows"] if row["refused"]}
 
 
 @pytest.mark.parametrize("calls", [2, 3, 100])
@@ -144,6 +144,6 @@ def test_reads_that_were_left_out_are_reported():
 
 def test_a_slow_manager_gets_each_read_only_once(monkeypatch):
     answered = Leader().check()["answered"]
-    monkeypatch.setattr(read_checks, "REPEAT_WITHIN", 0.0)
+    monkeypatch.setattr(read_checks, "ROUNDS_TIME_LIMIT", 0.0)
     leader = Leader()
     assert (leader.check()["answered"], leader.problems) == (answered / read_checks.ROUNDS, [])

@@ -25,7 +25,7 @@ def service(cluster):
 
 
 def journaled(folder):
-    (row,) = container_ids.of_run(journal.read(folder / "journal.jsonl"))
+    (row,) = container_ids.service_histories(journal.read(folder / "journal.jsonl"))
     return row
 
 
@@ -46,7 +46,7 @@ def test_records_that_end_go_and_come(service, cluster, tmp_path):
         changes.take(ours(), 20.0)
         four = cluster.add_container(service, state="pending")
         changes.take(ours(), 25.0)
-    assert record_watch.of_journal(journal.read(tmp_path / "journal.jsonl")) == {
+    assert record_watch.container_times(journal.read(tmp_path / "journal.jsonl")) == {
         "came": {one.id: 10.0, two.id: 10.0, three.id: 10.0, four.id: 25.0},
         "ran": {},
         "ended": {one.id: 20.0, two.id: 20.0},
@@ -85,7 +85,7 @@ def test_beside_a_phase_ids_are_journaled_at_once(service, cluster, tmp_path, mo
 
     async def phase():
         with Reporter(tmp_path, "latency", None) as reporter:
-            async with record_watch.watched(cluster, RUN_ID, reporter):
+            async with record_watch.watch_records(cluster, RUN_ID, reporter):
                 await asyncio.wait_for(looked.wait(), 30)
                 assert len(journaled(tmp_path)["ids"]) == 3
             return reporter.audit["records"]
@@ -93,7 +93,7 @@ def test_beside_a_phase_ids_are_journaled_at_once(service, cluster, tmp_path, mo
     cost = asyncio.run(phase())
     assert cost["looks"] >= 6
     assert cost["bytes"] > 0
-    told = record_watch.of_journal(journal.read(tmp_path / "journal.jsonl"))
+    told = record_watch.container_times(journal.read(tmp_path / "journal.jsonl"))
     assert [count for _at, count in journaled(tmp_path)["running"]] == [3, 2]
     assert len(told["ended"]) == 1
     ran = max(told["ran"].values())

@@ -248,7 +248,7 @@ def test_wrong_use():
 def test_containers_go_into_the_journal_of_the_run(look, tmp_path):
     look.over(lost=[])
     look()
-    rows = container_ids.of_run(read(tmp_path / "journal.jsonl"))
+    rows = container_ids.service_histories(read(tmp_path / "journal.jsonl"))
     assert [(row["replicas"], len(row["ids"]), row["running"][0][1]) for row in rows] == [(2, 2, 2)] * 2
 
 

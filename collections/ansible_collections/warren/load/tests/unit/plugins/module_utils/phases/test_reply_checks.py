@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.reporter import
 from ansible_collections.warren.load.plugins.module_utils.phases import create
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import encoded_requests
 from ansible_collections.warren.load.plugins.module_utils.phases.confirmed_lists import ConfirmedList
-from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import Expected
+from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyChecks, ReplyTally
 
 from .conftest import RUN_ID
@@ -47,7 +47,7 @@ def checked(method, answers, lag=0.0, events=tuple(JOURNAL), request=b""):
         recording.add(index, sent, sent, sent + 0.1)
         recording.replies.keep(index, call(method, reply, request))
     checks = ReplyTally()
-    checks.check(recording, Expected(events), lag)
+    checks.check(recording, ExpectedServices(events), lag)
     assert checks.summary()["wrong"] == recording.failed
     return [row[3].removeprefix(f"wrong reply: {method} ") for row in recording.rows()]
 

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     Unreachable,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases import runner
-from ansible_collections.warren.load.plugins.module_utils.phases.runner import sentence
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import error_message
 
 
 @pytest.mark.parametrize(
@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.runner import s
     ],
 )
 def test_a_sentence_begins_large_unless_a_name_begins_it(text: str, said: str) -> None:
-    assert sentence(RuntimeError(text)) == said
+    assert error_message(RuntimeError(text)) == said
 
 
 @pytest.mark.parametrize(
@@ -48,7 +48,7 @@ def test_a_sentence_begins_large_unless_a_name_begins_it(text: str, said: str) -
     ],
 )
 def test_failures_are_sentences(error, text):
-    sentence = runner.sentence(error)
+    sentence = runner.error_message(error)
     assert sentence.startswith(text)
     assert sentence.endswith(".")
     assert "\n" not in sentence

@@ -55,7 +55,7 @@ class Host:
 @pytest.fixture
 def share(cluster, tmp_path, monkeypatch):
     """Runs a phase with three generators. ``third(relay, folder)`` replaces the end of the third one."""
-    monkeypatch.setattr(relay, "NOTICE", 0.5)
+    monkeypatch.setattr(relay, "START_LEAD_TIME", 0.5)
     lanes = Lanes(tmp_path / "lanes", "main")
 
     async def engine(phase, options, folder, step, own_relay):
@@ -71,7 +71,7 @@ def share(cluster, tmp_path, monkeypatch):
         while not (plan := lanes.read(f"{step}.plan")):  # noqa: ASYNC110 - it waits for a file
             await asyncio.sleep(0.02)
         folder = tmp_path / NAMES[place]
-        own = relay.Other(host, lanes, step, str(folder), tmp_path / "samples", place)
+        own = relay.OtherGeneratorRelay(host, lanes, step, str(folder), tmp_path / "samples", place)
         arguments = own.arguments(plan, [])
         fields = {field.name for field in dataclasses.fields(sharing.Options)}
         options = sharing.Options(**{name: arguments[name] for name in fields & set(arguments)})
@@ -81,7 +81,7 @@ def share(cluster, tmp_path, monkeypatch):
     def run(phase, options, third=lambda own, _folder: own.end(""), ahead=0.0, absent=False):
         step = phase.__name__.rpartition(".")[2]
         arguments = dataclasses.asdict(options) | {"step": step, "work_dir": str(tmp_path / "a")}
-        first = relay.First(Host(), lanes, arguments, tmp_path / "samples")
+        first = relay.FirstGeneratorRelay(Host(), lanes, arguments, tmp_path / "samples")
 
         async def main(_stop):
             others = [other(1, step, Host(), lambda own, _folder: own.end(""))]
@@ -154,7 +154,7 @@ def missing(own, folder):
     ],
 )
 def test_a_lost_generator_is_named_and_nothing_passes_on_less_load(share, monkeypatch, how, reason):
-    monkeypatch.setattr(relay, "PATIENCE", 3.0 if "within" in reason else 60.0)
+    monkeypatch.setattr(relay, "GENERATOR_TIMEOUT", 3.0 if "within" in reason else 60.0)
     measured, reporter = share(latency, options(), **how)
     assert f"generator c was lost with its 66 calls: {reason}" in reporter.ended_early
     assert (measured["ok"], measured["withheld"], measured["response_time"]["p50"]["n"]) == (134, 66, 134)
@@ -179,8 +179,8 @@ def test_the_replies_of_the_other_generators_are_checked(share):
 
 def test_nobody_waits_for_a_step_that_has_ended(tmp_path):
     lanes = Lanes(tmp_path / "lanes", "main")
-    relay.First(Host(), lanes, {"step": "latency", "work_dir": "", "generators": NAMES}, tmp_path).close()
-    other = relay.Other(Host(), lanes, "latency", str(tmp_path), tmp_path, 1)
+    relay.FirstGeneratorRelay(Host(), lanes, {"step": "latency", "work_dir": "", "generators": NAMES}, tmp_path).close()
+    other = relay.OtherGeneratorRelay(Host(), lanes, "latency", str(tmp_path), tmp_path, 1)
     assert other.wait_for_plan("main") == {}
     assert other.polled({"stage": shares.READY}) is False
 

@@ -108,7 +108,7 @@ def test_throughput_repeats_its_scheduled_calls(run, tmp_path, monkeypatch):
     async def no_wider(*_arguments):
         return [], False
 
-    monkeypatch.setattr(throughput._ThroughputTest, "wider", no_wider)
+    monkeypatch.setattr(throughput._ThroughputTest, "ramp_up_concurrency", no_wider)
     options = throughput.Options(RUN_ID, calls=20, clients=2, calls_each=5, planned_calls=20)
     measured, _lists = run(throughput, options, {"api-latency-p50": 0.0})
     assert (measured["planned"]["ok"], requested(tmp_path)["reason"]) == (20, "calls")
@@ -122,7 +122,7 @@ def test_each_method_is_held_to_its_own_limits(slow, missed):
     for index, method in enumerate(plan):
         timed.add(index, 0.0, 0.0, 0.3 if method == slow else 0.001)
     limits = {"api-latency-p50": 100.0, "write-latency-p50": 500.0, "list-average": 150.0}
-    assert slow_calls._missed_limit(timed, types.SimpleNamespace(plan=plan), limits) == missed
+    assert slow_calls._exceeded_limit(timed, types.SimpleNamespace(plan=plan), limits) == missed
 
 
 @pytest.mark.parametrize(

@@ -46,7 +46,7 @@ def test_a_repeated_delete_counts_from_its_first_attempt(run_phase, cluster, mon
         return await write(method, request, deadline_s)
 
     monkeypatch.setattr(cluster, "write", refuse_once)
-    monkeypatch.setattr(purge, "QUIET", 0.0)
+    monkeypatch.setattr(purge, "SETTLE_TIME", 0.0)
     slowest = run_phase(phase, chosen).measurements["delete_time"]["max"]
     assert (slowest["n"], "at_least" in slowest) == (3, False)
     assert slowest["value"] >= 99

@@ -115,7 +115,7 @@ def test_reads_do_not_pile_up_on_a_manager_that_cannot_keep_up(run_phase, cluste
         return b""
 
     monkeypatch.setattr(DoubleLeanClient, "raw", lambda *_arguments: slow)
-    monkeypatch.setattr(timed_reads, "MOST_PENDING", 3)
+    monkeypatch.setattr(timed_reads, "MAX_PENDING", 3)
     measured = run_phase(create, options()).measurements
     assert max(most) == 3
     assert measured["reads"]["response_time"]["p50"]["missing"] > 0

@@ -13,8 +13,8 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
     Sample,
     ValueType,
     difference,
+    drop_matching_samples,
     pruned,
-    without,
 )
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import read
 from ansible_collections.warren.load.plugins.module_utils.pprof.views import by_stack, origin, package, shortened
@@ -73,13 +73,13 @@ def test_what_has_no_name_is_never_uninteresting():
 
 def test_the_whole_stays_what_shares_are_of():
     found = read(HERE / "heap-after.pb.gz")
-    some = without(found, r"store\.Leak")
+    some = drop_matching_samples(found, r"store\.Leak")
     assert 0 < len(some.samples) < len(found.samples)
     assert some.totals == found.totals
-    assert without(found, "nowhere") == found
-    assert 0 < len(without(found, "store/store.go").samples) < len(found.samples)
+    assert drop_matching_samples(found, "nowhere") == found
+    assert 0 < len(drop_matching_samples(found, "store/store.go").samples) < len(found.samples)
     with pytest.raises(ProfileError, match="cannot be used as a regular expression"):
-        without(found, "(")
+        drop_matching_samples(found, "(")
 
 
 def test_types_are_found_by_name():

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.remarks import (
     of_growth,
     of_heap,
     place,
-    share,
+    wilson_interval,
 )
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
@@ -108,7 +108,7 @@ def test_what_holds_the_heap_with_its_error():
 
 def test_what_holds_little_of_the_heap_is_not_told(monkeypatch):
     assert len(list(of_heap({"m1": AFTER}))) == 2
-    monkeypatch.setattr(remarks, "HELD", 15 << 20)
+    monkeypatch.setattr(remarks, "MIN_HEAP_BYTES", 15 << 20)
     assert len(list(of_heap({"m1": AFTER}))) == 1
 
 
@@ -236,4 +236,4 @@ def test_growth_is_told_for_each_service_or_hour():
     ("count", "total", "low", "high"), [(0, 0, 0, 1), (0, 10, 0, 0.2775), (5, 10, 0.2366, 0.7634), (10, 10, 0.7225, 1)]
 )
 def test_shares_have_wilsons_interval(count, total, low, high):
-    assert share(count, total) == pytest.approx((low, high), abs=1e-4)
+    assert wilson_interval(count, total) == pytest.approx((low, high), abs=1e-4)

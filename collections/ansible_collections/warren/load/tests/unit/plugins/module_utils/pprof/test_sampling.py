@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import 
     growth,
     leaks,
     live,
-    smallest,
+    smallest_detectable_leak,
 )
 from ansible_collections.warren.load.plugins.module_utils.pprof.views import anywhere, functions, top
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
@@ -225,14 +225,14 @@ def found_leaks(leak, period, runs=RUNS, *, kept=0, size=1000, rounds=4):
 
 
 def test_the_smallest_leak_is_found_as_often_as_is_said():
-    assert found_leaks(math.ceil(smallest(FINE)), FINE) >= 0.92
-    assert found_leaks(int(smallest(FINE) / 4), FINE) < 0.5
+    assert found_leaks(math.ceil(smallest_detectable_leak(FINE)), FINE) >= 0.92
+    assert found_leaks(int(smallest_detectable_leak(FINE) / 4), FINE) < 0.5
     assert found_leaks(100_000, COARSE) == 0
 
 
 def test_a_leak_hides_where_the_same_function_replaces_what_it_holds():
-    """So smallest() holds for a function that replaces nothing else."""
-    assert found_leaks(math.ceil(smallest(FINE)), FINE, 40, kept=4000) < 0.5
+    """So smallest_detectable_leak() holds for a function that replaces nothing else."""
+    assert found_leaks(math.ceil(smallest_detectable_leak(FINE)), FINE, 40, kept=4000) < 0.5
 
 
 # Three rounds of 50 services, each of which leaves one object: what docs/soak.md says of it.
@@ -245,8 +245,8 @@ def test_from_which_size_on_one_object_per_service_is_found(size, period, least,
 
 
 def test_the_rate_that_is_proposed_finds_a_leak_of_100_kb():
-    assert smallest(4096) < 100_000 < smallest(8192)
-    assert smallest(COARSE) == pytest.approx(10.7e6, rel=0.01)
+    assert smallest_detectable_leak(4096) < 100_000 < smallest_detectable_leak(8192)
+    assert smallest_detectable_leak(COARSE) == pytest.approx(10.7e6, rel=0.01)
 
 
 def test_a_cache_that_fills_once_is_no_leak():

@@ -14,11 +14,11 @@ from scipy import stats
 
 from ansible_collections.warren.load.plugins.module_utils.stats.change_points import (
     SHORTEST,
-    chance,
     change_points,
-    explained,
-    fewest,
-    rank_chance,
+    min_series_length,
+    rank_p_value,
+    split_p_value,
+    variance_explained,
 )
 
 ALPHA = 0.05 / 12
@@ -36,7 +36,7 @@ def places(values, suspects=()):
 
 def test_the_share_of_each_split_is_students_t():
     values = series((12, 1), (9, 1.1))
-    shares = explained(values)
+    shares = variance_explained(values)
     assert list(shares) == list(range(3, 19))
     for split, share in shares.items():
         assert share * 19 / (1 - share) == pytest.approx(stats.ttest_ind(values[:split], values[split:])[0] ** 2)
@@ -44,7 +44,7 @@ def test_the_share_of_each_split_is_students_t():
 
 @pytest.mark.parametrize("t", [2.0, 5.0, 20.0])
 def test_the_chance_of_a_single_split_is_students(t):
-    assert chance(t * t / (t * t + 4), 2 * SHORTEST) == pytest.approx(2 * stats.t.sf(t, 4), rel=1e-3)
+    assert split_p_value(t * t / (t * t + 4), 2 * SHORTEST) == pytest.approx(2 * stats.t.sf(t, 4), rel=1e-3)
 
 
 @pytest.mark.parametrize("n", [12, 40])
@@ -52,22 +52,22 @@ def test_the_chance_of_the_best_split_is_a_close_upper_bound(n):
     values = np.random.default_rng(1).normal(size=(20_000, n))
     best = np.max([stats.ttest_ind(values[:, :k], values[:, k:], axis=1)[0] ** 2 for k in range(3, n - 2)], axis=0)
     square = float(np.quantile(best, 0.98))
-    assert 0.018 < chance(square / (square + n - 2), n) < 0.03
+    assert 0.018 < split_p_value(square / (square + n - 2), n) < 0.03
 
 
 @pytest.mark.parametrize(("few", "many", "level"), [(3, 37, 2), (8, 8, 1.05), (20, 20, 0.95), (5, 300, 1.1), (9, 9, 1)])
 def test_the_rank_test_is_mann_and_whitneys(few, many, level):
     first, second = series((few, level)), series((many, 1), seed=2)
-    assert rank_chance(first, second) == pytest.approx(stats.mannwhitneyu(first, second, method="exact")[1])
+    assert rank_p_value(first, second) == pytest.approx(stats.mannwhitneyu(first, second, method="exact")[1])
 
 
 def test_the_rank_test_of_many_values_is_the_normal_approximation():
     first, second = series((100, 1.03)), series((200, 1), seed=2)
-    assert rank_chance(first, second) == pytest.approx(stats.mannwhitneyu(first, second, method="asymptotic")[1])
+    assert rank_p_value(first, second) == pytest.approx(stats.mannwhitneyu(first, second, method="asymptotic")[1])
 
 
 def test_ties_are_no_evidence():
-    assert rank_chance([5] * 10, [5] * 10) == 1
+    assert rank_p_value([5] * 10, [5] * 10) == 1
 
 
 @pytest.mark.parametrize(
@@ -95,7 +95,7 @@ def test_a_constant_and_a_tiny_step_have_no_change():
 
 
 def test_fewest_is_the_length_from_which_on_a_step_is_found():
-    n = fewest(ALPHA)
+    n = min_series_length(ALPHA)
     values = series((n // 2, 1), (n - n // 2, 3))
     assert (places(values), places(values[:-1])) == ([n // 2], [])
 

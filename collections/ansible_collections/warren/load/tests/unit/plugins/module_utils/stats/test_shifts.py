@@ -13,7 +13,7 @@ from scipy import stats
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import (
     fisher,
     mean,
-    student_reach,
+    student_critical_value,
     student_tail,
     welch,
 )
@@ -24,7 +24,7 @@ def test_students_distribution(freedom):
     for value in (0, 0.01, 1, 1.73, -3, 30):
         assert student_tail(value, freedom) == pytest.approx(2 * stats.t.sf(abs(value), freedom), rel=1e-8)
     for alpha in (0.5, 0.05, 1e-5):
-        assert student_reach(alpha, freedom) == pytest.approx(stats.t.isf(alpha / 2, freedom), rel=1e-6)
+        assert student_critical_value(alpha, freedom) == pytest.approx(stats.t.isf(alpha / 2, freedom), rel=1e-6)
 
 
 @pytest.mark.parametrize("seed", range(20))
@@ -39,7 +39,7 @@ def test_welch_and_the_mean(seed):
 
 def test_equal_values_are_certain_only_without_a_least_spread():
     assert (welch([1, 1], [1, 1]).p, welch([1, 1], [2, 2]).p) == (1, 0)
-    assert welch([1, 1], [2, 2], least_spread=1).p > 0.4
+    assert welch([1, 1], [2, 2], min_stdev=1).p > 0.4
 
 
 def test_fisher():

@@ -10,7 +10,7 @@ import random
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.stats import trends
-from ansible_collections.warren.load.plugins.module_utils.stats.trends import sustained, thinned, trend
+from ansible_collections.warren.load.plugins.module_utils.stats.trends import downsample, sustained_trend, trend
 
 RUNS = 150
 SECONDS = 120
@@ -73,7 +73,7 @@ def alarms(series, *, slope=0.0, runs=RUNS, above=0.0):
     found = 0
     for _run in range(runs):
         values = [value + slope * time for time, value in zip(minutes(SECONDS), series(source, SECONDS), strict=True)]
-        low = sustained(minutes(SECONDS), values, 0.99).low
+        low = sustained_trend(minutes(SECONDS), values, 0.99).low
         found += low is not None and low > above
     return found / runs
 
@@ -141,7 +141,7 @@ def test_too_few_points():
 
 def test_a_rise_in_one_half_is_not_sustained():
     values = [float(min(index, 60)) for index in range(120)]
-    assert sustained(minutes(120), values, 0.99).slope == pytest.approx(0, abs=1e-9)
+    assert sustained_trend(minutes(120), values, 0.99).slope == pytest.approx(0, abs=1e-9)
 
 
 def test_a_leak_is_seen_through_a_long_memory():
@@ -149,7 +149,7 @@ def test_a_leak_is_seen_through_a_long_memory():
     values = [2.0 * index + 15 * math.sin(index / 9) for index in range(120)]
     assert trend(minutes(120)[:60], values[:60], 0.99).low is None
     assert trend(minutes(120)[60:], values[60:], 0.99).low is None
-    found = sustained(minutes(120), values, 0.99)
+    found = sustained_trend(minutes(120), values, 0.99)
     assert 0 < found.low < 120 < found.high
 
 
@@ -157,13 +157,13 @@ def test_a_leak_is_seen_through_a_long_memory():
 def test_a_gap_that_leaves_a_half_empty_is_not_told(later):
     """A laptop that slept: a minute of samples, and the next ones a quarter of an hour later."""
     seconds = [*range(60), *range(1000, 1000 + later)]
-    found = sustained([second / 60 for second in seconds], [5.0 + second % 3 for second in seconds], 0.99)
+    found = sustained_trend([second / 60 for second in seconds], [5.0 + second % 3 for second in seconds], 0.99)
     assert (found.low, found.high) == (None, None)
 
 
 def test_a_gap_between_two_halves_is_no_matter():
     seconds = [*range(300), *range(600, 900)]
-    found = sustained([second / 60 for second in seconds], [second / 60 + second % 3 for second in seconds], 0.99)
+    found = sustained_trend([second / 60 for second in seconds], [second / 60 + second % 3 for second in seconds], 0.99)
     assert 0.5 < found.low <= 1 <= found.high < 1.5
 
 
@@ -177,7 +177,7 @@ def test_steps():
 
 def test_thinning_keeps_the_trend():
     times = [float(index) for index in range(3600)]
-    points = thinned(times, times)
-    assert len(points) <= trends.MOST
+    points = downsample(times, times)
+    assert len(points) <= trends.MAX_POINTS
     assert all(time == value for time, value in points)
     assert trend(times, times).slope == pytest.approx(1)

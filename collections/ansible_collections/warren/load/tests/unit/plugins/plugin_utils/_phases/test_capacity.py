@@ -6,7 +6,7 @@
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import concluded
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import add_conclusions
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact
@@ -29,7 +29,7 @@ def size(services, *failures, **more):
 
 def answer(*sizes, **more):
     search = {"dimension": "services", "sizes": list(sizes), "max_size": 20000, "ended": "", "predict": None}
-    return concluded(search | {"memory_limit": 512.0} | more)
+    return add_conclusions(search | {"memory_limit": 512.0} | more)
 
 
 def verdicts(found):
@@ -120,7 +120,9 @@ def test_four_charts_against_size(tmp_path):
 @pytest.mark.parametrize(("waited_ms", "gave_out"), [(400, "warren"), (30_000, "hollow-workers")])
 def test_starved_hollow_workers_on_another_host_are_named(waited_ms, gave_out):
     fleet = {"name": "hollow-workers", "host": "h", "cpu_wait": f"190:0 230:{waited_ms}"}
-    measured = capacity.with_samples({"capacity": answer(size(100), size(200, HEARTBEAT))}, {"others": [fleet]}, {})
+    measured = capacity.add_sampler_readings(
+        {"capacity": answer(size(100), size(200, HEARTBEAT))}, {"others": [fleet]}, {}
+    )
     assert measured["capacity"]["gave_out"] == gave_out
 
 
@@ -131,7 +133,7 @@ def test_samplers_supply_the_figures_of_a_manager_on_another_host():
     series = {"rss": f"1101:{100 << 20} 1201:{600 << 20}", "cpu": "1101:1 1111:3 1201:5 1211:10"}
     manager = {"name": "m", "host": "h", "counters": series, "cpu_wait": "1090:0 1130:400 1190:400 1230:400"}
     peak = {"manager_rss_max": {"value": 600}}
-    measured = capacity.with_samples(
+    measured = capacity.add_sampler_readings(
         {"capacity": search, "resources": peak}, {"managers": [manager]}, {"h": (1000, 0.1)}
     )
     found = measured["capacity"]

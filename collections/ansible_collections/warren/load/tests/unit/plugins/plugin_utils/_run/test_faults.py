@@ -98,14 +98,14 @@ def test_a_refusal_at_a_later_turn_ends_the_step(inject):
 def test_the_target_is_recorded_although_its_host_is_lost(inject, states):
     tasks = inject({f"fault {state}": UNREACHABLE for state in states}, kind="kill", count=2)
     assert tasks.run().broken == {"faults": UNREACHABLE["msg"]}
-    (row,) = faults.rows(tasks.run())
+    (row,) = faults.injected_faults(tasks.run())
     assert (row["target"], row["ended"] is None) == ("worker-1", "queried" in states)
     assert over(tasks) == {"lost": ["worker-1"], "silent": True}
 
 
 def test_a_failed_injection_is_undone_and_nobody_waits_for_its_effects(inject):
     tasks = inject({"fault": UNREACHABLE}, kind="kill")
-    assert (faults.rows(tasks.run()), tasks.run().first_error) == ([], UNREACHABLE["msg"])
+    assert (faults.injected_faults(tasks.run()), tasks.run().first_error) == ([], UNREACHABLE["msg"])
     assert len(tasks.host.called("fault", "undone")) == 1
     assert list(tasks.host.written) == ["/work/fault-over"]
     assert over(tasks) == {"lost": [], "silent": False}

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run.generators import refusal
+from ansible_collections.warren.load.plugins.plugin_utils._run.generators import refusal_reason
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
@@ -54,7 +54,7 @@ def test_the_shared_steps(run, steps, shared):
 
 def test_only_generators_that_this_run_prepared_take_part(run):
     made = with_others(run, None, READY)
-    assert (made.generators, refusal(made)) == (["localhost", "g3"], "")
+    assert (made.generators, refusal_reason(made)) == (["localhost", "g3"], "")
 
 
 def test_the_generators_of_an_earlier_run_are_forgotten(run):
@@ -84,6 +84,6 @@ def test_a_generator_that_is_not_ready_refuses_the_run(run):
 
 
 def test_every_generator_needs_a_fork(run):
-    assert refusal(with_others(run, forks=1)) == ""
-    assert refusal(with_others(run, READY, READY, forks=2)).endswith("add --forks 3.")
-    assert refusal(with_others(run, READY, READY, forks=3)) == ""
+    assert refusal_reason(with_others(run, forks=1)) == ""
+    assert refusal_reason(with_others(run, READY, READY, forks=2)).endswith("add --forks 3.")
+    assert refusal_reason(with_others(run, READY, READY, forks=3)) == ""

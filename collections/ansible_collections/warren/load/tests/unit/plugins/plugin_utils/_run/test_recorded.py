@@ -32,7 +32,7 @@ def prefixed(**settings: t.Any) -> dict[str, t.Any]:
 
 
 def changed(**settings: t.Any) -> dict[str, t.Any]:
-    return recorded.changed(Public(prefixed(**settings)))
+    return recorded.changed_settings(Public(prefixed(**settings)))
 
 
 def test_equal_values_are_recorded_equal() -> None:
@@ -53,7 +53,7 @@ def test_false_and_zero_count_where_the_default_depends_on_the_case() -> None:
 def test_secrets_stay_out() -> None:
     url = "https://me:hunter22@example.test/warren?signature=abc"
     public = Public(prefixed(binary=url, wheels="hidden"))
-    found = recorded.changed(public, {"wheels"}, {"binary": url, "wheels": "/home/hidden"})
+    found = recorded.changed_settings(public, {"wheels"}, {"binary": url, "wheels": "/home/hidden"})
     assert found == {"binary": "https://example.test/warren", "wheels": REMOVED}
 
 
@@ -66,7 +66,7 @@ def of_run(monkeypatch: pytest.MonkeyPatch) -> t.Callable[..., dict[str, t.Any]]
         variables = {"hostvars": {"generator": own, **hosts}, "groups": {"managers": list(hosts)}, **own}
         cluster = {**dict.fromkeys(recorded.PATHS, ""), **paths, "generator": "generator"}
         loader = DataLoader()
-        return recorded.of_run(variables, Templar(loader, variables), loader, cluster)
+        return recorded.settings_and_digests(variables, Templar(loader, variables), loader, cluster)
 
     return record
 

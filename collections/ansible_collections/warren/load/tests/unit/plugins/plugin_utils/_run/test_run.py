@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.plugin_utils._run import lanes, unfinished
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments as module_arguments
-from ansible_collections.warren.load.plugins.plugin_utils._run.steps import lane
+from ansible_collections.warren.load.plugins.plugin_utils._run.steps import steps_for_host
 
 GROWTH = """
 steps:
@@ -46,9 +46,11 @@ def calls(milliseconds):
 
 def judged(state, records, only=("api-latency-p50", "size")):
     found, schedule = fold(state.schedule.steps, records, {}), state.schedule
-    rows = per_step.applying(load_rows(state.objectives, schedule.judged_apart), "load", schedule.absent)
+    rows = per_step.applicable_objectives(
+        load_rows(state.objectives, schedule.separately_judged_steps), "load", schedule.absent_measurements
+    )
     rows = [row for row in rows if row.id in only]
-    return judge(found["measurements"], found["audit"], rows, scale="small", steps=schedule.judged_apart)
+    return judge(found["measurements"], found["audit"], rows, scale="small", steps=schedule.separately_judged_steps)
 
 
 def verdicts(judgement):
@@ -100,7 +102,7 @@ def test_a_step_beside_a_repeated_one_runs_in_each_round_in_its_own_folder(run):
         ("create-2", ""),
         ("reads-2", "create-2"),
     ]
-    assert [step["key"] for step in lane(state)] == ["create", "create-2"]
+    assert [step["key"] for step in steps_for_host(state)] == ["create", "create-2"]
     arguments = module_arguments(state, state.schedule.steps[1])
     assert (arguments["work_dir"], arguments["run_dir"]) == ("/work/reads", "/work")
 
@@ -159,8 +161,8 @@ def test_the_lock_outlasts_image_pulls_and_own_tasks(run):
     hosts = {"container_hosts": [f"worker-{number}" for number in range(25)], "images": ["a:1", "b:1"]}
     plain, pulling = run("load", {"cluster": hosts}), run("load", {"cluster": hosts | {"pull_before": True}})
     assert pulling.lock_expiry == plain.lock_expiry + 4 * 600
-    assert (plain.lock_silence, pulling.lock_silence) == (SILENCE, SILENCE + 4 * 600)
-    assert run("steps: [{tasks: mine-tasks.yml, timeout: 1h}]").lock_silence == SILENCE + 3600
+    assert (plain.lock_stale_after, pulling.lock_stale_after) == (SILENCE, SILENCE + 4 * 600)
+    assert run("steps: [{tasks: mine-tasks.yml, timeout: 1h}]").lock_stale_after == SILENCE + 3600
 
 
 def journal(state, finished, running=None):
@@ -191,7 +193,7 @@ def journal(state, finished, running=None):
 )
 def test_a_scenario_resumes_where_no_measurement_is_lost(run, count, running, said):
     state = run(GROWTH)
-    steps = [step | {"asked": {"services": 1, "kinds": [{}]}} for step in state.schedule.resumable]
+    steps = [step | {"asked": {"services": 1, "kinds": [{}]}} for step in state.schedule.resume_steps]
     events = journal(state, keys(state)[:count], running)
     if said:
         with pytest.raises(ValueError, match=said):
@@ -199,7 +201,7 @@ def test_a_scenario_resumes_where_no_measurement_is_lost(run, count, running, sa
     else:
         finished = finished_steps("r", events, steps)
         state.state.resumed = finished
-        assert [step["key"] for step in lane(state)] == keys(state)[count:]
+        assert [step["key"] for step in steps_for_host(state)] == keys(state)[count:]
 
 
 def test_a_killed_run_is_folded_from_its_journal(run, tmp_path):

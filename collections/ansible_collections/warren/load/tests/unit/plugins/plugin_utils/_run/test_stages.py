@@ -178,7 +178,7 @@ def test_check_mode_only_plans(run, tmp_path):
     tasks = Tasks(run(MODULES, {"ansible_check_mode": True}))
     for stage in ("check", "begin", "inspect", "prepare", "end_steps", "conclude", "finish"):
         tasks(stage)
-    assert (modules(tasks), steps.lane(tasks.run())) == (["beforehand"], [])
+    assert (modules(tasks), steps.steps_for_host(tasks.run())) == (["beforehand"], [])
     assert tasks.run().state.plan["containers"] == 150
     assert not conclude.verdict(tasks.run())["fails"]
     assert not (tmp_path / "results").exists()

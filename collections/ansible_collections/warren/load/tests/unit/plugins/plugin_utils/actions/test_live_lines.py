@@ -12,7 +12,7 @@ import tty
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
-from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import ERASE, Board, Row, redraws
+from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import ERASE, Board, Row, is_interactive
 
 CALLS = Row("latency", "612 of 1000 calls, p50 1.8 ms, p99 7.1 ms, 0 errors", 61, "0:23 left")
 
@@ -38,11 +38,11 @@ def terminal():
 
 def test_a_row_fits_any_width_and_keeps_its_figures():
     for columns in range(2, 200):
-        line = CALLS.fit(columns)
+        line = CALLS.render(columns)
         assert width(line) <= columns
         assert columns < 56 or line.endswith("p50 1.8 ms, p99 7.1 ms, 0 errors")
-    assert CALLS.fit(79).startswith("latency    ████░░░░ 0:23 left")
-    assert "  612/1000, p50" in CALLS.fit(75)
+    assert CALLS.render(79).startswith("latency    ████░░░░ 0:23 left")
+    assert "  612/1000, p50" in CALLS.render(75)
 
 
 def test_rows_stay_below_other_output(terminal):
@@ -50,7 +50,7 @@ def test_rows_stay_below_other_output(terminal):
     board.receive(CALLS.encode() + "\n", str)
     board.receive(Row("probe", "5 probes").encode(), str)
     read()
-    with board.above("a warning\n"):
+    with board.print_above("a warning\n"):
         os.write(slave, b"a warning\n")
     before, _warning, after = read().partition("a warning\n")
     assert before == ERASE
@@ -62,7 +62,7 @@ def test_rows_stay_below_other_output(terminal):
 
 def test_a_prompt_keeps_its_line(terminal):
     board, _slave, read = terminal
-    with board.above("Go on? "):
+    with board.print_above("Go on? "):
         pass
     board.receive(CALLS.encode(), str)
     assert read() == ""
@@ -73,7 +73,7 @@ def test_a_row_follows_a_resize(terminal):
     for columns in (120, 40):
         termios.tcsetwinsize(slave, (24, columns))
         board.receive(CALLS.encode(), str)
-        assert f"l{CALLS.fit(columns - 1)}\x1b[J" in read()
+        assert f"l{CALLS.render(columns - 1)}\x1b[J" in read()
 
 
 @pytest.mark.parametrize(
@@ -81,5 +81,5 @@ def test_a_row_follows_a_resize(terminal):
 )
 def test_a_pty_may_be_a_log(terminal, plain):
     with os.fdopen(terminal[1], "w", closefd=False) as stream:
-        assert redraws(stream, {"TERM": "xterm"})
-        assert not redraws(stream, {"TERM": "xterm"} | plain)
+        assert is_interactive(stream, {"TERM": "xterm"})
+        assert not is_interactive(stream, {"TERM": "xterm"} | plain)

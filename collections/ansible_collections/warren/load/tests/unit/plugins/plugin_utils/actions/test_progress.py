@@ -273,7 +273,7 @@ def test_a_lease_that_was_taken_away_keeps_out_every_phase_but_cleanup(screen, t
         json.dumps({"pid": engine.pid, "pid_start": process_table.start_time(engine.pid)})
     )
     (work / "lease").touch()
-    assert lock.end_runs(str(tmp_path), 10) == ["cleanup"]
+    assert lock.stop_abandoned_runs(str(tmp_path), 10) == ["cleanup"]
     engine.wait()
     for action_class, prepared in ((Action, False), (CleanupAction, True)):
         action = action_class([seen("", '{"changed": true}')], args={"work_dir": str(work)})

@@ -17,10 +17,15 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import one_set, set_report, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import changes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import conditions, differences
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, threshold_of
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import GAUGE, readings
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, parse_threshold
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG, readings
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import Gains
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, find_set, read_set, with_broken
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import (
+    RunSet,
+    find_set,
+    read_set,
+    with_aborted_runs,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load
@@ -254,11 +259,11 @@ def test_naming_sets(tmp_path):
 @pytest.mark.parametrize("given", ["0.05", "-5", "five", "nan", "5 ms", True])
 def test_a_wrong_threshold(given):
     with pytest.raises(ResultsError, match=r"^threshold is .*such as 5 for 5 %\.$"):
-        threshold_of(given)
+        parse_threshold(given)
 
 
 def test_a_threshold_as_people_write_it():
-    assert [threshold_of(given) for given in (None, "", 10, "7.5", "10%", " 10 % ")] == [5, 5, 10, 7.5, 10, 10]
+    assert [parse_threshold(given) for given in (None, "", 10, "7.5", "10%", " 10 % ")] == [5, 5, 10, 7.5, 10, 10]
 
 
 def test_all_formats_say_the_same(tmp_path):
@@ -348,7 +353,7 @@ def compared(name, before, after, **fields):
 
 
 def test_a_change_follows_from_the_values_beside_it():
-    base, new = {LATENCY: NOISY, GAUGE: NOISY}, {LATENCY: times(NOISY, 0.78), GAUGE: times(NOISY, 0.7)}
+    base, new = {LATENCY: NOISY, SEND_LAG: NOISY}, {LATENCY: times(NOISY, 0.78), SEND_LAG: times(NOISY, 0.7)}
     assert [one.percent for one in changes(base, new, 5)] == [pytest.approx(-22)]
 
 
@@ -412,7 +417,7 @@ def test_a_run_that_broke_off_names_its_cause_and_keeps_its_verdicts(tmp_path):
     assert error.endswith("the phase cluster failed: it is not a Warren program")
     base, new = sides()
     base.errors = new.errors = [error]
-    assert two_sets.report(base, with_broken(new, [*tmp_path.iterdir(), tmp_path / "gone"]), 5).verdict == "fails"
+    assert two_sets.report(base, with_aborted_runs(new, [*tmp_path.iterdir(), tmp_path / "gone"]), 5).verdict == "fails"
 
 
 def test_a_green_verdict_says_that_hollow_workers_ran_no_worker_code():

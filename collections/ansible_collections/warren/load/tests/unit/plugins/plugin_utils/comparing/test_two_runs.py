@@ -8,7 +8,7 @@ import re
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
+from ansible_collections.warren.load.plugins.module_utils.phases.await_report import add_tick_intervals
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils._released.comparison import (
     CHANCE,
@@ -67,7 +67,7 @@ def test_values_changes_and_verdicts(runs):
 def test_another_moment_within_a_tick_is_no_change(runs):
     """Six runs of one cluster had 0.63 to 4.06 s, as all creates fell between two looks of the scheduler."""
     for document, value in zip(runs, (2.35, 4.06), strict=True):
-        spread = by_ticks({"p99": {"value": value, "unit": "s", "low": None, "high": None, "n": 150}}, 1, 5.0)
+        spread = add_tick_intervals({"p99": {"value": value, "unit": "s", "low": None, "high": None, "n": 150}}, 1, 5.0)
         objective(document, "scheduler-latency").update(
             {name: spread["p99"][name] for name in ("value", "low", "high")}
         )

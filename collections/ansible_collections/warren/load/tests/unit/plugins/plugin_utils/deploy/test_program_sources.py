@@ -74,7 +74,7 @@ def test_a_url_is_loaded_once(tmp_path: Path) -> None:
 
 
 def test_what_is_too_large_to_be_warren(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(program_sources, "LARGEST", len(CONTENT) - 1)
+    monkeypatch.setattr(program_sources, "MAX_RELEASE_BYTES", len(CONTENT) - 1)
     with pytest.raises(SourceError, match="which is too large for Warren"):
         find(URL, DIGEST, tmp_path, serve(CONTENT))
     assert not [path for path in tmp_path.rglob("*") if path.name in ("warren", "loaded")]
@@ -115,7 +115,7 @@ def test_a_server_that_refuses(tmp_path: Path) -> None:
 
 
 def test_a_download_without_an_end_ends(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(program_sources, "LARGEST", 3 << 20)
+    monkeypatch.setattr(program_sources, "MAX_RELEASE_BYTES", 3 << 20)
     with pytest.raises(SourceError, match="has more than 3 MB, which is too large for Warren"):
         find(URL, DIGEST, tmp_path, serve(b"x" * (9 << 20)))
     assert [path for path in tmp_path.rglob("loaded*") if path.is_file()] == []

@@ -13,9 +13,9 @@ import sys
 
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archive import (
     API,
-    BESIDE,
     COLLECTION,
     PACKAGE,
+    SHARED_MODULES,
     build,
     files,
 )
@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archi
 def test_the_bytes_depend_on_contents_alone(tmp_path):
     for name in (f"roles/simulator/files/{PACKAGE}", "plugins/module_utils/api"):
         shutil.copytree(COLLECTION / name, tmp_path / name, copy_function=shutil.copyfile)
-    for name in BESIDE:
+    for name in SHARED_MODULES:
         shutil.copyfile(COLLECTION / f"plugins/module_utils/{name}", tmp_path / f"plugins/module_utils/{name}")
     for path in tmp_path.rglob("*.py"):
         os.utime(path, (1, 1))

@@ -95,10 +95,10 @@ def test_a_host_without_a_wheel(
 ) -> None:
     without_pip(monkeypatch, *missing)
     source = Source(["compiled>=1"], tmp_path / "packed", folder)
-    assert built_for(source.packed(f"3.12 aarch64 {DEBIAN}")[0]) == "cp312-cp312-manylinux2014_aarch64"
+    assert built_for(source.get_archive(f"3.12 aarch64 {DEBIAN}")[0]) == "cp312-cp312-manylinux2014_aarch64"
     for host, kind in {"x86_64 musl": "x86_64 with musl", f"s390x {DEBIAN}": "s390x with glibc"}.items():
         with pytest.raises(WheelsError) as caught:
-            source.packed(f"3.12 {host}")
+            source.get_archive(f"3.12 {host}")
         assert str(caught.value) == (
             f"There is no wheel of compiled for Python 3.12 on {kind} in {folder}: build one on such a host "
             "(pip wheel --wheel-dir wheels compiled), and name the folder in warren_load_wheels."
@@ -109,7 +109,7 @@ def test_a_host_without_a_wheel(
 def test_the_archive_depends_on_the_wheels_alone(tmp_path: Path, folder: Path) -> None:
     """And other wheels, or other requirements, make hosts take it again."""
     first, second = (Source(["pure"], tmp_path / name, folder) for name in "ab")
-    assert first.packed(f"3.12 x86_64 {DEBIAN}")[1] == second.packed(f"3.12 x86_64 {DEBIAN}")[1]
+    assert first.get_archive(f"3.12 x86_64 {DEBIAN}")[1] == second.get_archive(f"3.12 x86_64 {DEBIAN}")[1]
     digests = {first.digest, Source(["pure>=1"], tmp_path, folder).digest, Source(["pure"], tmp_path).digest}
     make_wheel(folder, "py3-none-any", "another")
     assert len(digests | {first.digest}) == 4
@@ -119,7 +119,7 @@ def test_nothing_to_fetch_with(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) 
     without_pip(monkeypatch, "pip", "uv")
     monkeypatch.setenv("PATH", str(tmp_path))
     with pytest.raises(WheelsError) as caught:
-        Source(["pure"], tmp_path / "packed").packed(f"3.12 x86_64 {DEBIAN}")
+        Source(["pure"], tmp_path / "packed").get_archive(f"3.12 x86_64 {DEBIAN}")
     assert str(caught.value) == (
         f"The load engine's libraries cannot be fetched without pip or uv: install pip for {sys.executable}, or uv."
     )
@@ -135,7 +135,7 @@ def test_an_index_gives_the_tested_libraries_or_none(
     host = f"3.12 x86_64 {DEBIAN}"
 
     def version() -> str:
-        archive, _sha256 = Source(["pure>=1"], tmp_path / "packed", tested=tested).packed(host)
+        archive, _sha256 = Source(["pure>=1"], tmp_path / "packed", tested=tested).get_archive(host)
         with zipfile.ZipFile(archive) as packed:
             return next(name for name in packed.namelist() if name.endswith("METADATA"))
 
@@ -174,16 +174,16 @@ def test_an_index_that_cannot_be_reached(tmp_path: Path, monkeypatch: pytest.Mon
     for name, value in settings.items():
         monkeypatch.setenv(f"PIP_{name}", value)
     with pytest.raises(WheelsError, match=r"because this machine cannot reach a package index: set PIP_INDEX_URL "):
-        Source(["pure"], tmp_path / "packed").packed(f"3.12 x86_64 {DEBIAN}")
+        Source(["pure"], tmp_path / "packed").get_archive(f"3.12 x86_64 {DEBIAN}")
 
 
 def test_a_host_that_says_something_else(tmp_path: Path) -> None:
     """What it says becomes an argument and the name of a file."""
     with pytest.raises(WheelsError, match=r"no wheels for a host whose platform is '3.12 ../../x glibc 2.36'"):
-        Source(["pure"], tmp_path / "packed").packed("3.12 ../../x glibc 2.36")
+        Source(["pure"], tmp_path / "packed").get_archive("3.12 ../../x glibc 2.36")
 
 
 def test_what_is_installed_counts_with_its_version() -> None:
-    assert wheels.installed(["pytest>=1"])
-    assert not wheels.installed(["pytest>=1", "pytest>=99999"])
-    assert not wheels.installed(["a-library-that-nobody-has"])
+    assert wheels.are_installed(["pytest>=1"])
+    assert not wheels.are_installed(["pytest>=1", "pytest>=99999"])
+    assert not wheels.are_installed(["a-library-that-nobody-has"])

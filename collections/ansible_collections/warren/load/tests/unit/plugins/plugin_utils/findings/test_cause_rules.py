@@ -12,7 +12,7 @@ import pytest
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
-from ansible_collections.warren.load.plugins.plugin_utils.report.problems import MOST_STEPS
+from ansible_collections.warren.load.plugins.plugin_utils.report.problems import MAX_NEXT_STEPS
 from ansible_collections.warren.load.plugins.plugin_utils.report.summary import summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import COMMIT
 
@@ -84,7 +84,7 @@ def test_a_report_has_at_most_three_next_steps(small):
     for name in ("api-latency-p50", "manager-memory"):
         miss(small, name)
     steps = [problem.next_steps for problem in report(small).problems]
-    assert sum(map(len, steps)) == MOST_STEPS
+    assert sum(map(len, steps)) == MAX_NEXT_STEPS
     assert all(steps)
 
 

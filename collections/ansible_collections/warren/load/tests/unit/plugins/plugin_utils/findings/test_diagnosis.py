@@ -10,7 +10,12 @@ from typing import Any
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import Picture, diagnose, text, unseen
+from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis import (
+    ClusterSnapshot,
+    diagnose,
+    format_diagnosis,
+    missing_data,
+)
 
 
 def process(name: str, kind: str, **values: Any) -> dict[str, Any]:
@@ -49,14 +54,14 @@ HEALTHY: dict[str, Any] = {
 def said(change: Any = lambda _picture: None) -> str:
     values = copy.deepcopy(HEALTHY)
     change(values)
-    picture = Picture(**values)
-    return text(diagnose(picture), unseen(picture))
+    picture = ClusterSnapshot(**values)
+    return format_diagnosis(diagnose(picture), missing_data(picture))
 
 
 def found(change: Any) -> list[Any]:
     picture = copy.deepcopy(HEALTHY)
     change(picture)
-    return [one for findings in diagnose(Picture(**picture)).values() for one in findings]
+    return [one for findings in diagnose(ClusterSnapshot(**picture)).values() for one in findings]
 
 
 def row(picture: dict[str, Any], host: str) -> dict[str, Any]:

@@ -272,9 +272,9 @@ def test_a_run_must_end_before_the_first_host_does(variable):
         "groups": {"managers": ["m"], "workers": ["w", "own"], "generators": ["g"]},
         "hostvars": {host: {variable: {"warren-load-expires": end}} for host, end in ends.items()} | {"own": {}},
     }
-    assert expiry.refusal(variables, 105 * 60, NOW) == ""
-    assert "but w terminates in 120 min (2026-11-23 14:00 UTC)" in expiry.refusal(variables, 106 * 60, NOW)
-    assert expiry.refusal({"groups": {"workers": ["own"]}, "hostvars": {"own": {}}}, 1e9, NOW) == ""
+    assert expiry.expiry_error(variables, 105 * 60, NOW) == ""
+    assert "but w terminates in 120 min (2026-11-23 14:00 UTC)" in expiry.expiry_error(variables, 106 * 60, NOW)
+    assert expiry.expiry_error({"groups": {"workers": ["own"]}, "hostvars": {"own": {}}}, 1e9, NOW) == ""
 
 
 @pytest.mark.parametrize(("booted", "minutes"), [(0, 480), (3 * 3600 + 30, 300), (9 * 3600, 0)])

@@ -39,7 +39,7 @@ def facts(
 ) -> dict[str, Any]:
     """For an inventory as it is shipped, unless its content is given."""
     folder = ROOT / "inventories" / provider
-    around = cloud_hosts.Around(
+    around = cloud_hosts.ExternalInputs(
         sources=[str(folder)],
         environment={"HOME": "/home/me", "HCLOUD_TOKEN": "x"} if environment is None else environment,
         owner="me.laptop",
@@ -50,7 +50,7 @@ def facts(
         version=lambda name: version,
         services_file=lambda path: Path(path).read_text(encoding="utf-8"),
     )
-    public = Public({"warren_load_provider": provider, **values}, said=tuple(SHORT_NAMES))
+    public = Public({"warren_load_provider": provider, **values}, extra_var_names=tuple(SHORT_NAMES))
     return cloud_hosts.derive(public, around)
 
 
@@ -167,7 +167,7 @@ def test_a_key_that_must_not_be_uploaded_is_refused(provider: str, text: str, fl
 
 
 def test_an_inventory_without_its_file_is_a_sentence() -> None:
-    around = cloud_hosts.Around(
+    around = cloud_hosts.ExternalInputs(
         ["/nowhere"], {"HOME": "/home/me"}, "me", NOW, lambda path: {}, lambda path: path == KEY
     )
     errors = cloud_hosts.derive(Public({"warren_load_provider": "aws"}), around)["errors"]
@@ -244,12 +244,12 @@ def test_the_table_marks_what_has_expired() -> None:
     ],
 )
 def test_a_refusal_is_one_sentence_with_a_remedy(words: str, part: str) -> None:
-    sentence = failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, [row("manager")])
+    sentence = failures.explain_api_error(cloud_hosts.CLOUDS["aws"], facts(), words, [row("manager")])
     assert part in sentence
     assert sentence.endswith("and run hosts-up again to create the missing hosts.")
     assert "\n" not in sentence
-    assert "exists. Either run hosts-down" in failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, [])
-    assert failures.refusal(cloud_hosts.CLOUDS["aws"], facts(), words, None).startswith(
+    assert "exists. Either run hosts-down" in failures.explain_api_error(cloud_hosts.CLOUDS["aws"], facts(), words, [])
+    assert failures.explain_api_error(cloud_hosts.CLOUDS["aws"], facts(), words, None).startswith(
         "AWS could not list the hosts, because "
     )
 
@@ -311,7 +311,7 @@ def test_prices_of_hetzner_are_those_of_the_place_with_an_address() -> None:
 
 @given(st.text())
 def test_a_label_is_taken_by_every_cloud(text: str) -> None:
-    made = cloud_hosts.label(text)
+    made = cloud_hosts.to_tag_value(text)
     assert 1 <= len(made) <= 60
     assert made.isascii()
     assert made[0].isalnum()

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 
 
 def hosts(**values: Any) -> dict[str, Any]:
-    public = Public({"warren_load_provider": "lima", **values}, said=tuple(SHORT_NAMES))
+    public = Public({"warren_load_provider": "lima", **values}, extra_var_names=tuple(SHORT_NAMES))
     return derive(public, ["/home/me/inventories/lima"])
 
 

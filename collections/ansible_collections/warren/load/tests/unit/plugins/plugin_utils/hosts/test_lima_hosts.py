@@ -17,9 +17,9 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts import (
+    CreationMarkers,
     Machine,
-    Maker,
-    Notes,
+    VmManager,
     Wanted,
     shortages,
 )
@@ -43,10 +43,10 @@ class Lima:
         self.program.chmod(0o755)
         self.said: list[str] = []
 
-    def maker(self, mark: str = "here", **options: Any) -> Maker:
+    def maker(self, mark: str = "here", **options: Any) -> VmManager:
         limactl = Limactl(str(self.program), str(self.home))
-        notes = Notes(str(self.state), str(self.home))
-        return Maker(limactl, notes, mark, self.said.append, golden="warren-golden", **options)
+        notes = CreationMarkers(str(self.state), str(self.home))
+        return VmManager(limactl, notes, mark, self.said.append, golden="warren-golden", **options)
 
     def up(self, *names: str, mark: str = "here", **options: Any) -> lima_hosts.Change:
         wanted = [Wanted(name, name.split("-")[1], DEFINITION) for name in names]
@@ -287,7 +287,7 @@ def test_a_degraded_one_goes_on(lima: Lima) -> None:
 
 
 def test_a_start_that_hangs_is_ended_and_repaired(lima: Lima, monkeypatch: pytest.MonkeyPatch) -> None:
-    grace, repair = lima_hosts.GRACE, Maker._repair
+    grace, repair = lima_hosts.GRACE, VmManager._repair
 
     def unhurried(*arguments: Any, **options: Any) -> str:
         """Only the start that hangs is cut short: how long the repair takes depends on the machine."""
@@ -296,7 +296,7 @@ def test_a_start_that_hangs_is_ended_and_repaired(lima: Lima, monkeypatch: pytes
         return repair(*arguments, **options)
 
     monkeypatch.setattr(lima_hosts, "GRACE", 0.5)
-    monkeypatch.setattr(Maker, "_repair", unhurried)
+    monkeypatch.setattr(VmManager, "_repair", unhurried)
     lima.behave(**{"start_warren-manager-1": {"sleep": 60}})
     lima.up("warren-manager-1", start_timeout=0.5)
     assert any("timed out after 1 s and was killed" in line for line in lima.said)

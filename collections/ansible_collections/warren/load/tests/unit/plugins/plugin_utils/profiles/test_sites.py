@@ -61,7 +61,7 @@ def heap(sizes):
 def test_cpu_time_belongs_to_the_innermost_warren_function():
     scan = (f"{PKG}storage.(*Store).Scan.func1", f"{PKG}storage.(*Store).Scan", *LIST)
     counts = {("encoding/json.Unmarshal", *scan): 100, ("runtime.mallocgc", *scan): 50, LIST: 10, ("runtime.gc",): 40}
-    assert sites.of_cpu(cpu(counts)) == [
+    assert sites.cpu_sites(cpu(counts)) == [
         {
             "kind": "cpu",
             "function": "storage.(*Store).Scan",
@@ -73,17 +73,17 @@ def test_cpu_time_belongs_to_the_innermost_warren_function():
 
 
 def test_too_few_cpu_samples_name_nothing():
-    assert sites.of_cpu(cpu({LIST: sites.LEAST_CPU_SAMPLES - 1})) == []
+    assert sites.cpu_sites(cpu({LIST: sites.MIN_CPU_SAMPLES - 1})) == []
 
 
 def test_the_heap_s_largest_owner_is_named():
-    (site,) = sites.of_heap(heap({("bytes.Repeat", *LIST): 90 * MB, TICKING: 10 * MB}))
+    (site,) = sites.heap_sites(heap({("bytes.Repeat", *LIST): 90 * MB, TICKING: 10 * MB}))
     assert (site["function"], site["share"], site["total"]) == ("api.(*Server).List", 90.0, 100.0)
 
 
 def test_only_many_goroutines_are_a_leak():
-    assert sites.of_leak(dump(*[TICKING] * 5)) == []
-    assert [site["share"] for site in sites.of_leak(dump(*[TICKING] * 30, *[LIST] * 10))] == [75.0]
+    assert sites.goroutine_leak_sites(dump(*[TICKING] * 5)) == []
+    assert [site["share"] for site in sites.goroutine_leak_sites(dump(*[TICKING] * 30, *[LIST] * 10))] == [75.0]
 
 
 @pytest.mark.parametrize(
@@ -99,19 +99,23 @@ def test_only_many_goroutines_are_a_leak():
     ],
 )
 def test_what_calls_in_progress_wait_for(inside, state):
-    site = next(sites.of_dumps([dump((*inside, *LIST))] * 3))
+    site = next(sites.goroutine_dump_sites([dump((*inside, *LIST))] * 3))
     assert (site["kind"], site["rpc"], site["state"], site["share"]) == ("calls", "ListServices", state, 100.0)
 
 
 def test_the_holder_of_a_lock_is_there_only_while_others_wait():
     idle = (PARKED, f"{PKG}metrics.collect")
-    site = next(sites.of_dumps([dump(TICKING, idle), dump(LOCKED, HOLDING, idle), dump(LOCKED, LOCKED, HOLDING, idle)]))
+    site = next(
+        sites.goroutine_dump_sites(
+            [dump(TICKING, idle), dump(LOCKED, HOLDING, idle), dump(LOCKED, LOCKED, HOLDING, idle)]
+        )
+    )
     assert site["holder"]["frames"][0] == "scheduler.(*Scheduler).pass (file.go:12)"
     assert (site["holder"]["state"], site["dump"]) == ("sleeping", 2)
 
 
 def test_an_idle_goroutine_is_not_taken_for_the_holder():
-    assert "holder" not in next(sites.of_dumps([dump(LOCKED, TICKING)] * 3))
+    assert "holder" not in next(sites.goroutine_dump_sites([dump(LOCKED, TICKING)] * 3))
 
 
 def archive(folder, members):
@@ -148,19 +152,19 @@ def test_a_damaged_archive_is_an_os_error(tmp_path):
 def test_a_slow_state_machine_is_named_unless_it_syncs(inside, named):
     committing = (PARKED, "github.com/hashicorp/raft.(*deferError).Error", *LIST)
     applying = (*inside, f"{PKG}manager.(*FSM).Apply", "github.com/hashicorp/raft.(*Raft).runFSM")
-    site = next(sites.of_dumps([dump(committing, applying)] * 3))
+    site = next(sites.goroutine_dump_sites([dump(committing, applying)] * 3))
     assert site.get("holder", {}).get("frames") == (["manager.(*FSM).Apply (file.go:12)"] if named else None)
 
 
 def test_the_holder_of_a_channel_is_named():
     waiting = (PARKED, "runtime.chansend", *LIST)
-    site = next(sites.of_dumps([dump(TICKING), *[dump(waiting, HOLDING)] * 3]))
+    site = next(sites.goroutine_dump_sites([dump(TICKING), *[dump(waiting, HOLDING)] * 3]))
     assert site["holder"]["frames"][0].startswith("scheduler.(*Scheduler).pass")
 
 
 def test_a_worker_s_active_goroutines_have_a_site():
     starting, idle = (PARKED, "time.Sleep", f"{PKG}worker.(*Worker).start"), (PARKED, f"{PKG}worker.(*Worker).monitor")
-    (site,) = sites.of_dumps([dump(starting, idle, idle)] * 3)
+    (site,) = sites.goroutine_dump_sites([dump(starting, idle, idle)] * 3)
     assert (site["kind"], site["function"], site["share"]) == ("worker", "worker.(*Worker).start", 100.0)
 
 
@@ -182,12 +186,12 @@ def test_under_sudo_the_caller_can_read_the_profiles(tmp_path, monkeypatch):
 
 @pytest.mark.parametrize(("asleep", "state", "share"), [(4, "sleeping", 20.0), (2, "blocked", 90.0)])
 def test_a_scheduler_that_is_mostly_idle_does_not_hide_a_stall(asleep, state, share):
-    (site,) = sites.of_dumps([dump(HOLDING)] * asleep + [dump(TICKING)] * (20 - asleep))
+    (site,) = sites.goroutine_dump_sites([dump(HOLDING)] * asleep + [dump(TICKING)] * (20 - asleep))
     assert (site["state"], site["share"]) == (state, share)
 
 
 @pytest.mark.parametrize(("free", "named"), [(2, False), (3, True)])
 def test_a_blocked_goroutine_is_the_holder_only_if_several_dumps_lack_it(free, named):
     blocked = (PARKED, "runtime.selectgo", f"{PKG}manager.(*Manager).Apply")
-    site = next(sites.of_dumps([dump(LOCKED, LOCKED, LOCKED, blocked), *[dump(TICKING)] * free]))
+    site = next(sites.goroutine_dump_sites([dump(LOCKED, LOCKED, LOCKED, blocked), *[dump(TICKING)] * free]))
     assert ("holder" in site) == named

@@ -9,7 +9,7 @@ import shlex
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.causes import grouped
+from ansible_collections.warren.load.plugins.module_utils.objectives.causes import group_by_cause
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
@@ -99,7 +99,7 @@ CRASH = {"id": "process-stability", "value": 1}
     ],
 )
 def test_only_what_a_cause_explains_stands_with_it(groups):
-    assert grouped([row for group in groups for row in group][::-1]) == groups
+    assert group_by_cause([row for group in groups for row in group][::-1]) == groups
 
 
 def test_the_command_has_the_settings_and_the_seed_but_no_secret(small):

@@ -12,7 +12,7 @@ import yaml
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
-from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import measured
+from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import container_metrics
 
 SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text()))
 AWAITED = {"await": {"expected": 3, "running": 3, "last_running": 20.0}}
@@ -43,7 +43,9 @@ def test_a_death_between_await_and_cleanup():
         host("w2", ("c", 13.0, None, None), ("d", 62.5, None, None), at_hand=False),
         {"item": {"host": "manager"}},
     ]
-    told = measured(seen, run("a", "b", "c", "d", running="abcd", records={"ended": {"b": 57.0, "a": 103.0}}), AWAITED)
+    told = container_metrics(
+        seen, run("a", "b", "c", "d", running="abcd", records={"ended": {"b": 57.0, "a": 103.0}}), AWAITED
+    )
     assert (told["running"], told["died"], told["unnoticed"]) == (2, 1, 1)
     assert told["deaths"] == [
         {
@@ -70,7 +72,7 @@ def test_a_death_between_await_and_cleanup():
 
 def test_an_image_that_ends_at_once_never_ran():
     lives = [(name, 11.0 + place, 11.1 + place, 1) for place, name in enumerate("abc")]
-    told = measured([host("w1", *lives)], run("a", "b", "c"), AWAITED)
+    told = container_metrics([host("w1", *lives)], run("a", "b", "c"), AWAITED)
     assert (told["running"], told["died"]) == (0, 3)
     assert told["deaths"][0]["replaced"] == 0  # a sibling that starts later replaces nothing
 
@@ -99,7 +101,7 @@ def test_a_service_counts_from_when_it_ran_until_it_is_deleted(scenario, phases,
     both = run(*"abc", deleted=45.0, counts=[(20.0, 3), (50.0, 0)], records={"ended": ended})
     both["services"] += run(*"def", counts=[(60.0, 1), (65.0, 3), (80.0, 3 - (dies and not watched))])["services"]
     seen = host("w1", *living("abc", end=47.0), *living("de", 58.0), *living("f", 62.0, 75.0 if dies else None))
-    found = measured([seen] * watched, both, phases)
+    found = container_metrics([seen] * watched, both, phases)
     assert verdicts(phases, found, scenario) == ("fail" if dies else "pass",) * 2
 
 
@@ -120,7 +122,7 @@ def test_a_run_with_a_fault_is_judged_before_it_and_after_the_recovery(death, se
     ended = dict.fromkeys("ab", 50.0) | ({"c": death} if death else {})
     # The worker comes back, and stops the two that Warren has replaced.
     seen = host("w1", *living("ab", end=65.0), *living("c", end=death), *living("de", 55.0))
-    found = measured([seen] * watched, run(*"abcde", counts=counts, records={"ended": ended}), phases)
+    found = container_metrics([seen] * watched, run(*"abcde", counts=counts, records={"ended": ended}), phases)
     assert verdicts(phases, found, "worker-loss") == expected
 
 
@@ -137,28 +139,30 @@ def test_a_run_with_a_fault_is_judged_before_it_and_after_the_recovery(death, se
 def test_what_was_seen_in_part_can_fail_but_not_pass(other):
     seen = [host("w1", *living("a")), *other]
     removed = [{"item": {"host": "w1"}, "running": 0, "stopped": 0, "left": 0}]
-    found = measured(seen, run(*"abc"), AWAITED, removed, workers=["w1", "w2"])
+    found = container_metrics(seen, run(*"abc"), AWAITED, removed, workers=["w1", "w2"])
     for name, value in {"running": 3, "died": 0, "silent_hosts": 0, "left": 0}.items():
         assert (found[name]["value"], found[name]["complete"]) == (value, False)
         assert "w2" in found[name]["coverage"]
-    found = measured(seen, run(*"abc", records={"ended": {"b": 50.0}}), AWAITED, workers=["w1", "w2"])
+    found = container_metrics(seen, run(*"abc", records={"ended": {"b": 50.0}}), AWAITED, workers=["w1", "w2"])
     assert verdicts(AWAITED, found, "load") == ("fail", "fail")
 
 
 @pytest.mark.parametrize(("ran", "late"), [(39.0, 0), (41.0, 1)])
 def test_a_death_that_warren_noticed_late(ran, late):
     records = {"ended": {"a": 80.0}, "ran": {"a": ran}}
-    assert measured([host("w1", *living("a", end=30.0))], run("a", records=records), AWAITED)["unnoticed"] == late
+    assert (
+        container_metrics([host("w1", *living("a", end=30.0))], run("a", records=records), AWAITED)["unnoticed"] == late
+    )
 
 
 def test_deaths_by_a_fault_are_not_warrens():
     lives = [("a", 11.0, 39.0, 1), ("b", 11.0, 41.0, 137), ("c", 11.0, 61.0, 1)]
     faults = {"faults": {"faults": [{"start": 40.0}]}}
-    assert measured([host("w1", *lives)], run("a", "b", "c"), faults)["died"] == 1
+    assert container_metrics([host("w1", *lives)], run("a", "b", "c"), faults)["died"] == 1
     assert (
-        measured([host("w1", *lives)], run("a", "b", "c"), faults | {"recovery": {"ended": 60.0, "settled": True}})[
-            "died"
-        ]
+        container_metrics(
+            [host("w1", *lives)], run("a", "b", "c"), faults | {"recovery": {"ended": 60.0, "settled": True}}
+        )["died"]
         == 2
     )
 
@@ -170,11 +174,11 @@ def test_what_is_left_and_who_is_silent():
         {"item": {"host": "w2"}, "running": 3, "stopped": 0, "left": 3, "silent": "it did not answer within 10 s"},
         {"item": {"host": "w3"}, "skipped": True},
     ]
-    told = measured(seen, run("a"), AWAITED, removed)
+    told = container_metrics(seen, run("a"), AWAITED, removed)
     assert (told["left_running"], told["left_stopped"], told["left"], told["silent_hosts"]) == (11, 2, 3, 2)
     assert [(row["host"], row["seconds"]) for row in told["silent"]] == [("w1", 12.0), ("w2", None)]
     lost = {"item": {"host": "w3"}, "unreachable": True, "msg": "no route to host"}
-    told = measured(seen, run("a"), AWAITED, [*removed[:2], lost])
+    told = container_metrics(seen, run("a"), AWAITED, [*removed[:2], lost])
     assert (told["left"], told["silent"][-1]["reason"]) == (None, "no route to host")
 
 
@@ -185,7 +189,7 @@ def test_warrens_word_alone():
         "came": {"a": 12.0, "d": 60.0, "e": 60.0},
         "ended": {"early": 15.0, "a": 50.0, "b": 50.0, "c": 101.0},
     }
-    told = measured(nobody, run("early", *"abcde", records=seen, counts=counts), AWAITED)
+    told = container_metrics(nobody, run("early", *"abcde", records=seen, counts=counts), AWAITED)
     assert {name: one["value"] for name, one in told.items()} == {"running": 1, "died": 2, "came": 2}
     assert {one["coverage"] for one in told.values()} == {"as Warren reports"}
     (finding,) = find({"measurements": {"containers": told}})
@@ -193,13 +197,13 @@ def test_warrens_word_alone():
         finding.sentence
         == "According to Warren's records, 2 containers ended before the cleanup, and 2 new ones were created."
     )
-    assert measured(nobody, run("a"), AWAITED, hollow=True) == {}
-    assert measured([host("w1")], {}, AWAITED) == {}
-    assert measured([host("w1")], run("a"), AWAITED, hollow=True)["running"] is None
+    assert container_metrics(nobody, run("a"), AWAITED, hollow=True) == {}
+    assert container_metrics([host("w1")], {}, AWAITED) == {}
+    assert container_metrics([host("w1")], run("a"), AWAITED, hollow=True)["running"] is None
 
 
 def test_an_uncertain_clock_neither_makes_nor_hides_a_gap():
     clocks = [{"name": "w1", "clock_offset": {"value": 0.0, "low": -3.0, "high": 3.0}}]
     seen = [host("w1", *living("ab", 21.0), *living("c", 21.0, 23.0), *living("d", 24.0))]
     records = {"came": dict.fromkeys("abc", 15.0) | {"d": 25.0}}
-    assert measured(seen, run(*"abcd", records=records), AWAITED, clocks=clocks)["running"] == 2
+    assert container_metrics(seen, run(*"abcd", records=records), AWAITED, clocks=clocks)["running"] == 2

@@ -57,7 +57,7 @@ def values(found: dict) -> tuple[float | None, float | None]:
 def test_the_error_is_far_below_one_percent() -> None:
     for seed in range(40):
         calls, done = step(seed)
-        found = cost.measured([calls], [manager(done, phase=seed / 8)], 1, CLOCKS)
+        found = cost.cost_per_call([calls], [manager(done, phase=seed / 8)], 1, CLOCKS)
         assert values(found) == pytest.approx((CPU, ALLOCATED), rel=0.004)
     assert (found["cpu_per_call"]["unit"], found["allocated_per_call"]["unit"], found["unknown"]) == ("ms", "KB", {})
 
@@ -76,20 +76,20 @@ def test_a_burst_of_answers_is_placed_in_time() -> None:
 def test_managers_add_up_each_on_its_own_clock() -> None:
     calls, done = step()
     rows = [manager(done), manager(done, 0.5, ahead=8.0) | {"host": "far"}]
-    found = cost.measured([calls], rows, 2, CLOCKS | {"far": (8.0, 0.001)})
+    found = cost.cost_per_call([calls], rows, 2, CLOCKS | {"far": (8.0, 0.001)})
     assert values(found) == pytest.approx((1.5 * CPU, 1.5 * ALLOCATED), rel=0.004)
 
 
 def test_steps_pool_by_their_calls() -> None:
     (first, cheap), (second, dear) = step(), step(2, START + 30, rate=100)
-    found = cost.measured([first, second], [manager(cheap + dear * 3)], 1, CLOCKS)
+    found = cost.cost_per_call([first, second], [manager(cheap + dear * 3)], 1, CLOCKS)
     mean = (len(cheap) + 3 * len(dear)) / (len(cheap) + len(dear))
     assert values(found) == pytest.approx((mean * CPU, mean * ALLOCATED), rel=0.004)
 
 
 def test_steps_side_by_side_are_not_charged_twice() -> None:
     (first, some), (second, others) = step(), step(2, START + 4)
-    found = cost.measured([first, second], [manager(some + others)], 1, CLOCKS)
+    found = cost.cost_per_call([first, second], [manager(some + others)], 1, CLOCKS)
     assert values(found) == pytest.approx((CPU, ALLOCATED), rel=0.004)
 
 
@@ -120,7 +120,7 @@ CALLS, DONE = step()
     ],
 )
 def test_what_cannot_be_known_is_null(calls: dict, rows: list[dict], why: str) -> None:
-    found = cost.measured([calls], rows, 1, CLOCKS)
+    found = cost.cost_per_call([calls], rows, 1, CLOCKS)
     assert values(found) == (None, None)
     assert [why in text for text in found["unknown"].values()] == [True, True]
 
@@ -128,7 +128,10 @@ def test_what_cannot_be_known_is_null(calls: dict, rows: list[dict], why: str) -
 def test_one_manager_without_a_page_leaves_only_the_cpu_time() -> None:
     silent = manager(DONE)
     silent["counters"]["allocated"] = ""
-    assert values(cost.measured([CALLS], [manager(DONE), silent], 2, CLOCKS)) == (pytest.approx(2 * CPU, 0.004), None)
+    assert values(cost.cost_per_call([CALLS], [manager(DONE), silent], 2, CLOCKS)) == (
+        pytest.approx(2 * CPU, 0.004),
+        None,
+    )
 
 
 def test_a_counter_that_falls_begins_a_new_life() -> None:

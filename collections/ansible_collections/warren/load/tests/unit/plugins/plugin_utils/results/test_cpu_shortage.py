@@ -23,7 +23,7 @@ def process(name, start, end, ms=2000):
 
 
 def judged(measurements, resources, clocks=None):
-    marked = shortages.marked({"cleanup": CLEAN} | measurements, resources, clocks or {})
+    marked = shortages.mark_cpu_shortages({"cleanup": CLEAN} | measurements, resources, clocks or {})
     return {one["id"]: one for one in judge(marked, {}, rows(), scale="massive", marks=["hollow"])["judgements"]}
 
 
@@ -83,7 +83,9 @@ def test_cleanup_and_rollouts_are_excused_by_a_wait_while_they_ran(measurements,
 )
 def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict):
     resources = {"managers": [process("one", *waits)], "manager_rss_max": {"value": 1653, "unit": "MB"}}
-    measurements = shortages.marked({"await": STUCK, "cleanup": CLEAN, "resources": resources}, resources, {})
+    measurements = shortages.mark_cpu_shortages(
+        {"await": STUCK, "cleanup": CLEAN, "resources": resources}, resources, {}
+    )
     objectives = [row for row in rows() if row.id == "no-leftover" or not switched_off]
     options = {
         "run": {"id": "20261123-120102-4f1a"},
@@ -99,4 +101,4 @@ def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict
 
 def test_a_step_of_the_user_with_the_same_keys_is_left_alone():
     measurements = {"steps": {"mine": {"settled": False, "ended": "never"}}}
-    assert shortages.marked(measurements, {"managers": [process("one", 0, 300)]}, {}) == measurements
+    assert shortages.mark_cpu_shortages(measurements, {"managers": [process("one", 0, 300)]}, {}) == measurements

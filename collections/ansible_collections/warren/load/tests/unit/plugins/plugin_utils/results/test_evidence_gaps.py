@@ -60,7 +60,7 @@ class Node:
         monkeypatch.setattr(sampling, "owns_page", lambda _target, _pid: True)
         monkeypatch.setattr(sampler, "stop", lambda _folder: "run")
         monkeypatch.setattr(metrics_page, "get", lambda *_words, **_options: self.page)
-        (folder / "logs.json").write_text(json.dumps({"manager-1": vars(log_lines.mark(str(self.log)))}))
+        (folder / "logs.json").write_text(json.dumps({"manager-1": vars(log_lines.end_position(str(self.log)))}))
         self.sampler = sampling.Sampler([target], str(folder), 1.0, 0.0)
         self.begin = self.now = round(time.time()) - 200
 
@@ -182,13 +182,13 @@ def test_a_log_line_that_may_hide_an_error(node, line):
 def test_a_failed_query_of_the_journal_is_not_an_empty_unit(tmp_path, monkeypatch, of_unit, expected):
     journalctl(tmp_path, monkeypatch, f'case "$*" in *--unit*) {of_unit} ;; *) echo "-- cursor: s=9" ;; esac')
     if "sleep" in of_unit:
-        monkeypatch.setattr(journald, "PATIENCE", 0.5)
-    assert journald.cursor(journald.OF_GUIDE) == expected
+        monkeypatch.setattr(journald, "TIMEOUT", 0.5)
+    assert journald.last_cursor(journald.DEFAULT_LOCATION) == expected
 
 
 def test_a_journalctl_that_fails_midway_gives_no_counts(tmp_path, monkeypatch):
     journalctl(tmp_path, monkeypatch, "echo 'all is well'; exit 1")
-    assert log_lines.since(log_lines.Mark(journald.OF_GUIDE, [], "s=1")) is None
+    assert log_lines.count_since(log_lines.Mark(journald.DEFAULT_LOCATION, [], "s=1")) is None
 
 
 def journalctl(folder, monkeypatch, script):
@@ -204,7 +204,7 @@ def test_warrens_records_stand_in_for_missing_events(gap, ended, verdict):
     seen = host("w1", *living("abc"))
     seen["containerd"] |= gap
     measured = AWAITED | {
-        "containers": container_lives.measured([seen], run(*"abc", records={"ended": ended}), AWAITED)
+        "containers": container_lives.container_metrics([seen], run(*"abc", records={"ended": ended}), AWAITED)
     }
     assert verdicts(measured, "containers-died", "containers-running") == [verdict] * 2
     sentence = "2 records of ctr events could not be parsed (w1); the first: what is this."
@@ -213,7 +213,7 @@ def test_warrens_records_stand_in_for_missing_events(gap, ended, verdict):
 
 @pytest.mark.parametrize("watched", [True, False])
 def test_a_damaged_journal_may_lack_containers(watched):
-    found = container_lives.measured(
+    found = container_lives.container_metrics(
         [host("w1", *living("abc"))] * watched, run(*"abc") | {"unreadable": [GAP]}, AWAITED
     )
     assert verdicts(AWAITED | {"containers": found}, "containers-died") == ["not judged"]
@@ -222,7 +222,7 @@ def test_a_damaged_journal_may_lack_containers(watched):
 
 def test_an_unreadable_list_may_hide_what_is_left():
     removed = [{"item": {"host": "w1"}, "running": 0, "stopped": 0, "left": 0, "unreadable": [GAP]}]
-    found = container_lives.measured([host("w1", *living("abc"))], run(*"abc"), AWAITED, removed)
+    found = container_lives.container_metrics([host("w1", *living("abc"))], run(*"abc"), AWAITED, removed)
     assert verdicts(AWAITED | {"containers": found}, "left-on-hosts", "containers-died") == ["not judged", "pass"]
 
 
@@ -230,7 +230,7 @@ def test_an_unreadable_list_may_hide_what_is_left():
 def test_managers_do_not_speak_for_workers_with_unreadable_profiles(monkeypatch):
     monkeypatch.setattr(footprint, "_pprof_page", lambda *_words: "# HeapAlloc: 4 MB\n")
     monkeypatch.setattr(containerd, "SOCKETS", ())
-    worker = footprint.look([sampling.Target("worker-1", kind="worker", pid=os.getpid())])
+    worker = footprint.measure_footprint([sampling.Target("worker-1", kind="worker", pid=os.getpid())])
     moments = [moment(process(heap=1 << 20, goroutines=9)) for _moment in range(4)]
     ids = ("leaked-heap", "leaked-goroutines")
     assert verdicts({"leaks": leaks(rounds(), moments)}, *ids, scenario="leak-detection") == ["pass"] * 2
@@ -261,7 +261,7 @@ def test_a_managers_share_of_steal_time(stolen, manager, others, expected):
     times = [float(second) for second in range(10)]
     series = series_files.Series(times=times, cpu=[manager * now for now in times])
     lost, busy = ({now: rate * now for now in times} for rate in (stolen, manager + others))
-    assert cpu_contention.steal(lost, busy, series, (None, None)) == pytest.approx(expected)
+    assert cpu_contention.steal_wait_rate(lost, busy, series, (None, None)) == pytest.approx(expected)
 
 
 @linux

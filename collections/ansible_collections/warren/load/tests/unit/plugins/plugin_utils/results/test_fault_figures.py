@@ -165,7 +165,7 @@ def test_a_leader_that_nobody_missed():
 
 def test_the_measurements_of_a_run_with_a_fault():
     rows = [{**FAULT, "target": "worker-1", "began": 1031.0}, {**FAULT, "target": "manager-2", "began": 1032.0}]
-    found = fault_figures.measured(rows, probe(), HOSTS, "gen")
+    found = fault_figures.fault_metrics(rows, probe(), HOSTS, "gen")
     assert found["faults"]["count"] == 2
     assert found["failover"]["was"] == "manager-2"
     for name in ("faults", "failover"):  # objectives can ask for all of it
@@ -173,8 +173,8 @@ def test_the_measurements_of_a_run_with_a_fault():
         assert set(found[name]) <= set(shape.of)
     rows_shape: t.Any = MEASUREMENTS.of["faults"]
     assert set(found["faults"]["faults"][0]) <= set(rows_shape.of["faults"].of.of)
-    assert "failover" not in fault_figures.measured(rows[:1], probe(), HOSTS, "gen")
-    assert "failover" not in fault_figures.measured(rows)
+    assert "failover" not in fault_figures.fault_metrics(rows[:1], probe(), HOSTS, "gen")
+    assert "failover" not in fault_figures.fault_metrics(rows)
 
 
 def recovered(**more):
@@ -197,7 +197,7 @@ def recovered(**more):
 
 def test_what_a_lost_worker_cost():
     faults = [{**FAULT, "kind": "kill", "target": "worker-1", "host": "gen", "began": 1030.0, "ended": 1031.0}]
-    found = fault_figures.measured(faults, probe(), HOSTS, "gen", recovered())
+    found = fault_figures.fault_metrics(faults, probe(), HOSTS, "gen", recovered())
     assert found["faults"]["faults"][0]["end"] is None  # to be dead is not undone
     loss = found["loss"]
     shape: t.Any = MEASUREMENTS.of["loss"]
@@ -205,12 +205,12 @@ def test_what_a_lost_worker_cost():
     assert (loss["down"], loss["replaced"], loss["missing"], loss["placed_on_lost"]) == (1, 15, 0, 3)
     assert (loss["detection"]["value"], loss["detection"]["low"]) == (34.5, 33.5)
     assert (loss["replacement"]["value"], loss["restored"]["value"]) == (38.0, 45.0)
-    loss = fault_figures.measured(faults, None, HOSTS, "gen", recovered(changes=[], replaced=0, restored_at=None))[
+    loss = fault_figures.fault_metrics(faults, None, HOSTS, "gen", recovered(changes=[], replaced=0, restored_at=None))[
         "loss"
     ]
     assert (loss["down"], loss["detection"]["value"], loss["replacement"]["value"]) == (0, None, None)
     assert loss["restored"]["value"] is None
-    assert "loss" not in fault_figures.measured([], None, HOSTS, "gen", recovered())
+    assert "loss" not in fault_figures.fault_metrics([], None, HOSTS, "gen", recovered())
 
 
 def test_of_several_workers_each_has_its_own_detection():
@@ -222,7 +222,7 @@ def test_of_several_workers_each_has_its_own_detection():
         {"time": 1064.0, "node": "worker-1", "status": "down"},
         {"time": 1089.0, "node": "worker-2", "status": "down"},
     ]
-    loss = fault_figures.measured(rows, None, HOSTS, "gen", recovered(changes=changes))["loss"]
+    loss = fault_figures.fault_metrics(rows, None, HOSTS, "gen", recovered(changes=changes))["loss"]
     assert loss["detection"]["value"] == 39.0
     assert loss["all_down"]["value"] == 59.0
 
@@ -236,10 +236,10 @@ def test_a_fault_is_known_as_finely_as_its_targets_last_answer():
     """The clocks are known within 0.3 s, the last answer within 0.05 s."""
     rows = [{**FAULT, "kind": "kill", "target": "manager-2", "host": "manager-1", "began": 1032.0, "ended": None}]
     seen = probe(reads=[{**outage(1030.12, None), "within": 0.05}])
-    (fault,) = fault_figures.measured(rows, seen, HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.fault_metrics(rows, seen, HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.12, 0.05)
     seen = probe(reads=[{**outage(1040.0, None), "within": 0.05}])  # that was something else
-    (fault,) = fault_figures.measured(rows, seen, HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.fault_metrics(rows, seen, HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.0, pytest.approx(0.3))
 
 
@@ -247,12 +247,12 @@ def test_whose_clock_was_not_compared_is_known_by_his_outage():
     """The nearest one; of who is killed, the one that does not end."""
     rows = [{**FAULT, "target": "manager-2", "host": "manager-2", "began": 1030.0, "ended": 1050.0}]
     silent = [outage(1005.0, 1005.3), outage(1029.0, 1049.0), outage(1055.0, None)]
-    (fault,) = fault_figures.measured(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.fault_metrics(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1029.0, 0.05)
     rows[0] |= {"kind": "kill"}
-    (fault,) = fault_figures.measured(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.fault_metrics(rows, probe(reads=silent), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1055.0, 0.05)
-    (fault,) = fault_figures.measured(rows, probe(reads=silent[:2]), HOSTS, "gen")["faults"]["faults"]
+    (fault,) = fault_figures.fault_metrics(rows, probe(reads=silent[:2]), HOSTS, "gen")["faults"]["faults"]
     assert (fault["start"], fault["uncertainty"]) == (1030.0, None)
 
 
@@ -268,7 +268,7 @@ def test_whose_clock_was_not_compared_is_known_by_his_outage():
 )
 def test_a_loss_that_nobody_notices(change, undetected):
     rows = [{**FAULT, "kind": "kill", "target": "worker-1", "host": "gen", "began": 1030.0, "ended": None, **change}]
-    found = fault_figures.measured(rows, probe(), HOSTS, "gen", recovered(changes=[]))
+    found = fault_figures.fault_metrics(rows, probe(), HOSTS, "gen", recovered(changes=[]))
     assert found["loss"]["undetected"] == undetected
-    noticed = fault_figures.measured(rows, probe(), HOSTS, "gen", recovered())
+    noticed = fault_figures.fault_metrics(rows, probe(), HOSTS, "gen", recovered())
     assert noticed["loss"]["undetected"] == (undetected and 0)

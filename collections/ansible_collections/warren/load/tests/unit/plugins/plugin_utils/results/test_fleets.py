@@ -5,12 +5,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.fleets import merged
+from ansible_collections.warren.load.plugins.plugin_utils.results.fleets import merge_stats
 
 
 def test_counts_are_added_and_the_rest_is_of_the_fleet_that_missed_most():
     calm = {"pid": 1, "nodes": 4, "missed_deadlines": 0, "heartbeats": {"sent": 9, "missed": 0}, "errors": {}}
     late = {"pid": 2, "nodes": 3, "missed_deadlines": 2, "heartbeats": {"sent": 5, "missed": 2}, "errors": {"x": 2}}
-    assert merged([calm, late]) == late | {"nodes": 7, "heartbeats": {"sent": 14, "missed": 2}}
-    assert merged([calm]) == calm
-    assert merged([]) == {}
+    assert merge_stats([calm, late]) == late | {"nodes": 7, "heartbeats": {"sent": 14, "missed": 2}}
+    assert merge_stats([calm]) == calm
+    assert merge_stats([]) == {}

@@ -7,7 +7,7 @@ import collections
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases.await_report import by_ticks
+from ansible_collections.warren.load.plugins.module_utils.phases.await_report import add_tick_intervals
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import Probe, measurements
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion imp
 def load(scheduling=2.0, concurrency=1):
     return {
         "create": {"services": 50, "concurrency": concurrency, "rate": number(400.0, "1/s", 50)},
-        "await": {"scheduling_latency": by_ticks(summary([scheduling] * 150, "s"), 1)},
+        "await": {"scheduling_latency": add_tick_intervals(summary([scheduling] * 150, "s"), 1)},
     }
 
 

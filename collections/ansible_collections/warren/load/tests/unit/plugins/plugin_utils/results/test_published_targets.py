@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import me
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
-from ansible_collections.warren.load.plugins.plugin_utils.results.published_targets import measured
+from ansible_collections.warren.load.plugins.plugin_utils.results.published_targets import published_target_metrics
 from warren_simulator.metrics import Histogram
 
 ROWS = yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
@@ -27,14 +27,14 @@ def manager(metric, before, during):
     for observations in (before, during):
         for seconds in observations:
             histogram.observe(seconds)
-        pages.append(metrics_page.values("\n".join(histogram.render(metric)) + "\n"))
+        pages.append(metrics_page.parse_metrics("\n".join(histogram.render(metric)) + "\n"))
     return {"metrics": {name: {"start": pages[0][name], "end": end, "max": end} for name, end in pages[1].items()}}
 
 
 def verdict(name, measurements, scenario="load", changes=None):
     """The verdict of one row, which the user has named, so that it counts."""
     rows = merge([row for row in ROWS if row["id"] == name], changes or [{"id": name}])
-    measurements = {**measurements, "published": measured(measurements)}
+    measurements = {**measurements, "published": published_target_metrics(measurements)}
     return judge(measurements, {}, load_rows(rows), scale="small", scenario=scenario)["judgements"][0]["verdict"]
 
 
@@ -58,7 +58,7 @@ def test_a_p99_comes_from_what_the_histogram_gained_during_the_run(name, metric,
 def test_a_restarted_manager_has_no_p99():
     row = manager(RAFT, [], [0.002] * 10)
     row["metrics"][f"{RAFT}_count"]["max"] = 5000
-    assert measured({"resources": {"managers": [row]}}) == {}
+    assert published_target_metrics({"resources": {"managers": [row]}}) == {}
 
 
 @pytest.mark.parametrize(
@@ -93,7 +93,7 @@ def test_by_default_a_missed_target_is_reported_and_does_not_count():
         "create": {"failed": 0, "ambiguous": 0, "left_out": 0},
         "await": {"placement": {"a": 9}, "nodes_ready": 2},
     }
-    judged = judge({**measurements, "published": measured(measurements)}, {}, rows, scale="small")
+    judged = judge({**measurements, "published": published_target_metrics(measurements)}, {}, rows, scale="small")
     spread = judged["judgements"][-1]
     assert (judged["verdict"], judged["green"]) == ("pass", True)
     assert (spread["value"], spread["verdict"], spread["advisory"]) == (100, "not judged", "fail")

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
     known_to,
     values_in,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import cleared, plain
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import mask_file_content, plain
 
 TOKEN = "0123456789abcdef" * 4
 
@@ -61,7 +61,7 @@ def test_the_errors_of_probes_are_told_and_counted():
     told = {"writes": {"probes": 1000, "errors": errors}}
     assert plain({"probe": told}) == {"probe": told}
     samples = "\n".join(f"{position},{text}" for position, text in enumerate(errors)).encode()
-    assert cleared("probe-samples.csv", samples, Secrets()) == samples
+    assert mask_file_content("probe-samples.csv", samples, Secrets()) == samples
     # What is no error's text is the name of a secret, whatever it holds.
     assert plain({"token": 5, "api_key": "abc", "Worker Token": "abc", "a token": 5}) == {
         "token": REMOVED,
@@ -96,7 +96,7 @@ def test_a_task_knows_the_secrets_of_all_hosts(monkeypatch):
 
 def test_the_journal_stays_json():
     event = json.dumps({"event": "failed", "error": 'he said "password=abc def"', "service": "wl-1"}) + "\n"
-    (line,) = cleared("journal.jsonl", event.encode(), Secrets()).decode().splitlines()
+    (line,) = mask_file_content("journal.jsonl", event.encode(), Secrets()).decode().splitlines()
     assert json.loads(line)["service"] == "wl-1"
     assert "abc" not in line
 

@@ -7,9 +7,9 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import of_run
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import of_journal
-from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import measured
+from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import service_histories
+from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import container_times
+from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import container_metrics
 
 
 def counts(at, count, *ended):
@@ -49,8 +49,8 @@ def test_only_a_death_counts(watched, dies):
     lives = LIVES | ({"d": (54.0, 70.0)} if dies else {})
     watch = {"lives": [[name, *life, 0, False] for name, life in lives.items()], "silent": [], "image_at_hand": True}
     seen = [{"item": {"host": "w"}, "containerd": watch | {"since": 1.0, "until": None}}] if watched else []
-    run = {"time": 99.0, "running": [], "services": of_run(events), "records": of_journal(events)}
-    found = measured(seen, run, {"await": {"expected": 2, "running": 2, "last_running": 20.0}})
+    run = {"time": 99.0, "running": [], "services": service_histories(events), "records": container_times(events)}
+    found = container_metrics(seen, run, {"await": {"expected": 2, "running": 2, "last_running": 20.0}})
     values = {name: one["value"] if isinstance(one, dict) and "value" in one else one for name, one in found.items()}
     assert (values["died"], values["running"]) == ((1, 1) if dies else (0, 2))
     assert not values.get("came")

@@ -18,16 +18,16 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     LIMIT,
     ResultsError,
-    bounded,
-    cleared,
     encode,
     find_run,
     load,
-    moment,
+    mask_file_content,
+    parse_timestamp,
     plain,
     point_latest,
     prepare,
     run_folder,
+    truncate_to_fit,
     write,
 )
 
@@ -118,8 +118,8 @@ def test_times_and_duration(small):
     assert run["started"] == "2026-11-23T12:01:02+00:00"
     assert run["duration"] == pytest.approx(28.2)
     assert run["containers"] == 150
-    assert moment("1795435262") == moment(1795435262) == moment("2026-11-23T12:01:02+00:00")
-    assert moment("soon") is moment(None) is moment(True) is moment(1e300) is None
+    assert parse_timestamp("1795435262") == parse_timestamp(1795435262) == parse_timestamp("2026-11-23T12:01:02+00:00")
+    assert parse_timestamp("soon") is parse_timestamp(None) is parse_timestamp(True) is parse_timestamp(1e300) is None
 
 
 def test_a_clock_that_was_set_back_gives_no_duration(small):
@@ -161,16 +161,19 @@ def test_samples_and_journal_hold_no_secret_either():
         b'{"t": 2, "error": "said correct horse", "password": "hunter2!"}\n'
         b"broken correct horse\n"
     )
-    found = cleared("journal.jsonl", journal, secrets)
+    found = mask_file_content("journal.jsonl", journal, secrets)
     assert b"horse" not in found
     assert b"hunter2" not in found
     first, second, _third = found.splitlines()
     assert first == b'{"t": 1, "event": "x"}'
     assert json.loads(second) == {"t": 2, "error": "said (removed)", "password": "(removed)"}
     packed = gzip.compress(b"service,error\nwl-1,said correct horse\n")
-    assert gzip.decompress(cleared("create-samples.csv.gz", packed, secrets)) == b"service,error\nwl-1,said (removed)\n"
+    assert (
+        gzip.decompress(mask_file_content("create-samples.csv.gz", packed, secrets))
+        == b"service,error\nwl-1,said (removed)\n"
+    )
     clean = gzip.compress(b"service,error\nwl-1,\n")
-    assert cleared("create-samples.csv.gz", clean, secrets) is clean
+    assert mask_file_content("create-samples.csv.gz", clean, secrets) is clean
 
 
 def test_plain_is_strict_json():
@@ -219,12 +222,12 @@ def test_the_environment_is_cut_last_and_never_silently(small):
 def test_results_that_cannot_be_cut_are_one_sentence(small):
     small["run"] |= {f"extra{i}": {"deep": {"text": "x" * 1900}} for i in range(3)}
     with pytest.raises(ResultsError, match="do not fit into 5000 bytes"):
-        bounded(assemble(small), 5000)
+        truncate_to_fit(assemble(small), 5000)
 
 
 def test_small_results_are_not_touched(small):
     document = assemble(small)
-    assert bounded(document) is document
+    assert truncate_to_fit(document) is document
     assert "truncated" not in document
     assert len(encode(document)) < 50_000
 

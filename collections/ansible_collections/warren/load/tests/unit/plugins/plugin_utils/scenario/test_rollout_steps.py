@@ -8,7 +8,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.steps import arguments as module_arguments
-from ansible_collections.warren.load.plugins.plugin_utils._run.watch import steady_from
+from ansible_collections.warren.load.plugins.plugin_utils._run.watch import steady_load_start
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 
 RUNNING = "steps:\n- phase: create\n- phase: await\n"
@@ -74,7 +74,7 @@ def test_the_load_is_steady_only_after_a_scale_step(run):
     }
     state = run(f"{RUNNING}- phase: scale\n- phase: hold\n")
     state.state.records.update(records)
-    assert steady_from(state) == 42.0
+    assert steady_load_start(state) == 42.0
 
 
 def test_steps_that_run_together_share_one_set_of_probes(run):

@@ -131,7 +131,7 @@ def test_a_step_plans_its_own_calls(run):
 )
 def test_a_typed_setting_that_no_step_reads_is_named(typed, said):
     scenario = files.parse("steps:\n- {phase: create, with: {services: 5}}\n", "mine.yml")
-    warnings = list(selection.unused(scenario, {typed}, from_file=False))
+    warnings = list(selection.unused_setting_warnings(scenario, {typed}, from_file=False))
     assert [said in one and f"warren_load_{typed}" in one for one in warnings] == ([True] if said else [])
 
 
@@ -151,7 +151,7 @@ BESIDE = "{id: reads, phase: latency, beside: create}"
 def test_a_repeat_that_does_not_reach_a_step_with_beside_is_named(run, steps, warned):
     text = f"steps: {steps}"
     assert "reads" in [step["id"] for step in run(text).scenario["steps"]]
-    warnings = set(selection.unused(files.parse(text, "mine.yml"), (), from_file=True))
+    warnings = set(selection.unused_setting_warnings(files.parse(text, "mine.yml"), (), from_file=True))
     expected = (
         "mine.yml, line 1: `repeat` has no effect on step reads, which runs whenever create runs: move create into "
         "this group."

@@ -6,7 +6,7 @@ from __future__ import annotations
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow, short_plan
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.short_plan import overflow_warnings, short_plan
 
 FACTS = [
     ("Cluster", "sandbox: 1 manager, 2 hollow workers"),
@@ -24,5 +24,5 @@ def test_the_plan_has_ten_lines_and_no_warning_is_lost(count, words):
     plan = render(short_plan(FACTS, warnings, "Plan")).splitlines()
     assert len(plan) <= 10
     assert max(map(len, plan)) <= 80
-    shown = " ".join(" ".join([*plan, render(overflow(warnings))]).split())
+    shown = " ".join(" ".join([*plan, render(overflow_warnings(warnings))]).split())
     assert all(shown.count(text) == 1 for text in (*warnings, "sandbox", "50 services x 3", "about 85 to 112 s"))

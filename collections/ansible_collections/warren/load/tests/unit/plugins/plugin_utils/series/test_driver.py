@@ -150,7 +150,7 @@ def test_a_damaged_record_gets_a_sentence(tmp_path, content):
 @pytest.mark.parametrize("given", [0, 1, -3, "2.5", "ten", "²", True, 10**6])
 def test_a_wrong_number_of_runs(given):
     with pytest.raises(ResultsError, match=r"^runs is .*from 2 to 1000\.$"):
-        request.runs_of(given)
+        request.parse_runs(given)
 
 
 @pytest.mark.parametrize("source", ["", "/no/such/warren", "https://127.0.0.1/warren"])
@@ -186,10 +186,10 @@ def test_ab_needs_a_new_cluster_for_each_run(changes, running, words):
 
 def test_runs_inherit_the_command_line():
     options = {"inventory": ("a", "b c"), "extra_vars": ("x=1", "@v.yml"), "become": True, "ssh_common_args": "-o A=b"}
-    assert launch.inherited(options | {"subset": None, "tags": ("all",)}) == [
+    assert launch.inherited_arguments(options | {"subset": None, "tags": ("all",)}) == [
         *("--become", "--inventory=a", "--inventory=b c", "--extra-vars=x=1", "--extra-vars=@v.yml"),
         "--ssh-common-args=-o A=b",
     ]
     for prompt in ({"ask_vault_pass": True}, {"vault_ids": ["dev@prompt"]}):
         with pytest.raises(ResultsError, match="cannot ask for a password: use --vault"):
-            launch.inherited(prompt)
+            launch.inherited_arguments(prompt)

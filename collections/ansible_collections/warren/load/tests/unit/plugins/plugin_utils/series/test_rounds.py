@@ -31,14 +31,16 @@ def root(monkeypatch):
 
 def test_rounds_need_root(cluster, monkeypatch):
     monkeypatch.setattr(state_folder, "is_root", lambda: False)
-    assert "need root" in rounds.obstacle(cluster, [], [])
+    assert "need root" in rounds.unsupported_reason(cluster, [], [])
 
 
 @pytest.mark.usefixtures("root")
 def test_rounds_need_namespaces(cluster, monkeypatch):
-    assert rounds.obstacle(cluster, ["/opt/run/warren"], ["--inventory=/srv/run/hosts"]) == ""
+    assert rounds.unsupported_reason(cluster, ["/opt/run/warren"], ["--inventory=/srv/run/hosts"]) == ""
     monkeypatch.setattr(rounds, "ENTER", ["sh", "-c", "echo Operation not permitted >&2; exit 1"])
-    assert rounds.obstacle(cluster, [], []) == "this machine cannot create namespaces (Operation not permitted)"
+    assert (
+        rounds.unsupported_reason(cluster, [], []) == "this machine cannot create namespaces (Operation not permitted)"
+    )
 
 
 @pytest.mark.usefixtures("root")
@@ -46,7 +48,7 @@ def test_rounds_need_namespaces(cluster, monkeypatch):
     ("sources", "arguments"), [(["/run/media/warren"], []), ([], ["--vault-password-file=/run/secrets/vault"])]
 )
 def test_rounds_cannot_see_files_in_run(cluster, sources, arguments):
-    assert "a file in /run" in rounds.obstacle(cluster, sources, arguments)
+    assert "a file in /run" in rounds.unsupported_reason(cluster, sources, arguments)
 
 
 def test_rounds_lock_the_sandbox(cluster):

@@ -40,7 +40,7 @@ def facts(
         is_file=lambda path: path in files,
         **more,
     )
-    return derive(Public({"warren_load_sandbox": True, **(values or {})}, said=tuple(SHORT_NAMES)), around)
+    return derive(Public({"warren_load_sandbox": True, **(values or {})}, extra_var_names=tuple(SHORT_NAMES)), around)
 
 
 def manager(labels: dict[str, str]) -> dict[str, Any]:

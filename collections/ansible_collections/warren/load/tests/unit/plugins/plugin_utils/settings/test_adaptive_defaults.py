@@ -166,13 +166,13 @@ def test_a_lost_worker_needs_one_manager_and_a_lost_leader_an_older_warren(deriv
 )
 def test_both_sides_of_a_comparison_get_the_same_managers(programs, tmp_path, base, new, typed, expected):
     sides = [request.Program("binary", programs[name]) for name in (base, new)]
-    assert request.same_managers(sides, typed, tmp_path) == expected
+    assert request.manager_count_override(sides, typed, tmp_path) == expected
 
 
 def test_the_sandbox_moves_past_ports_that_are_in_use():
     with socket.create_server(("127.0.0.1", 0)) as server:
         used = server.getsockname()[1]
-        first = used - addresses.PORTS - 1  # the Raft port of the second manager
+        first = used - addresses.PORTS_PER_NODE - 1  # the Raft port of the second manager
         assert addresses.free_port_base(first, 3) > used
 
 

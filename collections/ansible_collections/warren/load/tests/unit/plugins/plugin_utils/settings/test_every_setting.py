@@ -55,7 +55,7 @@ def derived(name: str, value: Any) -> dict[str, Any]:
         playbook_python="/usr/bin/python3",
     )
     sandbox = {"warren_load_sandbox": True, "warren_load_fault_target": "follower"}
-    clouds = cloud_hosts.Around([], {}, "me", dt.datetime(2026, 1, 1, tzinfo=dt.UTC), lambda _path: {})
+    clouds = cloud_hosts.ExternalInputs([], {}, "me", dt.datetime(2026, 1, 1, tzinfo=dt.UTC), lambda _path: {})
     found = [
         cluster_facts.derive(Public(sandbox | given), around),
         cluster_facts.derive(Public(given), around),
@@ -73,7 +73,7 @@ def test_every_description_ends_in_a_form_that_is_understood() -> None:
     assert set(options) == known()
     for name, setting in SETTINGS.items():
         option = options[f"warren_load_{name}"]
-        rest = declarations.FORM.sub("", "".join(option["description"]))
+        rest = declarations.TYPE_PATTERN.sub("", "".join(option["description"]))
         assert not re.search(r"Boolean|Integer|Number,|Duration in|One of|List,|Short name", rest), name
         assert setting.kind != "Duration" or setting.unit in declarations.UNITS
         if setting.kind == "Text" and option["type"] not in ("str", "path"):

@@ -8,11 +8,11 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils.settings.fault_plans import (
     candidates,
+    describe_fault,
+    estimate_recovery,
+    explain_effects,
     fault_plan,
-    meaning,
-    recovering,
-    unfair,
-    what,
+    generator_host_errors,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
@@ -85,16 +85,16 @@ def test_what_is_done_all_the_same():
 
 def test_the_plan_says_what_will_be():
     plan, _errors = planned()
-    assert what(plan) == "kill of the leader, 30 s after the first create, for good"
-    assert "workers stay connected to the old leader" in meaning(plan)[0]
-    assert "a killed manager joins again with a clean directory" in meaning(plan)[1]
-    assert recovering(plan, 1.0, 1.0) == (30.0, 59.0)
+    assert describe_fault(plan) == "kill of the leader, 30 s after the first create, for good"
+    assert "workers stay connected to the old leader" in explain_effects(plan)[0]
+    assert "a killed manager joins again with a clean directory" in explain_effects(plan)[1]
+    assert estimate_recovery(plan, 1.0, 1.0) == (30.0, 59.0)
     rolling, _errors = planned("worker", 5, count=3, seconds=15)
-    assert (rolling["last"], recovering(rolling, 1.0, 1.0)[0]) == (90.0, 30.0)
+    assert (rolling["last"], estimate_recovery(rolling, 1.0, 1.0)[0]) == (90.0, 30.0)
     plan, _errors = planned("worker", 5, count=2, **{"": "cut"})
-    assert what(plan) == "cut of 2 workers, one after another, 60 s after the first create, for 90 s"
-    assert meaning(plan)[0].startswith("Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat")
-    assert "within 30 s if the controller dies" in meaning(plan)[-1]
+    assert describe_fault(plan) == "cut of 2 workers, one after another, 60 s after the first create, for 90 s"
+    assert explain_effects(plan)[0].startswith("Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat")
+    assert "within 30 s if the controller dies" in explain_effects(plan)[-1]
 
 
 def test_a_worker_is_silent_for_long_enough_to_be_missed():
@@ -103,20 +103,20 @@ def test_a_worker_is_silent_for_long_enough_to_be_missed():
     assert planned("worker", 5, **{"": "slow_disk"})[0]["seconds"] == 20.0
     plan, _errors = planned("worker", 5, **{"": "pause"}, seconds=30)
     assert plan["noticed"] is False
-    assert "may not notice such a short fault" in meaning(plan)[0]
+    assert "may not notice such a short fault" in explain_effects(plan)[0]
     assert planned("worker", 5, **{"": "pause"}, seconds=30, clock_factor=2)[0]["noticed"] is True
 
 
 def test_a_fault_that_would_hit_the_load_as_well():
     plan, _errors = planned(**{"": "cut"})
     plan["candidates"] = [{"name": "m1", "host": "m1"}, {"name": "m2", "host": "m2"}]
-    assert list(unfair(plan, "gen")) == []
-    (sentence,) = unfair(plan, "m1")
+    assert list(generator_host_errors(plan, "gen")) == []
+    (sentence,) = generator_host_errors(plan, "m1")
     assert sentence.startswith(
         "The load is sent from the host of m1, which the fault `cut` would hit as well: put another"
     )
-    assert list(unfair({**plan, "kind": "kill"}, "m1")) == []
-    assert list(unfair({**plan, "anyway": True}, "m1")) == []
+    assert list(generator_host_errors({**plan, "kind": "kill"}, "m1")) == []
+    assert list(generator_host_errors({**plan, "anyway": True}, "m1")) == []
 
 
 def test_who_can_be_hit_and_where():

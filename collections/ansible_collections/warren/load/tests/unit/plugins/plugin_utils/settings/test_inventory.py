@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from ansible_collections.warren.load.plugins.plugin_utils._run.cluster_lookup import FOUND_ONCE, SETTLED
+from ansible_collections.warren.load.plugins.plugin_utils._run.cluster_lookup import CONSTANT_VARIABLES, REGISTERED_ONCE
 
 from .derived import facts
 
@@ -54,7 +54,7 @@ def test_of_other_hosts_only_what_is_kept_is_asked_for() -> None:
     host_vars: dict[str, dict[str, Any]] = {name: Host(ansible_user="me") for name in workers}
     facts(values, groups=groups, host_vars=host_vars)
     assert {"ansible_user", "cluster_login"} < asked
-    assert asked <= {*SETTLED, *FOUND_ONCE}
+    assert asked <= {*CONSTANT_VARIABLES, *REGISTERED_ONCE}
 
 
 def test_who_cannot_become_root_is_told_once_for_each_reason() -> None:

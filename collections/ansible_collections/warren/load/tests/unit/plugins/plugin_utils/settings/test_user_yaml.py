@@ -163,7 +163,7 @@ def test_objectives_without_effect_are_named(changes):
         "- {id: read-outage, disabled: true}\n"
         "- {id: api-latency-p50, limits: {target: 1}}"
     )
-    scale, scenario, disabled = objectives_file.unused(rows, merge(BUILT_IN, rows), "small", "load")
+    scale, scenario, disabled = objectives_file.unused_change_warnings(rows, merge(BUILT_IN, rows), "small", "load")
     assert scale.startswith("mine.yml, line 1: Objective 'manager-memory' has limits for scale large, which have no")
     assert scenario.startswith(
         "mine.yml, line 2: Objective 'write-outage' has no effect: it is judged only in leader-loss"

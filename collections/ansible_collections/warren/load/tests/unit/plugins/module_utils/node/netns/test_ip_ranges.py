@@ -23,12 +23,12 @@ def network(*names: str) -> Network:
 def test_new_hosts_get_the_lowest_free_addresses() -> None:
     there = network("worker-1", "worker-2")
     del there.hosts["worker-1"]
-    assert ip_ranges.addresses(there, ["a", "b"]) == {"a": "10.9.0.1", "b": "10.9.0.3"}
+    assert ip_ranges.assign_addresses(there, ["a", "b"]) == {"a": "10.9.0.1", "b": "10.9.0.3"}
 
 
 def test_a_range_that_is_too_small_is_said() -> None:
     with pytest.raises(NetnsError, match=r"warren_load_netns_range is 10\.9\.0\.0/29, which is too small"):
-        ip_ranges.addresses(network(), [f"worker-{number}" for number in range(6)])
+        ip_ranges.assign_addresses(network(), [f"worker-{number}" for number in range(6)])
 
 
 @pytest.mark.parametrize(
@@ -49,7 +49,7 @@ def test_a_range_is_in_use(interfaces: list[tuple[str, str, int]], routes: list[
     shown = [
         {"ifname": name, "addr_info": [{"local": local, "prefixlen": length}]} for name, local, length in interfaces
     ]
-    assert ip_ranges.overlap("10.9.0.0/16", shown, routes, "wl-us") == said
+    assert ip_ranges.find_conflict("10.9.0.0/16", shown, routes, "wl-us") == said
 
 
 @pytest.mark.parametrize(

@@ -52,7 +52,7 @@ def target(listener, kind="manager", **ways):
 
 
 def take(listener, folder, moment="now", seconds=1.0, **ways):
-    return profiler.take(folder, [target(listener, **ways)], moment, seconds)
+    return profiler.capture_now(folder, [target(listener, **ways)], moment, seconds)
 
 
 def path(name):
@@ -88,7 +88,7 @@ def test_a_row_says_when_at_what_load_and_at_what_cost(listener, folder):
 
 def test_what_it_cost_is_what_it_used_above_its_own(monkeypatch, listener, folder):
     spent = iter([10.0, 10.5, 20.0, 23.0])  # idle: 0.5 s in a quarter; then 3 s
-    monkeypatch.setattr(profiling, "cpu_of", lambda _pid: next(spent))
+    monkeypatch.setattr(profiling, "process_cpu_seconds", lambda _pid: next(spent))
     monkeypatch.setitem(profiling.MOMENTS, "during", ("heap",))
 
     def get(_url, _patience):
@@ -109,7 +109,7 @@ def test_beside_a_load_nothing_is_collected(listener, folder):
 def test_a_process_that_does_not_listen(folder):
     manager = sampling.Target("manager-1", metrics_url="http://127.0.0.1:1/metrics")
     worker = sampling.Target("worker-1", "worker", pprof_url="http://127.0.0.1:1/debug/pprof/goroutine?debug=1")
-    told = profiler.take(folder, [manager, worker], "now", 0.0)
+    told = profiler.capture_now(folder, [manager, worker], "now", 0.0)
     assert told["rows"] == []
     assert told["archive"] == ""
     first, second = sorted(told["unavailable"])
@@ -137,7 +137,7 @@ def test_a_process_that_does_not_listen(folder):
 def test_a_port_of_another_process_is_not_profiled(monkeypatch, listener, folder, kind, words):
     monkeypatch.setattr(process_table, "listens", lambda _pid, _port: False)
     monkeypatch.setattr(process_table, "listener", lambda _port: 4711)
-    told = profiler.take(folder, [target(listener, kind)], "now", 1.0)
+    told = profiler.capture_now(folder, [target(listener, kind)], "now", 1.0)
     assert told["rows"] == []
     (sentence,) = told["unavailable"]
     assert words.replace("PID", str(os.getpid())) in sentence
@@ -174,7 +174,7 @@ def test_what_is_no_whole_profile_is_one_sentence(listener, folder, answer, word
 
 def test_what_is_too_large_or_too_late_is_left(listener):
     with pytest.raises(download.CaptureError, match="more than 0 MB"):
-        download.get(listener.page.replace("/metrics", path("heap")), 5.0, largest=1000)
+        download.get(listener.page.replace("/metrics", path("heap")), 5.0, max_bytes=1000)
     listener.slow = 2.0
     began = time.monotonic()
     with pytest.raises(download.CaptureError, match="no answer came within 0 s"):
@@ -187,7 +187,7 @@ def test_a_process_that_does_not_answer_is_asked_once(monkeypatch, listener, fol
 
     def get(url, _patience):
         asked.append(url)
-        raise download.Stuck("no answer came within 15 s")
+        raise download.ServerTimeout("no answer came within 15 s")
 
     monkeypatch.setattr(download, "get", get)
     told = take(listener, folder)
@@ -198,7 +198,7 @@ def test_a_process_that_does_not_answer_is_asked_once(monkeypatch, listener, fol
 
 def test_a_process_that_runs_and_does_not_listen(folder):
     worker = sampling.Target("worker-1", "worker", pid=os.getpid(), pprof_url="http://127.0.0.1:1/debug/pprof/heap")
-    (sentence,) = profiler.take(folder, [worker], "baseline", 0.0)["unavailable"]
+    (sentence,) = profiler.capture_now(folder, [worker], "baseline", 0.0)["unavailable"]
     assert f"nothing listens there, though its process {os.getpid()} runs; start the worker with --enable" in sentence
 
 
@@ -208,7 +208,9 @@ def test_an_address_that_leads_nowhere(monkeypatch, folder):
 
     monkeypatch.setattr(socket, "create_connection", create_connection)
     manager = sampling.Target("manager-1", pid=os.getpid(), metrics_url="http://no.such.host:9090/metrics")
-    (sentence,) = profiler.take(folder, [manager], "baseline", 0.0)["unavailable"]  # once for all of its profiles
+    (sentence,) = profiler.capture_now(folder, [manager], "baseline", 0.0)[
+        "unavailable"
+    ]  # once for all of its profiles
     assert sentence.endswith(
         "the connection failed: Name or service not known: check that this address is valid on the process's host."
     )
@@ -216,7 +218,7 @@ def test_an_address_that_leads_nowhere(monkeypatch, folder):
 
 def test_a_process_that_does_not_run(folder):
     worker = sampling.Target("worker-1", "worker", match="no such program", pprof_url="http://127.0.0.1:1/debug/pprof/")
-    (sentence,) = profiler.take(folder, [worker], "baseline", 0.0)["unavailable"]
+    (sentence,) = profiler.capture_now(folder, [worker], "baseline", 0.0)["unavailable"]
     assert sentence.endswith(
         "nothing listens there, and no such process is running on the host: start the process, for example with the "
         "playbook cluster-up."
@@ -261,13 +263,13 @@ def full(_taker, _stem, _content):
 
 
 def test_a_full_disk_is_told(monkeypatch, listener, folder):
-    monkeypatch.setattr(profiling.Taker, "_save", full)
+    monkeypatch.setattr(profiling.ProfileCapturer, "_save", full)
     with pytest.raises(OSError, match="No space left"):
         take(listener, folder)
 
 
 def test_names_of_hosts_are_no_paths(listener, folder):
-    told = profiler.take(folder, [sampling.Target("../a b", metrics_url=listener.page)], "baseline", 0.0)
+    told = profiler.capture_now(folder, [sampling.Target("../a b", metrics_url=listener.page)], "baseline", 0.0)
     assert {row["file"] for row in told["rows"]} == {
         f"_a_b-baseline-{name}.pb.gz" for name in ("goroutine", "heap", "allocs")
     }
@@ -278,7 +280,7 @@ def test_the_program_profiles_the_load_and_ends_after_its_profile(listener, fold
     pid, replaced = profiler.start(folder, "run-1", [target(listener)], cpu_seconds=1.0, interval=0.0, seconds=60.0)
     assert replaced == ""
     assert {row["moment"] for row in profiling.read_rows(folder)} == {"baseline"}
-    assert profiler.load_begins(folder)
+    assert profiler.notify_load_start(folder)
     until(lambda: any("profile?seconds" in asked for asked in listener.asked))
     told = profiler.collect(folder, "run-1")  # the CPU profile has not come yet
     assert process_table.start_time(pid) is None
@@ -292,10 +294,10 @@ def test_the_program_profiles_the_load_and_ends_after_its_profile(listener, fold
 def test_memory_is_looked_at_beside_the_cpu_profile_and_of_workers_too(monkeypatch, listener, tmp_path):
     """A load that is gone before the CPU profile is whole."""
     listener.slow = 2.0
-    monkeypatch.setattr(profiling, "SOON", 0.3)
+    monkeypatch.setattr(profiling, "MEMORY_PROFILE_DELAY", 0.3)
     targets = [target(listener), target(listener, "worker")]
-    taker, ends = profiling.Taker(targets, str(tmp_path), 1.0), profiling._StopFlag()
-    (tmp_path / profiling.LOAD).touch()
+    taker, ends = profiling.ProfileCapturer(targets, str(tmp_path), 1.0), profiling._StopFlag()
+    (tmp_path / profiling.LOAD_STARTED_FILE).touch()
     running = threading.Thread(target=profiling.run, args=(taker, 30.0, 60.0, ends))
     running.start()
     until(lambda: any("profile?seconds" in asked for asked in listener.asked))
@@ -312,9 +314,17 @@ def test_memory_is_looked_at_beside_the_cpu_profile_and_of_workers_too(monkeypat
 
 
 def test_the_first_looks_come_early_and_later_ones_ever_further_apart():
-    assert [profiling.wait(taken, 30.0) for taken in (0, 1, 2, 3, 9, 10, 20)] == [4, 8, 16, 30, 30, 60, 120]
-    assert [profiling.wait(taken, 5.0) for taken in (0, 1, 10)] == [4, 5, 10]
-    assert profiling.wait(0, 0.0) == float("inf")
+    assert [profiling.next_capture_delay(taken, 30.0) for taken in (0, 1, 2, 3, 9, 10, 20)] == [
+        4,
+        8,
+        16,
+        30,
+        30,
+        60,
+        120,
+    ]
+    assert [profiling.next_capture_delay(taken, 5.0) for taken in (0, 1, 10)] == [4, 5, 10]
+    assert profiling.next_capture_delay(0, 0.0) == float("inf")
 
 
 def test_a_program_that_is_killed_is_told_of(listener, folder):
@@ -323,7 +333,7 @@ def test_a_program_that_is_killed_is_told_of(listener, folder):
         pid, _replaced = profiler.start(folder, "run-1", targets, cpu_seconds=1.0, interval=0.0, seconds=60.0)
         os.kill(pid, signal.SIGKILL)
         until(lambda pid=pid: process_table.start_time(pid) is None)
-        assert not profiler.load_begins(folder)
+        assert not profiler.notify_load_start(folder)
         (sentence,) = profiler.collect(folder, "run-1")["unavailable"]
         if targets is workers:
             assert sentence.endswith(" was no longer running when the run ended.")
@@ -335,9 +345,9 @@ def test_a_program_that_is_killed_is_told_of(listener, folder):
 def test_a_disk_that_was_full_is_told_of(monkeypatch, capfd, listener, tmp_path):
     settings = {"run_id": "run-1", "cpu_seconds": 1.0, "seconds": 60.0}
     (tmp_path / "settings.json").touch()
-    (tmp_path / profiling.LOAD).touch()
-    monkeypatch.setattr(profiling.Taker, "_save", full)
-    assert not profiling._try_capture(profiling.Taker([target(listener)], str(tmp_path), 1.0), "load")
+    (tmp_path / profiling.LOAD_STARTED_FILE).touch()
+    monkeypatch.setattr(profiling.ProfileCapturer, "_save", full)
+    assert not profiling._try_capture(profiling.ProfileCapturer([target(listener)], str(tmp_path), 1.0), "load")
     (tmp_path / "log").write_text(f"{profiling.READY}\n{capfd.readouterr().err}", encoding="utf-8")
     (sentence,) = profiler._missing_profile_notes(str(tmp_path), [target(listener)], settings, ran=True)
     assert sentence.endswith(", profiles cannot be kept: No space left on device.")
@@ -381,7 +391,7 @@ def test_lines_that_were_cut_off_are_left_out(tmp_path):
     (tmp_path / profiling.ROWS).write_text(json.dumps({"file": "a", "error": ""}) + '\n{"file": "b"', encoding="utf-8")
     assert [row["file"] for row in profiling.read_rows(str(tmp_path))] == ["a"]
     (tmp_path / "a").touch()
-    (sentence,) = profiler.packed(str(tmp_path))["unavailable"]
+    (sentence,) = profiler.pack_profiles(str(tmp_path))["unavailable"]
     assert """has damaged lines (1), such as '{"file": "b"'""" in sentence
 
 

@@ -97,7 +97,7 @@ def test_each_complete_request_is_read_once(tmp_path):
     taker, requests = captures.Captures(str(tmp_path), {}), tmp_path / captures.REQUESTS
     assert taker.new_request() is None
     requests.write_bytes(b"\xff\ncalls 9999\nreads 1")
-    assert (taker.new_request(), taker.new_request()) == (("calls", captures.LONGEST), None)
+    assert (taker.new_request(), taker.new_request()) == (("calls", captures.MAX_CAPTURE_SECONDS), None)
 
 
 def test_a_capture_that_had_to_wait_does_not_outlast_its_request(tmp_path, pprof):
@@ -163,5 +163,5 @@ def test_a_worker_is_captured_only_for_containers(tmp_path, pprof, reason, folde
 def test_a_worker_has_rises():
     times, sizes = [float(second) for second in range(20)], [1 << 20] * 20
     series = Series(times=times, identities=[(1, "a")] * 20, rss=sizes, private=sizes, cpu=times, open_files=[9] * 20)
-    row = process_rows.row_of(sampling.Target("w", "worker"), series, {}, (None, None), {0.0: 30, 5.0: 90})
+    row = process_rows.row_from_samples(sampling.Target("w", "worker"), series, {}, (None, None), {0.0: 30, 5.0: 90})
     assert row["rises"] == {"goroutines": {"first": 30, "last": 90}}

@@ -29,4 +29,4 @@ def test_waiting_for_a_cpu_that_others_use(own, busy, window, expected):
     times = manager.times[::5]
     waited = {now: 0.8 * (now - 1000) for now in times}
     used = {now: 7.0 + busy * (now - 1000) for now in times}
-    assert cpu_contention.disturbance(waited, used, [manager], window) == pytest.approx(expected)
+    assert cpu_contention.contention_wait_rate(waited, used, [manager], window) == pytest.approx(expected)

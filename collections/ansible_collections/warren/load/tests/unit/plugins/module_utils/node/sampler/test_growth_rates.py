@@ -21,7 +21,7 @@ from .conftest import NONE, made
 
 
 def grown(sizes, **options):
-    return growth_rates.growth(made(sizes, **options), (1000.0, None), 90.0)
+    return growth_rates.memory_growth(made(sizes, **options), (1000.0, None), 90.0)
 
 
 def noise(seed, count, spread=0.3):
@@ -47,9 +47,10 @@ def test_a_window_too_short_says_how_long_it_takes():
     assert told["needs"] == 90
     assert told["why"] == "the load was steady for only 19 s, and a trend needs 90 s"
     assert (
-        growth_rates.growth(made([1] * 200), NONE)["why"] == "the load was never steady, because not all containers ran"
+        growth_rates.memory_growth(made([1] * 200), NONE)["why"]
+        == "the load was never steady, because not all containers ran"
     )
-    assert growth_rates.growth(made([1] * 200), (1000.0, 1050.0))["rate"] is None
+    assert growth_rates.memory_growth(made([1] * 200), (1000.0, 1050.0))["rate"] is None
 
 
 @pytest.mark.parametrize(("cycle", "size"), [(120, 12.0), (60, 24.0), (120, 24.0)])
@@ -58,12 +59,12 @@ def test_the_saw_tooth_of_a_collector_is_no_growth(cycle, size):
     source = random.Random(cycle)
     alarms = 0
     for _run in range(40):
-        begin, steady = source.randrange(cycle), int(growth_rates.SHORTEST) + 2
+        begin, steady = source.randrange(cycle), int(growth_rates.MIN_MEMORY_WINDOW) + 2
         heap = [60 + size * ((begin + at) % cycle) / cycle + part for at, part in enumerate(noise(begin, steady))]
-        rate = growth_rates.growth(made(heap), (1000.0, None))["rate"]
+        rate = growth_rates.memory_growth(made(heap), (1000.0, None))["rate"]
         alarms += rate is not None and rate["low"] > 4
     assert alarms == 0
-    assert growth_rates.growth(made(heap[:200]), (1000.0, None))["rate"] is None
+    assert growth_rates.memory_growth(made(heap[:200]), (1000.0, None))["rate"] is None
 
 
 def test_a_wild_one_takes_longer():
@@ -129,4 +130,4 @@ def test_goroutines_that_leak_until_their_page_is_silent_are_no_plateau():
 def test_growth_is_that_of_the_last_life():
     known = made([10 + index for index in range(200)])
     known.identities = [(1, "a")] * 150 + [(2, "b")] * 50
-    assert growth_rates.growth(known, (1000.0, None))["why"].startswith("the load was steady for only 49 s")
+    assert growth_rates.memory_growth(known, (1000.0, None))["why"].startswith("the load was steady for only 49 s")

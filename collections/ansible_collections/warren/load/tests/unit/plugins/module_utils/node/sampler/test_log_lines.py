@@ -85,10 +85,10 @@ def test_levels(line):
 def test_since_the_mark(tmp_path):
     log = tmp_path / "log"
     log.write_text("Scheduler error: before\n")
-    begin = log_lines.mark(str(log))
+    begin = log_lines.end_position(str(log))
     with log.open("a") as stream:
         stream.write("Scheduler error: one\nScheduler error: two\n2026 [WARN] raft: x\nErr")
-    assert log_lines.since(begin).row() == {
+    assert log_lines.count_since(begin).row() == {
         "place": str(log),
         "error": 2,
         "warning": 1,
@@ -160,20 +160,20 @@ def test_lines_are_counted_once_however_the_log_is_rotated(tmp_path_factory, way
                 log.write(step)
 
     live(before)
-    marked = log_lines.Mark(**json.loads(json.dumps(dataclasses.asdict(log_lines.mark(str(log.log))))))
+    marked = log_lines.Mark(**json.loads(json.dumps(dataclasses.asdict(log_lines.end_position(str(log.log))))))
     there = log.lines
     live(after)
-    counts = log_lines.since(marked)
+    counts = log_lines.count_since(marked)
     assert (counts.counts["error"], counts.lost) == (log.lines - there, False)
 
 
 def test_a_log_of_which_some_is_gone_is_said_to_be_so(tmp_path):
     log = tmp_path / "log"
     log.write_text("fine\n")
-    begin = log_lines.mark(str(log))
+    begin = log_lines.end_position(str(log))
     log.rename(tmp_path / "log.1.zst")
     log.write_text("Failed to do it\n")
-    counts = log_lines.since(begin)
+    counts = log_lines.count_since(begin)
     assert (counts.counts["error"], counts.lost) == (1, True)
 
 
@@ -182,37 +182,37 @@ def test_logs_of_others_are_not_older_ones(tmp_path):
     log.touch()
     for name in ("manager-1.log", "manager.log.lock", "manager2.log", "manager.logs", "worker.log.1"):
         (tmp_path / name).touch()
-    assert log_lines.rotated(str(log)) == []
+    assert log_lines.rotated_files(str(log)) == []
 
 
 def test_a_log_that_was_cut_while_its_writer_did_not_append(tmp_path):
     log = tmp_path / "log"
     with log.open("wb", buffering=0) as stream:
         stream.write(b"Failed to do it\n" * 200_000)
-        begin = log_lines.mark(str(log))
+        begin = log_lines.end_position(str(log))
         (tmp_path / "log.1").write_bytes(log.read_bytes())
         os.truncate(log, 0)
         stream.write(b"Failed to do it once more\n")
-    assert log_lines.since(begin).counts["error"] == 1
+    assert log_lines.count_since(begin).counts["error"] == 1
 
 
 def test_a_log_that_came_later_or_was_cut_or_is_gone(tmp_path):
     log = tmp_path / "log"
-    begin = log_lines.mark(str(log))
-    assert log_lines.since(begin) is None
+    begin = log_lines.end_position(str(log))
+    assert log_lines.count_since(begin) is None
     log.write_text("Failed to a\n")
-    assert log_lines.since(begin).counts["error"] == 1
-    begin = log_lines.mark(str(log))
+    assert log_lines.count_since(begin).counts["error"] == 1
+    begin = log_lines.end_position(str(log))
     log.write_text("Failed\n")
-    assert log_lines.since(begin).counts["error"] == 0
+    assert log_lines.count_since(begin).counts["error"] == 0
 
 
 def test_a_line_longer_than_what_is_read_at_once(tmp_path, monkeypatch):
     monkeypatch.setattr(log_lines, "CHUNK", 16)
     log = tmp_path / "log"
-    begin = log_lines.mark(str(log))
+    begin = log_lines.end_position(str(log))
     log.write_text("fine\n" * 3 + "Failed to do something that takes many words\nWarning: x\n")
-    assert log_lines.since(begin).counts == {"error": 1, "warning": 1, "refused": 0}
+    assert log_lines.count_since(begin).counts == {"error": 1, "warning": 1, "refused": 0}
 
 
 @pytest.mark.parametrize(
@@ -226,11 +226,11 @@ def test_a_line_longer_than_what_is_read_at_once(tmp_path, monkeypatch):
     ],
 )
 def test_secrets_are_not_shown(line):
-    shown = log_lines.shown(line)
+    shown = log_lines.format_line(line)
     assert "(removed)" in shown
     assert "hunter2" not in shown
     assert TOKEN[:40] not in shown.lower()
 
 
 def test_a_long_line_is_shortened():
-    assert len(log_lines.shown("x " * 1000)) == log_lines.LONGEST
+    assert len(log_lines.format_line("x " * 1000)) == log_lines.MAX_LINE_CHARS

@@ -51,7 +51,7 @@ def page():
 
 
 def test_what_a_manager_tells(page):
-    assert metrics_page.values(metrics_page.get(page + "/metrics", 5)) == {
+    assert metrics_page.parse_metrics(metrics_page.get(page + "/metrics", 5)) == {
         "go_goroutines": 57,
         "process_resident_memory_bytes": 31457280,
         "process_start_time_seconds": 1.79e9,
@@ -80,28 +80,28 @@ LINES = {
 def test_a_line_gives_its_value_or_none_and_half_of_it_none(line, end):
     before = f"warren_first 1{end}"
     there = {} if LINES[line] is None else dict([LINES[line]])
-    assert metrics_page.values(before + line + end) == {"warren_first": 1} | there
+    assert metrics_page.parse_metrics(before + line + end) == {"warren_first": 1} | there
     for length in range(len(line) + 1):
-        assert metrics_page.values(before + line[:length]) == {"warren_first": 1}
+        assert metrics_page.parse_metrics(before + line[:length]) == {"warren_first": 1}
 
 
 def test_goroutines_that_are_cut_give_no_number():
-    assert metrics_page.goroutines("goroutine profile: total 1234\n") == 1234
+    assert metrics_page.parse_goroutine_count("goroutine profile: total 1234\n") == 1234
     with pytest.raises(ValueError, match="not a goroutine profile"):
-        metrics_page.goroutines("goroutine profile: total 12")
+        metrics_page.parse_goroutine_count("goroutine profile: total 12")
 
 
 def test_only_a_page_of_warren_counts(page):
     with pytest.raises(ValueError, match="not the metrics page of a Warren manager"):
-        metrics_page.values(metrics_page.get(page + "/prometheus", 5))
+        metrics_page.parse_metrics(metrics_page.get(page + "/prometheus", 5))
 
 
 def test_goroutines_of_a_worker(page):
     text = metrics_page.get(page + "/goroutine?debug=1", 5, first_line=True)
-    assert metrics_page.goroutines(text) == 33
+    assert metrics_page.parse_goroutine_count(text) == 33
     assert len(text) < len(PAGES["/goroutine?debug=1"])
     with pytest.raises(ValueError, match="not a goroutine profile"):
-        metrics_page.goroutines("<html>")
+        metrics_page.parse_goroutine_count("<html>")
 
 
 @pytest.mark.parametrize(
@@ -147,4 +147,4 @@ def test_a_page_that_hangs_is_left():
 )
 def test_no_page_keeps_its_reader_busy(line):
     """A time that grows with the square of a line's length would be an hour here."""
-    assert metrics_page.values(f"{line}\nwarren_nodes_total 3\n") == {"warren_nodes_total": 3}
+    assert metrics_page.parse_metrics(f"{line}\nwarren_nodes_total 3\n") == {"warren_nodes_total": 3}

@@ -21,7 +21,7 @@ from .conftest import NONE, made
 def test_peak_and_end():
     known = made([10, 30, 20])
     known.cpu = [1.0, 1.1, 1.9]
-    row = process_rows.row_of(Target("m"), known, {"go_goroutines": {"start": 5, "end": 7, "max": 9}}, NONE)
+    row = process_rows.row_from_samples(Target("m"), known, {"go_goroutines": {"start": 5, "end": 7, "max": 9}}, NONE)
     assert (row["rss"]["value"], row["rss_peak"]["value"]) == (20, 30)
     assert (row["cpu"]["value"], row["cpu_share"]["value"], row["cpu_share_peak"]["value"]) == (0.9, 45, 80)
     assert (row["goroutines"], row["goroutines_peak"]) == (7, 9)
@@ -40,7 +40,7 @@ def test_what_was_not_sampled_is_not_told():
     """A laptop that slept: a minute of samples, and one a quarter of an hour later."""
     known = made([30] * 61)
     known.times[-1] = 2000.0
-    row = process_rows.row_of(Target("m"), known, {}, (1000.0, None))
+    row = process_rows.row_from_samples(Target("m"), known, {}, (1000.0, None))
     assert row["growth"]["rate"] is None
     assert row["growth"]["why"] == "nothing was sampled for 941 of the 1000 s of steady load"
     assert (row["open_files_growth"], row["rss"]["value"]) == (None, 30)
@@ -50,7 +50,7 @@ def test_the_result_does_not_grow_with_time(tmp_path):
     sizes = []
     for hours in (1, 2):
         known = made([30 + (index % 7) for index in range(hours * 3600)])
-        row = process_rows.row_of(Target("m"), known, {}, (1000.0, None))
+        row = process_rows.row_from_samples(Target("m"), known, {}, (1000.0, None))
         sizes.append(len(json.dumps(row)))
     assert abs(sizes[1] - sizes[0]) < 40
 
@@ -66,14 +66,14 @@ def test_from_a_page_alone():
         "process_start_time_seconds": page(100.0, 200.0, 200.0),
     }
     target = Target("10.0.0.1:8080", metrics_url="http://10.0.0.1:9090/metrics")
-    row = process_rows.row_of_page(target, pages)
+    row = process_rows.row_from_metrics(target, pages)
     assert (row["rss"]["value"], row["rss_peak"]["value"], row["cpu"]["value"]) == (3, 5, 2.5)
     assert (row["source"], row["restarts"], row["open_files_peak"]) == ("metrics", 1, 6)
     assert "Only the metrics page" in data_gaps.missing_data_notes(target, {**row, "log": None})[0]
-    assert process_rows.row_of_page(target, {}) is None
+    assert process_rows.row_from_metrics(target, {}) is None
 
 
 def test_mapped_files_are_taken_at_the_peak():
     known = made([10, 30, 20])
     known.private = made([9, 12, 1]).private
-    assert process_rows.row_of(Target("m"), known, {}, NONE)["mapped_at_peak"]["value"] == 18
+    assert process_rows.row_from_samples(Target("m"), known, {}, NONE)["mapped_at_peak"]["value"] == 18

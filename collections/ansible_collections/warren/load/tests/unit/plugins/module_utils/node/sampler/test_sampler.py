@@ -149,5 +149,5 @@ def test_hollow_workers_on_a_host_without_a_manager_tell_their_wait_for_a_cpu(tm
     ]
     sampler.start(folder, "run", targets, interval=1, scrape=5, seconds=60)
     fleet, helper = sampler.collect(folder, "run", NONE)["rows"]
-    assert bool(fleet.get("cpu_wait")) == (process_table.waited(os.getpid()) is not None)
+    assert bool(fleet.get("cpu_wait")) == (process_table.cpu_wait_seconds(os.getpid()) is not None)
     assert "cpu_wait" not in helper

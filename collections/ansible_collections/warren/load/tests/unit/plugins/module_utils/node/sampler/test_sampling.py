@@ -77,11 +77,11 @@ def test_a_crash_and_a_restart_are_noticed(tmp_path, program, watch):
     supervision.stop(pid_file, 0.0)
     watching.tick(2.0, pages=False)
     watching.tick(3.0, pages=False)
-    row = process_rows.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
+    row = process_rows.row_from_samples(target, series(tmp_path / "s")["manager-1"], {}, NONE)
     assert (row["restarts"], row["ended"]) == (0, True)
     program()
     watching.tick(4.0, pages=False)
-    row = process_rows.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
+    row = process_rows.row_from_samples(target, series(tmp_path / "s")["manager-1"], {}, NONE)
     assert (row["restarts"], row["ended"]) == (1, False)
 
 
@@ -93,7 +93,7 @@ def test_a_restart_between_two_samples_is_noticed(tmp_path, program, watch):
     supervision.stop(pid_file, 0.0)
     program()
     watching.tick(2.0, pages=False)
-    row = process_rows.row_of(target, series(tmp_path / "s")["manager-1"], {}, NONE)
+    row = process_rows.row_from_samples(target, series(tmp_path / "s")["manager-1"], {}, NONE)
     assert (row["restarts"], row["ended"]) == (1, False)
 
 
@@ -108,7 +108,7 @@ def test_the_engine_comes_and_goes(tmp_path, program, watch):
         watching.tick(now, pages=False)
         supervision.stop(str(tmp_path / f"engine-{now}/pid.json"), 0.0)
     watching.tick(4.0, pages=False)
-    row = process_rows.row_of(target, series(tmp_path / "s")["engine"], {}, NONE)
+    row = process_rows.row_from_samples(target, series(tmp_path / "s")["engine"], {}, NONE)
     assert (row["restarts"], row["ended"], row["growth"]) == (0, False, None)  # of kind other
 
 
@@ -149,7 +149,7 @@ def test_a_full_disk_does_not_end_it(tmp_path, watch):
 
 def test_it_ends_when_its_folder_is_gone(tmp_path, monkeypatch, watch):
     watching = watch(tmp_path / "s", Target("m", pid_file="/nowhere"))
-    monkeypatch.setattr(sampling, "LOOK", 0.0)
+    monkeypatch.setattr(sampling, "FOLDER_CHECK_INTERVAL", 0.0)
     monkeypatch.setattr(time, "sleep", lambda _seconds: shutil.rmtree(tmp_path / "s"))
     watching.run(1e6)
 
@@ -187,7 +187,7 @@ def test_a_page_that_does_not_answer_is_left_alone_for_a_while(tmp_path, monkeyp
 
 def test_a_page_that_falls_silent_is_marked_once(tmp_path, monkeypatch, watch):
     pages = iter(["go_goroutines 9\nwarren_a 1\n", None, None, "go_goroutines 9\nwarren_a 1\n", None])
-    monkeypatch.setattr(sampling, "PAGE_RETRY", 0.0)
+    monkeypatch.setattr(sampling, "MAX_SCRAPE_BACKOFF", 0.0)
 
     def get(*_arguments, **_options):
         page = next(pages)
@@ -213,8 +213,8 @@ def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch,
             pass
         return containers.Containers(3, 30, 9)
 
-    monkeypatch.setattr(containers, "look", look)
-    monkeypatch.setattr(sampling, "LOOKING", 1e9)
+    monkeypatch.setattr(containers, "measure_containers", look)
+    monkeypatch.setattr(sampling, "SCAN_CPU_SHARE", 1e9)
     workers = [Target(f"worker-{number}", "worker", pid=os.getpid()) for number in range(4)]
     of_workers = watch(tmp_path / "workers", *workers)
     for pages in (True, True, False):
@@ -223,7 +223,7 @@ def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch,
     assert len(looks) == 2
     assert (tmp_path / "workers/metrics.csv").read_text().count(",3\n") == 8
     # What takes long is not done again soon.
-    monkeypatch.setattr(sampling, "LOOKING", 0.005)
+    monkeypatch.setattr(sampling, "SCAN_CPU_SHARE", 0.005)
     of_workers.tick(2.0, pages=True)
     of_workers.tick(3.0, pages=True)
     assert len(looks) == 3
@@ -263,10 +263,13 @@ def test_what_keeps_a_manager_from_a_cpu_is_written(tmp_path, watch):
             watching.tick(time.time(), pages=True)
             time.sleep(0.5)
     waited, busy = (
-        series_files.read_metric(str(tmp_path / "s/metrics.csv"), name) for name in (sampling.WAITED, sampling.BUSY)
+        series_files.read_metric(str(tmp_path / "s/metrics.csv"), name)
+        for name in (sampling.CPU_WAITED, sampling.HOST_CPU_BUSY)
     )
     assert (
-        cpu_contention.disturbance(waited["manager-1"], busy[sampling.OWN], [series(tmp_path / "s")["manager-1"]], NONE)
+        cpu_contention.contention_wait_rate(
+            waited["manager-1"], busy[sampling.OWN], [series(tmp_path / "s")["manager-1"]], NONE
+        )
         > 0
     )
 
