@@ -46,7 +46,7 @@ def explain(row: Row, judgement: Judgement, measured: Measured, verdict: str) ->
 
 
 def too_few_samples_note(row: Row, measured: Measured) -> str:
-    """Return the note for an inconclusive percentile that has too few samples and a maximum beyond the limit."""
+    """Return the note for a percentile with too few samples to judge, when the largest sample exceeds the limit."""
     count, largest = measured.n or 0, quantity(measured.max or 0.0, row.unit)
     return (
         f"{count} {row.samples} are too few to bound {row.statistic}, and the largest is {largest}; needs about "

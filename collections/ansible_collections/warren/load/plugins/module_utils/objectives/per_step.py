@@ -23,9 +23,10 @@ class _Step(t.TypedDict):
 def applicable_objectives(
     rows: Sequence[Row], scenario: str, absent: Collection[str], added: Collection[str] = ()
 ) -> list[Row]:
-    """Return the objectives that apply to the scenario. Raise ObjectiveError if a required one can never be judged.
+    """Return the objectives that apply to the scenario.
 
-    ``absent`` lists the measurement keys that no step produces. ``added`` lists the ids of the user's own objectives.
+    ``absent`` lists the measurement keys that no step produces. Raise ObjectiveError if a required objective needs
+    one of them. ``added`` lists the ids of the objectives that the user added.
     """
     found = []
     for row in (one for one in rows if not one.scenarios or scenario in one.scenarios):
@@ -43,10 +44,11 @@ def applicable_objectives(
 def split_by_step(
     row: Row, measurements: Tree, audit: Tree, steps: Sequence[Mapping[str, object]]
 ) -> Iterator[tuple[Row, Tree, Tree]]:
-    """Yield (objective, measurements, audit) for each scenario step whose measurements the objective uses.
+    """Yield (objective, measurements, audit) for each scenario step that the objective applies to.
 
-    Steps of the same kind overwrite each other's top-level measurements, so each step must be judged on its own copy.
-    Each item of ``steps`` has the step's ``key``, its ``id``, and the top-level keys that it writes (``stands_for``).
+    Steps of the same kind overwrite each other's top-level measurements, so each step is judged separately. Each item
+    of ``steps`` describes one step; its ``stands_for`` field lists the top-level measurement keys that the step
+    writes.
     """
     outlines = t.cast("Sequence[_Step]", steps)
     named = next((step["id"] for step in outlines if row.reads(f"steps.{step['id']}")), None)

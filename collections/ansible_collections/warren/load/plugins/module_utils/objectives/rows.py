@@ -6,40 +6,40 @@
 
 The keys of a row (* marks the required ones)::
 
-    id*         stable name, lower case and hyphens
+    id*         a stable name made of lower-case letters and hyphens
     sentence*   the requirement in words, without numbers
-    junit_name  the JUnit case is named "id: junit_name", which must be the same in every run (default: the sentence)
+    junit_name  the JUnit test case name, after "id: "; it must be the same in every run (default: the sentence)
     label       short name for the table, at most 22 characters (default: from id)
     source*     where the objective comes from
     statistic*  the kind of value: p50, p95, p99, mean, max, count, total, rate, ...
     path*       JMESPath into measurements
     unit*       unit of the limits; measured values are converted
-    measured_in unit of a measured value that is a bare number (default: unit, or the row's unit before it was changed)
+    measured_in the unit to assume for a measurement that has none (default: unit, before any override by the user)
     direction*  below | above | equal: on which side of a limit a good value lies
-    inclusive   a value equal to the limit passes (default no: "< 100 ms", "> 1/s"; yes: "100 nodes")
+    inclusive   whether a value equal to the limit passes, as for "100 nodes" (default no, as for "< 100 ms")
     limits*     {target, acceptable, critical}: numbers, or a JMESPath into measurements ("await.expected").
                 Only target is required, and acceptable defaults to it. Without critical, no value is critical.
     scales      {scale: limits}: overrides individual limits at that scale
-    advice      a sentence or a list: what to check if the objective is missed
-    timed       the generator timed the value, so the generator's delay can make it worse (default yes)
+    advice      what to check if the objective is not met, as a string or a list
+    timed       whether the load generator timed the value, so that its own delay can worsen it (default yes)
     best        JMESPath to the value without the generator's possible delay. If that misses the limit too, the row
                 fails, however busy the generator was. Without best, a timed row cannot fail if the audit is invalid.
     timers      the part of a duration spent waiting for Warren's timers, which a busy host cannot lengthen (default 0)
-    exact       the value is a full count and not a sample, so its interval is ignored (default no)
-    size        the value is the tested cluster size: judged last, and only if nothing else was missed (default no)
+    exact       whether the value is an exact count, so that its confidence interval is ignored (default no)
+    size        whether the value is the cluster size, which is judged only if all other rows are met (default no)
     each        read | write: judge the row separately for each measured RPC of that kind; in the row's expressions,
                 ``latency`` covers only that RPC
-    samples     what n counts: calls, containers, ... (default calls)
+    samples     what one sample is, as a plural noun: calls, containers, ... (default calls)
     marks       the caveats on a run that affect the value: hollow (workers run no containers), shared-host (the
                 generator shares a host with the cluster). The mark simulator always applies. (default none)
     not_judged_with   {mark: reason}: the value is meaningless in a run that has this mark (see marks)
     if_missing  the reason to report if the path yields nothing
     scenarios   the scenarios in which the row is judged (default: all)
-    required    the run is not green if the row cannot be judged (default no; yes for a row that the user adds)
-    promised    JMESPath: the row is required in a run for which this is true
-    advisory    the value is reported, and counts only with warren_load_all_targets or if the user changes the row
+    required    whether the run can pass only if this row is judged (default no; yes for a row that the user adds)
+    promised    a JMESPath condition; if it is true for a run, the row is required
+    advisory    whether the row is informational, unless warren_load_all_targets is set or the user overrides the row
     origin      the file and line of the row, for error messages
-    disabled    the row is listed but not judged (default no)
+    disabled    whether the row is only listed, and not judged (default no)
 """
 
 from __future__ import annotations
@@ -61,7 +61,7 @@ except ImportError:  # compile_path() reports the missing package
     jmespath = None
 
 SCALES = ("small", "medium", "large", "massive", "custom")
-# The sets of built-in objectives. A scenario chooses one with `judge_as`.
+# The names of the sets of built-in objectives. A scenario selects a set with its `judge_as` setting.
 SCENARIOS = (
     "load",
     "api-throughput",
@@ -106,7 +106,7 @@ if t.TYPE_CHECKING:
 
 
 class ObjectiveError(Exception):
-    """An objective is invalid. The message is one sentence that names the objective and the remedy."""
+    """Raised for an invalid objective. The error message names the objective and says how to fix it."""
 
     def __init__(self, sentence: str) -> None:
         super().__init__(untrusted.line(sentence))  # sanitize the message, which quotes user input
@@ -212,7 +212,7 @@ def compile_path(path: str) -> t.Any:
 
 
 def search(path: str, measurements: object) -> object:
-    """Evaluate a validated JMESPath expression. Return None on errors, such as the sum of a missing measurement."""
+    """Evaluate a validated JMESPath expression. Return None if that fails, e.g. because a measurement is missing."""
     try:
         return compile_path(path).search(measurements)
     except jmespath.exceptions.JMESPathError:

@@ -19,7 +19,7 @@ from .rows import Row, search
 # A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
 _TIMEOUT_EXCUSE_SHARE = 0.5
 
-# Maps a fragment of a measurement's path to the phase during which a CPU shortage could have worsened that measurement.
+# The phase to check for a CPU shortage, keyed by a substring of the affected measurement's path.
 _CPU_SHORTAGE_PHASES = {
     "await.": "await",
     # A CPU shortage can explain high memory use, because calls pile up in the manager.
@@ -33,7 +33,7 @@ _CPU_SHORTAGE_PHASES = {
 
 
 def audit_reasons(audit: object) -> list[str]:
-    """Return the reasons why the load generator's measurements are unreliable, from the invalid audit sections."""
+    """Return the reasons why the load generator's self-check (audit) found its measurements unreliable."""
     return _collect_reasons(audit, "valid", "reasons", "the audit gives no reason")
 
 
@@ -43,7 +43,7 @@ def shortfalls(audit: object) -> list[str]:
 
 
 def _collect_reasons(audit: object, flag: str, reasons: str, default: str) -> list[str]:
-    """Recursively collect the unique reasons of every audit section whose ``flag`` is false."""
+    """Recursively collect the reasons from every audit section in which the key ``flag`` is false. Omit duplicates."""
     found: list[str] = []
     if isinstance(audit, dict):
         if audit.get(flag) is False:
@@ -60,9 +60,9 @@ def _collect_reasons(audit: object, flag: str, reasons: str, default: str) -> li
 def why_invalid(
     row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured, verdict: str
 ) -> str:
-    """Return a message if the test setup, rather than Warren, may have caused ``verdict``, or "" if the verdict stands.
+    """Return a message if the test setup, rather than Warren, may have caused ``verdict``. Otherwise return "".
 
-    The possible causes are delay added by the generator, less load than planned, and a host that was short of CPU.
+    The load generator may have added delay or sent less load than planned, or a host may have been short of CPU.
     """
     if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
         return excuse
@@ -89,7 +89,7 @@ def why_invalid(
 
 
 def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured) -> str:
-    """Return a message if waiting for a CPU explains why the value misses its limit, or "" otherwise."""
+    """Return a message if a CPU shortage on the host explains why the value violates its limit, else ""."""
     for phase in (phase for part, phase in _CPU_SHORTAGE_PHASES.items() if part in row.path):
         if shortage := search(f"{phase}.cpu_shortage", measurements):
             return str(shortage)
@@ -113,7 +113,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
 
 
 def only_timeouts(errors: object) -> bool:
-    """Return whether every failed call timed out or was cancelled, rather than being refused or answered wrongly."""
+    """Return whether all the errors are timeouts or cancellations, as opposed to refusals or wrong replies."""
     texts = errors if isinstance(errors, dict) else ()
     return all("DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in texts)
 
@@ -125,7 +125,10 @@ def _is_cpu_sensitive(row: Row) -> bool:
 
 
 def _without_cpu_wait(row: Row, measured: Measured, waited: float) -> Measured:
-    """Estimate a duration or rate as if the managers had not spent the fraction ``waited`` waiting for a CPU."""
+    """Estimate what a duration or rate would have been if the managers had never waited for a CPU.
+
+    ``waited`` is the fraction of the time that they spent waiting.
+    """
     left = max(1e-6, 1 - waited)
     factor = left if row.direction == "below" else 1 / left
     names = ("value", "low", "high", "largest")

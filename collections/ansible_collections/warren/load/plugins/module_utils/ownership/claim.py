@@ -12,7 +12,7 @@ from __future__ import annotations
 import dataclasses
 import time
 
-RENEWAL = 20.0  # seconds between renewals of a claim while a phase runs
+RENEWAL = 20.0  # seconds between renewals of a run's claim (reservation) on the cluster
 # A run counts as dead if it has not renewed its claim on the cluster for this many seconds.
 # The timeout allows for the time between phases, during which the claim is not renewed.
 SILENCE = 90.0
@@ -52,9 +52,11 @@ class Claim:
     def expired(self, now: float, machine: str) -> bool:
         """Return whether the run that holds this claim has exceeded its maximum duration.
 
-        ``now`` is the leader's time, and ``machine`` is the caller's machine. On the owner's own machine a claim never
-        expires: the run may only have been suspended, and its process can be checked directly. Elsewhere, both the
-        leader's and the controller's clock must be past the deadline. Both clocks may be wrong, so callers must still
-        respect an expired claim that is being renewed.
+        ``now`` is the Unix time on the leader, and ``machine`` identifies the caller's machine. If the caller is on
+        the same machine as the owner, the claim never expires, because the owner may merely be suspended and its
+        process can be checked directly. Otherwise, the deadline must have passed on both the leader's clock and the
+        controller's.
+
+        Both clocks may be wrong, so callers must still respect an expired claim that is being renewed.
         """
         return machine != self.machine and min(now, time.time()) > self.since + self.seconds

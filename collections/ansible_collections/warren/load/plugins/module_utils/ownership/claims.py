@@ -44,8 +44,8 @@ _ENV_PREFIX = "WARREN_LOAD_"
 class Claimed(ValueError):
     """Raised when another run has already claimed (reserved) the cluster.
 
-    The exception's message is written for the user. Its ``returned`` attribute holds extra values for the Ansible
-    module's result. ``now`` is the Unix time on the leader, from leaders_time().
+    The ``returned`` attribute holds extra values for the Ansible module's result: the other run's claim, and the Unix
+    time on the leader.
     """
 
     def __init__(self, claim: Claim, now: float) -> None:
@@ -54,7 +54,7 @@ class Claimed(ValueError):
 
 
 def claim_of(service: ServiceRecord) -> Claim | None:
-    """Return the claim that a service represents, or None for an ordinary service."""
+    """Parse a placeholder service into the cluster claim (reservation) it stores. Return None for other services."""
     run_id = run_id_of_claim(service.name)
     if run_id is None:
         return None
@@ -73,7 +73,7 @@ def claim_of(service: ServiceRecord) -> Claim | None:
 
 
 def claims_among(services: Iterable[ServiceRecord]) -> list[Claim]:
-    """Return the claims among the services, oldest first."""
+    """Return the cluster claims (reservations) stored in the given services, oldest first."""
     found = (claim_of(service) for service in services)
     return sorted((claim for claim in found if claim is not None), key=lambda claim: (claim.since, claim.service_id))
 
@@ -90,9 +90,9 @@ def leaders_time(nodes: Iterable[NodeRecord]) -> float:
 class Claimant:
     """A run that wants to claim (reserve) the cluster for at most ``seconds``.
 
-    ``owner`` holds the Claim fields that identify the owner. ``ended`` lists the ids of finished runs, whose claims can
-    be ignored. The Ansible controller supplies that list, because the load generator may run on the leader's host and
-    so could not detect a wrong clock on the leader.
+    ``owner`` holds the Claim fields that identify the owner. ``ended`` lists the ids of finished runs, whose claims
+    can be ignored. The Ansible controller decides which runs have finished. The load generator cannot, because it may
+    share a host, and therefore a wrong clock, with the leader.
     """
 
     run_id: str

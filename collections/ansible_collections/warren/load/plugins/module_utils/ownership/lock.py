@@ -22,7 +22,7 @@ from typing import Any
 from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 
-# Seconds without a lease renewal before a remote owner's lock is stale.
+# A lock held from another machine becomes stale if its lease is not renewed for this many seconds.
 # The timeout is long because the lease is not renewed while the cluster starts up.
 SILENCE = 600.0
 
@@ -114,9 +114,10 @@ def uptime() -> float:
 
 
 def new_lock(cluster: str, run_id: str, expiry: float, now: float, pid: int | None, silence: float = SILENCE) -> Lock:
-    """Return a lock owned by the current user and the controller process ``pid`` (None for a remote controller).
+    """Return a new lock, owned by the current user and the Ansible controller process ``pid``.
 
-    ``now`` is uptime(), as everywhere in this module. ``expiry`` and ``silence`` are in seconds.
+    ``pid`` is None if the controller is on another machine. ``now`` is the result of uptime(). ``expiry`` and
+    ``silence`` are in seconds; see Lock.
     """
     pid_start = (process_table.start_time(pid) or "") if pid else ""
     since = time.time()
@@ -138,7 +139,7 @@ def read(path: str) -> Lock | None:
 
 
 def _from_old_format(raw: dict[str, Any]) -> Lock:
-    """Convert a lock from an old release (2c78807), which stored only a host name and wall-clock times."""
+    """Convert a lock file in the old format (commit 2c78807), which had only a host name and wall-clock times."""
     if raw.pop("host") != socket.gethostname():
         raw["pid"] = 0
     return Lock(**raw, machine=process_table.machine_id(), clock=uptime() - (time.time() - raw["since"]))
@@ -253,7 +254,7 @@ def _guard(path: str) -> Iterator[None]:
     """Hold a file lock that serialises changes to the cluster's lock. The kernel releases it if its holder dies."""
     folder = os.path.dirname(path)
     state_folder.check(folder)
-    state_folder.make(os.path.dirname(folder))  # create the cluster's folder first, so that it gets our marker file
+    state_folder.make(os.path.dirname(folder))  # create the parent separately, so that it also gets a marker file
     state_folder.make(folder)
     with locked(path + ".guard"):
         yield

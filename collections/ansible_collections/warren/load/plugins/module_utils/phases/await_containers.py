@@ -43,7 +43,7 @@ NODES_EVERY = 10.0  # seconds between polls of the node list
 NO_WORKER_TIMEOUT = 60.0
 # The allowance for clock skew, in seconds: a container's measured duration may exceed the total wait by this much.
 MAX_CLOCK_SKEW = 5.0
-ATTEMPTS = 3  # give up once every service has had this many container failures for each of its replicas
+ATTEMPTS = 3  # give up once every service has had this many failed containers per replica
 COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
     *("created_unix_s", "not_running_unix_s", "running_unix_s"),
@@ -63,10 +63,10 @@ class _SchedulerSummary(t.TypedDict):
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """The options for waiting until ``expected`` containers run. Polls are at least ``interval`` seconds apart.
+    """The options for waiting until ``expected`` containers are running.
 
-    If ``expected`` is None, it is derived from the journal and the cluster. Services are numbered, and ``first`` is the
-    number of the first one to wait for, as in the create phase.
+    If ``expected`` is None, it is derived from the journal and the cluster. ``interval`` is the minimum time between
+    polls, in seconds. Service names are numbered, and services numbered below ``first`` are ignored.
     """
 
     run_id: str
@@ -99,7 +99,7 @@ class _ExpectedService:
 
 
 def _journaled_services(events: list[dict[str, t.Any]], options: Options) -> dict[str, _ExpectedService]:
-    """Return the run's services by name, from the journal. Only those confirmed to have been created are included."""
+    """Return the services that the journal records as successfully created, keyed by name."""
     sent: dict[str, _ExpectedService] = {}
     created: dict[str, _ExpectedService] = {}
     for event in events:
@@ -130,7 +130,7 @@ class _ContainerTracker:
         self._ended: dict[str, tuple[str, str]] = {}
         self._known: set[str] = set()
         self._ran: set[str] = set()
-        self._pulled: set[tuple[str, str]] = set()  # the node and image of each container that has run or ended
+        self._pulled: set[tuple[str, str]] = set()  # (node, image) pairs for which the image pull is over
         self._polled_at = early.polled_at
 
     def record_poll(self, containers: list[ContainerRecord]) -> list[ContainerRecord]:
@@ -235,7 +235,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     for service in services:
         if options.owns(service.name):
             wanted.setdefault(service.name, _ExpectedService(service.replicas))
-            # A service that was resized or updated has containers that cannot be timed from its creation.
+            # The containers of a resized or updated service cannot be timed from the service's creation.
             if service.id in rolled_out:
                 wanted[service.name] = _ExpectedService(rolled_out[service.id])
             stamps[service.name] = nanoseconds(service.created_at)
@@ -297,7 +297,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     rows = _timeline_rows(wanted, stamps, sightings)
     scheduler = _scheduler_summary(wanted, stamps, sightings)
     creating = (max(stamps.values(), default=0) - min(stamps.values(), default=0)) / 1e9
-    # If rate-limited service creation took at least half of the scheduling time, mark the scheduling rate as capped.
+    # Mark the scheduling rate as capped if the create rate limit accounts for half or more of the scheduling time.
     if capped and creating >= (scheduler["duration"]["value"] or 0.0) / 2:
         scheduler["rate"]["capped"] = CAP
     sentences = []
@@ -350,10 +350,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
 
 def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str, t.Any]:
-    """Return updates to the measurements ``measurements`` that flag impossible container timings.
+    """Return overrides for ``measurements`` that flag impossible container timings.
 
-    ``impossible`` is the number of durations that are negative or too long, for example after a clock adjustment. If it
-    is not 0, the timings are marked as unreliable, so that they cannot pass an objective.
+    ``impossible`` is the number of durations that are negative or too long, for example after a clock adjustment. If
+    there are any, the timings are marked as unreliable, so that they cannot pass an objective.
     """
     overrides: dict[str, t.Any] = {"impossible": impossible}
     if impossible:
@@ -419,7 +419,7 @@ def _by_service(sightings: _ContainerTracker) -> dict[str, list[ContainerRecord]
 
 
 def _create_to_running(times: _Times) -> dict[str, Number]:
-    """Summarize the create-to-running times, with lower bounds that allow for the time between polls.
+    """Summarize how long containers took from creation to running, with lower bounds for the polling error.
 
     An unusually long gap between two polls affects only the containers that started during that gap.
     """
@@ -441,8 +441,8 @@ class _Times:
     gaps: list[float] = dataclasses.field(default_factory=list)
     unscheduled: int = 0
     not_running: int = 0
-    unscheduled_for: float | None = None  # the shortest time in seconds that an unscheduled container has waited
-    not_running_for: float | None = None  # the shortest time in seconds that a container has waited without starting
+    unscheduled_for: float | None = None  # the shortest wait so far among unscheduled containers, in seconds
+    not_running_for: float | None = None  # the shortest wait so far among containers not yet running, in seconds
     impossible: int = 0  # the number of durations that are negative or longer than the total wait
     rows: list[tuple[str | float, ...]] = dataclasses.field(default_factory=list)
 
@@ -455,7 +455,7 @@ class _Times:
         return statistics.median_high(self.gaps) if self.gaps else None
 
     def add_start_time(self, taken: float, earliest: float, waited: float) -> None:
-        """Record a container's time from create to running: at least ``earliest`` and at most ``taken`` seconds."""
+        """Record how long a container took to start. The true value is between ``earliest`` and ``taken`` seconds."""
         self.add_duration(self.to_running, taken, waited)
         if len(self.earliest) < len(self.to_running):
             self.earliest.append(min(earliest, taken))

@@ -19,7 +19,7 @@ STANDSTILL = 90.0
 STALL_SECONDS = 20.0  # seconds without container progress before Warren is profiled
 PROFILE_WINDOW = 60.0  # profile Warren if the container start rate, averaged over this many seconds, is too low
 GIVE_UP_WINDOW = 120.0  # give up if the container start rate, averaged over this many seconds, is too low
-MARGIN = 1.5  # progress is too slow if the estimated time to finish exceeds the time left by this factor
+MARGIN = 1.5  # progress is too slow if finishing would take more than this multiple of the time left
 CAPTURE_INTERVAL = 45.0  # seconds between requests for profiles
 MOST_CAPTURES = 3
 

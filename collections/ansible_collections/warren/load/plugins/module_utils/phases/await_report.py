@@ -30,7 +30,7 @@ QUIET = 10.0  # report a node's heartbeat as late after this many seconds
 RECENT = 5.0  # the scheduler is considered busy for this many seconds after it last created a container record
 MAX_ROWS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
 MAX_NODES = 3  # maximum number of nodes that are reported individually
-PAUSE = 1.0  # a gap of more than this many seconds starts a new scheduler tick; gaps within a tick are milliseconds
+PAUSE = 1.0  # a gap of more than this many seconds between placements starts a new scheduler tick
 
 Row = dict[str, float]
 
@@ -60,9 +60,9 @@ class SchedulerTicks(t.TypedDict):
 
 
 def tick_length(seconds: float) -> float:
-    """Return how many seconds each row covers in a timeline that spans ``seconds``.
+    """Return the seconds per row for a timeline that spans ``seconds``.
 
-    The result is the smallest multiple of ROW that keeps the timeline within MAX_ROWS rows.
+    The result is the smallest multiple of ROW_SECONDS that keeps the timeline within MAX_ROWS rows.
     """
     return ROW_SECONDS * max(1, math.ceil(seconds / ROW_SECONDS / MAX_ROWS))
 
@@ -128,14 +128,14 @@ def scheduler_ticks(placed: Iterable[tuple[float, str, str]], running: Sequence[
 
 
 def add_tick_intervals(spread: dict[str, Number], count: int, period: float | None = None) -> dict[str, Number]:
-    """Add confidence intervals to the scheduling latencies in ``spread``, based on the scheduler's period.
+    """Add confidence intervals to the scheduling latency statistics in ``spread``, in place, and return ``spread``.
 
-    ``spread`` is changed in place and returned. ``count`` is the number of scheduler passes, and is used as the
-    effective sample size. ``period`` is the time between passes, in seconds.
+    ``count`` is the number of scheduler passes, which is the effective sample size. ``period`` is the time between
+    passes, in seconds.
 
-    A container waits up to one period for the next pass, purely by chance. Each interval is therefore one period wide,
-    and starts one period below the value or at 0. If the period is unknown, no interval is set, and the report says
-    "passes" rather than "ticks", because the scheduler may not run on a timer.
+    A container waits a random time of up to one period for the next pass. Each interval is therefore one period wide,
+    and starts one period below the measured value (but not below 0). If the period is unknown, no interval is set.
+    The report then says "passes" rather than "ticks", because the scheduler may not run on a timer.
     """
     for one in spread.values():
         if one["value"] is not None:
@@ -148,10 +148,10 @@ def add_tick_intervals(spread: dict[str, Number], count: int, period: float | No
 
 
 def adjust_for_polling(spread: dict[str, Number], between: float | None) -> dict[str, Number]:
-    """Adjust measured times for the error caused by polling, and return them.
+    """Adjust the time statistics in ``spread`` for polling error, in place, and return ``spread``.
 
-    An event may have happened a whole poll interval (``between`` seconds) before it was seen, so each lower bound is
-    reduced by that much. The times are also rounded to the precision that polling allows.
+    ``between`` is the poll interval in seconds. An event may be seen up to one interval late, so each lower bound is
+    reduced by one interval. The times are also rounded to the precision that polling allows.
     """
     if not between:
         return spread

@@ -26,8 +26,8 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-# The minimum and maximum calibration rate, in calls/s. Below the minimum, 2 s of calls are too few for a p99.
-# A rate above the maximum adds no information.
+# The minimum and maximum calibration rate, in calls/s. A lower rate would give too few samples in 2 s for a p99.
+# Calibrating at more than the maximum rate would add no information.
 RATES = (200.0, 2000.0)
 MAX_REPLY_BYTES = 100_000  # maximum size of a null server reply
 DRAIN = 0.5  # seconds to wait for the last replies

@@ -43,15 +43,15 @@ if t.TYPE_CHECKING:
     from .retries import Retries
 
 LEADER_PATIENCE = 15.0  # seconds to wait for a leader to be found
-# The generator counts as behind schedule if sending takes 5 % longer than planned plus this many seconds.
+# Extra seconds allowed, on top of 5 % of the planned duration, before the load generator counts as behind schedule.
 LATE_SLACK_SECONDS = 1.0
 # Give up once this fraction of the planned calls has failed or gone unanswered, because p95 and p99 can no longer pass.
 GIVE_UP_FRACTION = 0.2
-# A measurement is long enough at this fraction of the required duration, which allows for rounding of call rates.
+# A measurement must last at least this fraction of the required duration. The margin allows for rounded call rates.
 TOLERANCE = 0.98
 COLUMNS = (*engine.COLUMNS, "method")
 _BREAKDOWN_KEYS = ("calls", "ok", "errors", "error_count", "service_time", "response_time", "server_time")
-# TAIL is the fraction of calls that count as the slowest. It is large enough to cover p99's confidence interval.
+# TAIL is the fraction of calls treated as the slowest. It is large enough to cover p99's confidence interval.
 # TAIL_SPANS is the maximum number of periods with slow calls that slow_spans() returns.
 TAIL, TAIL_SPANS = 0.02, 30
 SLOWEST = 10  # number of slowest calls that are listed in the results
@@ -60,7 +60,7 @@ TRIES = 3  # attempts for each setup call, such as warming up a connection
 
 
 class SlowSpan(t.TypedDict):
-    """A period in Unix seconds, and how many of the slowest calls fall into it."""
+    """A time range (``start`` and ``end`` are Unix times), and the number of very slow calls within it."""
 
     start: float
     end: float
@@ -165,11 +165,11 @@ async def _first_reply(call: Callable[[], Awaitable[t.Any]], retries: Retries) -
 
 
 class Calls:
-    """A sequence of calls to a mix of RPC methods. All requests are encoded and shuffled before the first is sent.
+    """A planned sequence of calls to a mix of RPC methods. All requests are encoded and shuffled in advance.
 
-    ``encoded`` holds each method's encoded requests. Connecting with through() sets three attributes. ``reply_bytes``
-    is the size of the first method's reply. ``streams`` is the server's limit of concurrent calls per connection.
-    ``closed`` counts the connections that the server closed, by reason.
+    ``encoded`` holds each method's encoded requests. The ``through()`` method opens the connection, and sets these
+    attributes: ``reply_bytes`` is the size of the first method's reply, ``streams`` is the server's limit on
+    concurrent calls per connection, and ``closed`` counts the connections that the server closed, by reason.
     """
 
     def __init__(self, mix: Mix, calls: int, seed: int, encoded: dict[str, list[bytes]]) -> None:
@@ -186,7 +186,7 @@ class Calls:
     async def through(
         self, client: Client, timeout: float, retries: Retries
     ) -> AsyncIterator[Callable[[int], Awaitable[object]]]:
-        """Open a connection, warm it up with one untimed call per method, and yield a ``call(index)`` function."""
+        """Connect, warm up with one untimed call per method, and yield a function that sends the call at an index."""
         async with contextlib.AsyncExitStack() as stack:
             lean = await retries(lambda: stack.enter_async_context(client.lean()))
             senders = {name: lean.raw(name, timeout) for name in self.mix}
@@ -204,7 +204,7 @@ class Calls:
             self.closed.update(lean.closed)
 
     def closings(self) -> list[str]:
-        """Return a message for each reason why the server closed a connection.
+        """Return messages that say why, and how often, the server closed the connection.
 
         A closed connection delays calls, but does not make them fail.
         """
@@ -251,9 +251,9 @@ class Calls:
     def by_rate(
         self, recording: Recording, options: CallOptions, rate: float, offsets: Sequence[float], stalls: Stalls
     ) -> list[dict[str, t.Any]]:
-        """Summarize each method's calls at each step of a rising rate, for ``latency.rates`` in the results.
+        """Summarize the calls per method and per rate step, for a load whose rate rises to a peak of ``rate``.
 
-        ``rate`` is the peak rate. The list is empty if the rate is constant.
+        The list is reported as ``latency.rates``. It is empty if the rate is constant.
         """
         found = []
         spans = parts(options.arrivals, rate, schedule_duration(options.arrivals, rate, len(offsets)))
@@ -286,11 +286,11 @@ def tally(method: str, recording: Recording, *, judged: bool) -> None:
 def summarize_open_loop(
     recording: Recording, calls: int, seconds: float, options: CallOptions, paused: Stalls | None = None
 ) -> dict[str, t.Any]:
-    """Summarize open-loop calls that were scheduled over ``seconds``, including any periodic server stalls.
+    """Summarize the open-loop calls that were scheduled over ``seconds``, and detect periodic server stalls.
 
-    ``paused`` holds the periods in which the generator itself stalled. If the measurement was too short, p99 and p999
-    are marked incomplete. If the rate was rising, the response times are marked as unjudged, because the limits assume
-    a constant rate.
+    ``paused`` holds the periods in which the load generator itself stalled. If the measurement was too short, p99 and
+    p999 are marked as incomplete. If the rate was rising, the response times are excluded from judging, because the
+    limits assume a constant rate.
     """
     answered, seconds = recording.answered(), _covered_seconds(recording, seconds)
     starts, waits = answered.due(), answered.waits(options.timeout)
@@ -381,12 +381,13 @@ def totals(
 ) -> dict[str, t.Any]:
     """Return the call counts, achieved rate and latency statistics of a recording.
 
-    ``calls`` is the number of calls that were planned. ``regular`` holds the indexes of the answered calls that a
-    periodic server stall delayed. Pass ``planned=False`` for a closed loop. Only service time is then reported, because
+    ``calls`` is the number of calls that were planned. ``regular`` holds the indexes of the calls that were delayed
+    by a periodic server stall. Pass ``planned=False`` for a closed loop. Only service time is then reported, because
     a stalled server also delays the sending of requests.
 
-    Latencies cover every answered call, even if the reply was wrong; see latency_summary(). In the result, ``server_time`` is
-    a lower bound on the response time: it excludes the generator's delay, and counts unsent calls as taking no time.
+    Latencies cover every answered call, even if the reply was wrong; see latency_summary(). The result's
+    ``server_time`` is a lower bound on the response time: it excludes the load generator's delay, and counts unsent
+    calls as taking no time.
     """
     replied, errors = recording.answered(), Counter(recording.call_errors())
     answered = len(replied)

@@ -207,7 +207,7 @@ async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> Non
 
 
 async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
-    """Remove the nodes that a capacity search added, release the cluster's reservations, and report what remains."""
+    """Remove any nodes added by a capacity search, release the cluster reservation, and report what remains."""
     try:
         await added_nodes.remove(cluster, options.owns)
     except WarrenError as error:

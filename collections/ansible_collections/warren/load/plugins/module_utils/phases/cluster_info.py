@@ -145,10 +145,10 @@ def _ended_containers(containers: list[ContainerRecord], services: set[str]) -> 
 
 
 def _node_rows(nodes: list[NodeRecord], containers: list[ContainerRecord]) -> list[NodeRow]:
-    """Return one row per node, with its heartbeat age (seconds, by this host's clock) and container counts by state.
+    """Return one row per node, with its heartbeat age and its container counts by state.
 
-    ``held`` counts the containers whose desired state is "running". The count by actual state can be higher, because
-    Warren keeps the records of unwanted containers, and some of those still say "running".
+    The age is in seconds, by this host's clock. The ``held`` field counts the containers whose desired state is
+    "running". More containers than that may have the actual state "running", because Warren keeps outdated records.
     """
     now = time.time()
     rows: list[NodeRow] = []
@@ -197,7 +197,10 @@ def _unmet_condition(found: ClusterView, wait_for: WaitFor) -> str | None:
 
 
 async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> ClusterView:
-    """Return the result of read_state(), once it meets ``wait_for`` if given. Raise WarrenError or ValueError on timeout."""
+    """Return the cluster's state, after waiting for the conditions in ``wait_for``, if any.
+
+    Raise WarrenError or ValueError on timeout.
+    """
     query = Query(options.timeout)
     retries = Retries(query, patient=options.wait_for is not None)
     while True:

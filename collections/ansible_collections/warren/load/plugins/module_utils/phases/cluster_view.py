@@ -12,7 +12,10 @@ import typing as t
 
 
 class ManagerRow(t.TypedDict):
-    """One manager. ``voters`` has the Raft address of each voter that it knows, or is None if it is unreachable."""
+    """The state of one manager.
+
+    ``voters`` holds the address of each Raft voter known to this manager. It is None if the manager is unreachable.
+    """
 
     name: str
     api_address: str

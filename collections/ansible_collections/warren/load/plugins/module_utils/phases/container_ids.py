@@ -22,12 +22,15 @@ if t.TYPE_CHECKING:
 
 EVENT = "containers"
 RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
-# The folder of the cleanup playbook's journal, which lists containers that appeared after their run was killed.
+# The cleanup playbook keeps its journal in this folder. It lists containers that appeared after a run was killed.
 CLEANUP = "cleanup"
 
 
 class ServiceRow(t.TypedDict, total=False):
-    """The history of one service and its containers, according to the journal. service_histories() describes the fields."""
+    """The history of one service and its containers, according to the journal.
+
+    See service_histories() for the fields.
+    """
 
     id: str
     sent: float | None
@@ -64,7 +67,7 @@ class ContainerRecorder:
 
 
 def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
-    """Build the history of each service that had containers from a run's journal events.
+    """Return the history of each service that had containers, built from a run's journal events.
 
     Each row has the service's ``id``, its ``replicas`` and its container ``ids``. ``sent`` is when the create request
     was sent, and ``deleted`` is when the service was deleted. ``running`` has a (time, count) pair for each change in

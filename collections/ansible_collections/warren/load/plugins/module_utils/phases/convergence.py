@@ -33,7 +33,10 @@ MAX_HANDOVER_SECONDS = 1.0
 
 @dataclasses.dataclass
 class Target:
-    """A service whose replica count changes from ``before`` to ``replicas``, or that is updated to ``image``."""
+    """Tracks one service as it is resized or updated.
+
+    A resize changes the replica count from ``before`` to ``replicas``. An update changes the image to ``image``.
+    """
 
     id: str
     before: int
@@ -132,5 +135,5 @@ def availability(targets: Sequence[Target]) -> dict[str, Bounded]:
 
 
 def _bounded_measurement(value: float, unit: str, low: float, high: float | None) -> Bounded:
-    """Return a measurement with guaranteed bounds. They are not a confidence interval, so it has no sample count."""
+    """Return a measurement with hard lower and upper bounds, instead of a confidence interval and a sample count."""
     return {**number(value, unit, low=low, high=high), "n": None}

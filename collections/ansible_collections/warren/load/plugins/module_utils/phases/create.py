@@ -44,7 +44,7 @@ COLUMNS = ("origin_unix_s", "service", "sent_s", "done_s", "status", "attempts",
 LEAST_DEADLINE = 0.1
 CAP = "warren_load_create_rate"
 CAPPED = "capped"  # journal event: the create rate was limited by the user's setting, not by Warren
-ON_PLAN = 1.05  # creates are on schedule if they take at most this multiple of the planned duration
+ON_PLAN = 1.05  # service creation is on schedule if it takes at most this multiple of the planned duration
 DRAIN = 30.0  # seconds to wait for in-flight creates after the last one is sent
 
 

@@ -30,13 +30,11 @@ if t.TYPE_CHECKING:
 
 EVENT = "polled"
 INTERVAL = 1.0  # minimum seconds between polls
-POLL_INTERVAL_FACTOR = 20  # the poll interval is at least this many times the manager's estimated time to serve a poll
+POLL_INTERVAL_FACTOR = 20  # wait at least this many times a poll's estimated server time between polls
 RECORD_COST = 50e-6  # estimated seconds that the manager spends on each record in a list reply
 # Polling after the last create stops this many seconds before the phase's deadline.
 DEADLINE_MARGIN = 2.0
-RECORDS_PER_BATCH = (
-    200  # number of records to process before yielding to the event loop, so that timed calls are not delayed
-)
+RECORDS_PER_BATCH = 200  # yield to the event loop after this many records, so that timed calls are not delayed
 
 
 def poll_interval(last_duration: float, records: int) -> float:
@@ -46,9 +44,10 @@ def poll_interval(last_duration: float, records: int) -> float:
 
 @dataclasses.dataclass
 class PollResults:
-    """Poll results, as Unix times that bracket the start of each container.
+    """The results of polling, which give a time range for each container's start.
 
-    A container started between ``not_running_at`` and ``running_at``. ``polled_at`` is the time of the last poll.
+    A container started after its ``not_running_at`` time and before its ``running_at`` time. ``polled_at`` is the
+    time of the last poll. All are Unix times.
     """
 
     running_at: dict[str, float] = dataclasses.field(default_factory=dict)

@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
 USER_TASKS_PHASE = "tasks"  # the phase name that the journal records for a step that runs the user's own Ansible tasks
 UPDATING_PHASES = ("scale", "rolling_update", USER_TASKS_PHASE)
 FAULT_PHASES = ("fault_target", "recovery")
-# The journal events for acknowledged creates and deletes that had no effect. Each lists the services by id.
+# Journal events for a create (LOST) or delete (UNDELETED) that Warren acknowledged but did not apply.
 LOST, UNDELETED = "lost", "undeleted"
 # The journal event that marks an excused period: a time range in which containers are allowed to change.
 # An excused period with no end time lasts until the next excused period ends, or else until the run ends.
@@ -50,11 +50,13 @@ class Service:
 
 
 class ExpectedServices:
-    """The services that should exist according to the journal, keyed by id in ``services``.
+    """The services that should exist according to the journal.
 
-    ``updates_began`` is when the run began to update services; later replies may show different field values.
-    ``faults`` is true if the run injects faults. Services whose create or delete was lost are omitted, so that one
-    lost write is not also counted as a series of wrong replies.
+    ``services`` holds them by id. ``updates_began`` is when the run began to update services; after that time, their
+    fields may differ from the expected values. ``faults`` is true if the run injects faults.
+
+    A service is omitted if Warren lost its create or delete. Otherwise, one lost write would also be counted as a
+    series of wrong replies.
     """
 
     def __init__(self, events: Iterable[Mapping[str, t.Any]]) -> None:
@@ -105,7 +107,10 @@ class ExpectedServices:
 
 
 def _workload(options: Mapping[str, t.Any]) -> tuple[range | None, Workload]:
-    """Return (range of service numbers, Workload) for a phase's options. The range is None if it is unrestricted."""
+    """Return the range of service numbers and the Workload that a phase's options describe.
+
+    The range is None if the options apply to all services.
+    """
     numbers = range(options["first"], options["first"] + options["services"]) if "first" in options else None
     kinds = options.get("kinds") or ""
     if isinstance(kinds, str):

@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 
 ROLES = ("leader", "follower", "worker")
 LEADER_PATIENCE = 10.0  # seconds to wait for a leader to be found
-LOAD_PATIENCE = 120.0  # seconds to wait for the first create to be sent
+LOAD_PATIENCE = 120.0  # seconds to wait for the concurrent create phase to send its first request
 JOURNAL_POLL_INTERVAL = 0.1  # seconds between polls of the journal
 WORKERS_LEFT = 1
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
@@ -50,10 +50,10 @@ class Chosen(t.TypedDict):
 class Options:
     """The options of the ``fault_target`` module.
 
-    Choose ``count`` nodes with the given ``role``, such as leader, for a fault of type ``kind``. ``hit`` lists the
-    nodes that already received the fault. ``anyway`` turns refusals into warnings. ``beside`` is the journal folder
-    of a concurrent create phase. If it is set, the choice is delayed until ``after`` seconds after the first
-    create.
+    The module chooses ``count`` nodes with the given ``role``, such as leader, for a fault of type ``kind``. ``hit``
+    lists the nodes that already received the fault. If ``anyway`` is true, an unsafe fault causes a warning instead
+    of being refused. ``beside`` is the journal folder of a concurrent create phase. If it is set, the module first
+    waits until that phase has been creating services for ``after`` seconds.
     """
 
     role: str

@@ -36,9 +36,7 @@ if t.TYPE_CHECKING:
 LOOK_SHARE = 50  # polling uses at most 1/50 of the time
 ROWS = 120
 MAX_SAMPLES = 20_000  # number of recent samples kept for percentiles
-GRACE_PERIOD = (
-    60.0  # grace period in seconds for replacing a deleted service, and for a new service's containers to start
-)
+GRACE_PERIOD = 60.0  # seconds allowed for replacing a deleted service, and for a new service's containers to start
 PURGE_GRACE = 120.0  # extra grace period in seconds for a service whose replacement waits for a purge
 WRITE_DEADLINE = 10.0
 CREATE_DEADLINE = 30.0
@@ -113,7 +111,7 @@ class _Hold:
         # A deleted service counts as missing until its replacement is created.
         self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
         self.gone: list[str] = []  # services that are confirmed deleted and not yet replaced
-        # Services to clean up in the next churn cycle, because they left records or their create may have succeeded.
+        # Services to delete in the next churn cycle: they left records behind, or their create had an unknown outcome.
         self.rest: set[str] = set()
         # Maps each leftover container record's id to when its service was deleted. Used only if purging is off.
         self.orphans: dict[str, float] = {}
@@ -351,7 +349,7 @@ class _Hold:
         if not self._options.churn:
             return None
         # Warren may remove a deleted service's records late.
-        # A record counts as left behind once it has outlived its service by twice the longest removal time seen.
+        # A deleted service's record counts as left behind after twice the longest time Warren has taken to remove one.
         left = self.left + sum(time.monotonic() - since >= 2 * self.removal for since in self.orphans.values())
         return {
             "percent": self._options.churn,

@@ -137,8 +137,9 @@ class _History:
     def is_excused(self, service_id: str, at: float, *, stop: bool = False) -> bool:
         """Return whether the run's own actions explain a change to the service's containers at Unix time ``at``.
 
-        Pass ``stop=True`` if the change is a stopped container. Only an unfinished resize or update explains a
-        stop, because Warren may then keep stopping containers after the run's last poll.
+        Pass ``stop=True`` if the change is that a container stopped. In that case, a resize or update counts as an
+        explanation only if it never finished, because Warren may then keep stopping containers after the run's last
+        poll.
         """
         service = self.services[service_id]
         rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]

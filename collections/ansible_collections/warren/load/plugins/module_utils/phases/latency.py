@@ -185,7 +185,7 @@ class _TurnTaking:
 
     @contextlib.asynccontextmanager
     async def during(self, offsets: list[float], rate: float) -> AsyncIterator[list[float]]:
-        """Yield the send times for the calls: this run's time slots if it takes turns, otherwise ``offsets``."""
+        """Yield the times at which to send the calls: ``offsets``, or the assigned slots if two runs take turns."""
         if self._turns is None:
             yield offsets
             return

@@ -20,7 +20,7 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord
 
 
-# Seconds to wait for Warren to act on the first purged record; a real worker may keep resetting the record's state.
+# Seconds to wait for Warren to react to the trial purge of one record, whose state a real worker may keep resetting.
 CANARY_TIMEOUT = 60.0
 # If a record disappears within this many seconds of its service's deletion, assume that Warren removed it.
 PROMPT_REMOVAL_TIME = 10.0
@@ -106,7 +106,7 @@ class Leftovers:
                 self._canary = wanted[-1] if wanted else None
             canary = self._present.get(self._canary or "")
             passed = canary is None or not _should_run(canary)
-            # After the first purged record changes, wait one more poll, in case Warren's reconciler is still mid-pass.
+            # After Warren reacts to the trial purge, wait one more poll in case its reconciler has not finished.
             done = (self._reconciler_ran and not self._warren_active) or self._since_delete() >= CANARY_TIMEOUT
             self.waiting = self._canary is not None and not done
             self._reconciler_ran = passed
@@ -123,7 +123,7 @@ class Leftovers:
         """The ids of the records that no longer exist, and that Warren removed or stopped by itself."""
         handled = self._handled
         if self._canary and handled and self._seen.keys() - self._orphaned - self._in_use - handled == {self._canary}:
-            # If Warren removed all the other records, assume that it would also have removed the one purged as a test.
+            # If Warren removed all other records, assume that it would also have removed the trial-purged one.
             handled.add(self._canary)
         return handled - self._present.keys()
 

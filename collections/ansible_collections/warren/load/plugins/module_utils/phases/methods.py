@@ -65,7 +65,7 @@ def joined(mix: Iterable[str]) -> str:
 
 
 def interleaved(mix: Mix, calls: int, seed: int) -> list[str]:
-    """Return a shuffled list of ``calls`` method names, in proportions as close as possible to the mix's weights."""
+    """Return the method name for each call, in random order. Each method's share follows its weight in the mix."""
     total = sum(mix.values())
     ends = [calls * part // total for part in itertools.accumulate(mix.values())]
     starts = [0, *ends[:-1]]
@@ -75,7 +75,7 @@ def interleaved(mix: Mix, calls: int, seed: int) -> list[str]:
 
 
 def requests(run_id: str, services: Sequence[ServiceRecord]) -> dict[str, list[bytes]]:
-    """Return the encoded requests that each method cycles through.
+    """Return the encoded requests for each RPC method. Calls to a method use its requests in rotation.
 
     ``services`` must hold only this run's services. If it is empty, methods that need a service get an empty list.
     """

@@ -75,9 +75,9 @@ def is_running(container: ContainerRecord) -> bool:
 class Observer:
     """Lists services, containers and nodes, from the leader if possible and otherwise from any manager.
 
-    A follower's data may be stale; with ``leader_only``, NoLeader is raised instead of asking one. Each read's
-    timeout is capped at ``time_left()`` seconds. Successful reads are tallied in ``looks`` (count), ``time``
-    (seconds) and ``bytes`` (reply size).
+    A follower's data may be stale, so set ``leader_only`` to raise NoLeader instead of reading from a follower. Each
+    read's timeout is capped at ``time_left()`` seconds. The attributes ``looks``, ``time`` and ``bytes`` hold the
+    number of successful reads, their duration in seconds, and their reply size.
     """
 
     def __init__(

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Check a cluster and its hosts before a load test. The functions do no I/O, and return sentences for the user.
+"""Check a cluster and its hosts before a load test. The functions do no I/O, and return messages for the user.
 
 The cluster is described by the result of cluster_info.read_state(). Each host is described by the result of module
 host_info: ``{"host": {...}, "processes": [...], "absent": {...}, "unavailable": [...]}``, or
@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 MAX_NAMES_LISTED = 5  # maximum number of items to name in one message
 TARGET = 256  # a manager's memory target in Warren's load testing guide, in MB
 MAX_CLOCK_OFFSET = 1.0  # a clock offset above this many seconds is reported
-DISK = 100  # MB for a manager's Raft log and snapshots, at any load
+DISK = 100  # disk space in MB for a manager's Raft log and snapshots, at any load
 DISK_EACH = 0.01  # extra disk space in MB per container, because every heartbeat rewrites its record
 LOG = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
 FILES = 64  # open files that a process needs besides its connections
@@ -323,7 +323,8 @@ def _workers_beside(found: ClusterView, wanted: Wanted) -> Iterator[str]:
     ready = len(found["workers_ready"])
     if ready < wanted.workers:
         yield (
-            f"{ready} of the {wanted.workers} requested workers are ready{_missing_workers_suffix(found['workers_ready'], wanted)}. "
+            f"{ready} of the {wanted.workers} requested workers are ready"
+            f"{_missing_workers_suffix(found['workers_ready'], wanted)}. "
             "The run continues without the others, as warren_load_missing_workers allows."
         )
     if wanted.listed and wanted.worker_names and ready > wanted.workers:

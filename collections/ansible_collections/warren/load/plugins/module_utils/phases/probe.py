@@ -207,7 +207,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         figures = LiveFigures()
 
         def progress(done: int) -> None:
-            # Report the progress total as 0 (unknown), because a concurrent step decides when polling stops.
+            # The total number of polls is unknown (0), because a concurrent step decides when polling stops.
             # The progress text says "refused or failed" because followers refuse every write, which is not an error.
             text = f"{done} polls of {many(len(managers), 'manager')}{figures.percentiles()}"
             reporter.progress(done, 0, "polls", f"{text}, {figures.errors} refused or failed")
@@ -259,10 +259,10 @@ def _measurements(
     ]
 
     def summarize_outages(answers: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
-        """Summarize the outages, ignoring any during which the generator was mostly stalled and sent no polls.
+        """Summarize the outages. Ignore an outage if the load generator was stalled for most of it.
 
-        An outage that never ended is kept if it was polled for more than ``least_outage`` seconds. Dropping it would
-        make the cluster appear to have recovered.
+        The exception is an outage that never ended and was polled for more than ``least_outage`` seconds. Ignoring it
+        would make the cluster appear to have recovered.
         """
         known = [
             (one, max(timing_uncertainty(sent, one, until) for sent in streams_sent))

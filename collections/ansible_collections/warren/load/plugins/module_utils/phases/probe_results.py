@@ -30,9 +30,9 @@ if t.TYPE_CHECKING:
 
 SPACING = 3.0  # default seconds between probe services, before scaling by Warren's clock speed
 DEFAULT_MAX_PROBES = 40  # default maximum number of probe services per measurement window
-SUFFICIENT_PROBES = 20  # minimum number of probe services that is likely to sample the longest scheduling delay
+SUFFICIENT_PROBES = 20  # this many probe services are likely to include one with the worst-case scheduling delay
 MAX_EXTRA_PROBES = 2  # maximum number of extra probe services created to sample the longest scheduling delay
-CLOCK_SLACK = 5.0  # tolerance in seconds when a wait timed by the leader is compared with this host's timing
+CLOCK_SLACK = 5.0  # allowance in seconds for clock skew between the leader and this host
 
 
 @dataclasses.dataclass
@@ -89,7 +89,7 @@ def measurements(probes: Sequence[Probe]) -> dict[str, t.Any]:
             placements.append((one.placed, waits[-1]))
     latency = censored(summary(waits, "s"), min(unplaced, default=None))
     if waits and not unplaced:
-        # In 97.5 % of runs, the longest of n uniformly distributed waits is within this factor of the true maximum.
+        # With 97.5 % confidence, the true maximum wait is at most this factor times the longest wait observed.
         factor = 0.025 ** (-1 / len(waits))
         value = latency["p99"]["value"] or 0.0
         latency["p99"].pop("effective", None)
@@ -130,9 +130,10 @@ def add_scheduler_ticks(calls: dict[str, t.Any]) -> dict[str, t.Any]:
 
 
 def _create_rate(probes: Sequence[Probe], times: Sequence[float]) -> Number:
-    """Return the creates per second that the probes would have reached if sent back to back.
+    """Estimate the create rate, per second, if the probe services had been created back to back.
 
-    A slow create counts once for each time slot that it occupied, so that slow periods are not underrepresented.
+    Probes are scheduled in time slots. A slow create counts once for each slot that it occupied, so that slow periods
+    are not underrepresented.
     """
     slots = [(one, time) for one, time in zip(probes, times, strict=True) for _slot in range(one.slots)]
     ends = itertools.accumulate(time for _one, time in slots)

@@ -49,7 +49,7 @@ POLL_INTERVAL = 1.0  # seconds between polls while calls are being timed, before
 FINAL_POLL_INTERVAL = 0.2
 POLL_PAUSE_FACTOR = 20  # pause between polls for this many times the last poll's duration, to keep the polling load low
 LONGEST_POLL_PAUSE = 5.0  # upper limit on the pause after a slow poll, in seconds
-MAX_SINGLE_POLLS = 10  # if more probes are pending after the timed calls, poll them all with one list call
+MAX_SINGLE_POLLS = 10  # above this many pending probes, use one list call instead of polling each probe
 MAX_PROFILING_PROBES = 40  # maximum number of unmeasured probe services to create each time Warren is profiled
 # While Warren is profiled, keep this many probe services waiting for placement, so that the scheduler has work.
 # A larger backlog of probe services would delay the scenario's next step.
@@ -151,9 +151,9 @@ class ProbeServices:
     async def repeat(self, end: float, slow_create: float | None) -> float:
         """Keep creating and deleting probe services while Warren is profiled, until the monotonic time ``end``.
 
-        Call this after finish(). These probes are excluded from the measurements. By default, only enough are
-        created to keep the scheduler busy. If ``slow_create`` is given, probes are created continually, with no
-        pause after a create that took at least that many seconds.
+        Call this after finish(). These probes are excluded from the measurements. If ``slow_create`` is None, only
+        enough probes are created to keep the scheduler busy. Otherwise they are created continually, and the pause
+        between creates is skipped after any create that took at least ``slow_create`` seconds.
 
         Return the longest scheduling delay in seconds, or infinity if a probe was never scheduled.
         """

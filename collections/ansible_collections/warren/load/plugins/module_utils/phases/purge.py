@@ -54,9 +54,7 @@ if t.TYPE_CHECKING:
 
 WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
 FAST_POLL_INTERVAL = 0.1  # seconds between polls while workers keep resetting records to "running"
-POLL_INTERVAL_FACTOR = (
-    10  # the poll interval is at least this many times a poll's duration, to keep the polling load low
-)
+POLL_INTERVAL_FACTOR = 10  # wait at least this many times a poll's duration between polls, to keep the load low
 # Seconds between the signals that tell hollow workers to leave container states out of their heartbeats.
 # Hollow workers report container states again 60 s after the last signal, in case the cleanup has been killed.
 SIGNAL_INTERVAL = 20.0
@@ -64,7 +62,7 @@ SIGNAL_INTERVAL = 20.0
 # A purged record is reported as failed (1), marked for shutdown (2), reported as complete (3), and deleted (4).
 REPORTED, STOPPING, GONE = {"failed": 1, "complete": 3}, 2, 4
 DELETE_ATTEMPTS = 5  # give up on a service after this many deletes that were acknowledged or refused
-# Records that appear this many seconds after the last delete never extend the deadline, so that cleanup always ends.
+# So that cleanup always ends, records that appear over this many seconds after the last delete get no extra time.
 LATE_RECORDS = 30.0
 # Give up if the manager answers list calls, but deletes get no answer and have no effect for this many seconds.
 HUNG_TIMEOUT, HUNG_TIMEOUT_DISCARDING = 90.0, 25.0
@@ -80,7 +78,7 @@ class ContainerRef(t.NamedTuple):
 
 
 class CleanupOptions(t.Protocol):
-    """The options interface of Cleanup: which services to delete, the concurrency and the poll interval."""
+    """The options that Cleanup needs: which services to delete, the concurrency and the poll interval."""
 
     @property
     def outstanding(self) -> int: ...
@@ -116,10 +114,10 @@ async def quiet(pid_file: str | None) -> AsyncIterator[None]:
 
 
 class Cleanup:
-    """Deletes the services that ``options.owns()`` selects, and purges their container records.
+    """Deletes the services selected by ``options.owns()``, and purges their container records.
 
-    run() continues until nothing is left or the phase must stop. Use ``silent`` inside another phase, to suppress
-    progress reports.
+    run() continues until nothing is left or the phase must stop. Pass ``silent=True`` to suppress progress reports
+    when the cleanup is part of another phase.
     """
 
     def __init__(self, cluster: Cluster, options: CleanupOptions, reporter: Reporter, *, silent: bool = False) -> None:
@@ -377,7 +375,7 @@ class Cleanup:
         return [slots.start + offset for offset in slots.own]
 
     async def push_containers(self) -> bool:
-        """Report each record as failed or complete, whichever makes Warren's reconciler take the next purge step.
+        """Advance the purge by reporting each container to Warren as failed or complete, depending on its state.
 
         Return whether there was anything to report.
         """

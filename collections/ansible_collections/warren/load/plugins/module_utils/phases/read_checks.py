@@ -41,12 +41,12 @@ ROUNDS = 3
 ROUNDS_TIME_LIMIT = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
 TIMEOUT = 5.0  # seconds for one call
 CONTROL_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
-ATTEMPTS = 2  # a read is not called again after this many timeouts or lost connections in a row
+ATTEMPTS = 2  # stop retrying a read after this many consecutive timeouts or lost connections
 MAX_UNANSWERED = 3  # stop after this many RPCs in a row get no answer, because the manager is then overloaded
 ABSENT = "wl-no-such-name"
 _LISTS = ("GetClusterInfo", "ListNodes", "ListSecrets", "ListVolumes", "ListIngresses", "ListTLSCertificates")
 _BY_NAME = ("GetSecretByName", "GetVolumeByName", "GetIngress", "GetTLSCertificate")
-# This maps each read RPC to the list RPC whose reply it is compared with.
+# Maps each read RPC to the list RPC that supplies the expected records.
 # Secrets and certificates are not read back: they are never the run's own, and their Get calls return key material.
 _LIST_OF = {
     "GetService": "ListServices",
@@ -117,7 +117,7 @@ async def check(
 
 
 def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:
-    """Yield the read calls to check, which look up the first, middle and last record of each list in turn."""
+    """Yield the read calls to check. Successive rounds look up the first, middle and last record of each list."""
     end = time.monotonic() + ROUNDS_TIME_LIMIT
     for turn in range(ROUNDS):
         if turn and time.monotonic() >= end:

@@ -76,10 +76,10 @@ class Changes:
 
 
 def container_times(events: Iterable[dict[str, t.Any]]) -> dict[str, dict[str, float]]:
-    """Read the containers' timestamps from journal events, and return three ``{container id: Unix time}`` dicts.
+    """Return each container's lifecycle times from the journal events, as three ``{container id: Unix time}`` dicts.
 
-    The key "came" holds when each container was first seen. The key "ended" holds when it was first seen to have
-    ended or disappeared. The key "ran" holds when an ended container was last seen running.
+    ``result["came"]`` is when a container was first seen. ``result["ended"]`` is when it was first seen to have ended
+    or disappeared. ``result["ran"]`` is when an ended container was last seen running.
     """
     found: dict[str, dict[str, float]] = {"came": {}, "ended": {}, "ran": {}}
     for event in events:

@@ -48,13 +48,13 @@ FAULT_OVER = journal.FAULT_OVER  # a deprecated alias, kept for existing imports
 
 LOAD_OVER, HIT = "load-over", journal.FAULT_MARKER_PREFIX
 LOOK_SHARE = 20  # polling uses at most 1/20 of the time
-# The seconds that Warren v1.6.0 needs after a fault to mark a silent worker down.
-# The cluster never counts as recovered until Warren has had time to notice a silent worker.
+# Seconds after a fault until Warren v1.6.0 marks an unresponsive worker as down.
+# The cluster does not count as recovered until Warren has had time to detect an unresponsive worker.
 DETECTION_TIME = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
 # Give up after this many seconds without a ready worker. The value is scaled by Warren's clock speed.
 NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK
 DETECTION_TIMEOUT = 240.0  # maximum seconds to wait for Warren to mark an unresponsive worker as down
-UNCHANGED = 60.0  # give up after this many seconds without any change
+UNCHANGED = 60.0  # give up if the containers and ready workers do not change for this many seconds
 MARKER_DELAY = 5.0  # maximum seconds between injecting a fault and writing its marker file
 MAX_STATUS_CHANGES = 200  # maximum number of node status changes in the results
 
@@ -110,7 +110,7 @@ class Options:
 
 @dataclasses.dataclass
 class FaultProgress:
-    """Whether the load and the fault have ended, according to the marker files in the journal's folder."""
+    """Tracks whether the load and the fault have ended, using the marker files that other steps write."""
 
     load: bool = False
     fault: bool = False
@@ -161,7 +161,7 @@ class Sightings:
         self._last_poll_start = 0.0
 
     def take(self, asked: float, nodes: list[NodeRecord], containers: list[ContainerRecord]) -> None:
-        """Update the state from a poll that started at Unix time ``asked``."""
+        """Update the state with the results of a poll. ``asked`` is the Unix time at which the poll started."""
         now = time.time()
         first = not self.status
         for node in nodes:
@@ -217,7 +217,7 @@ class Sightings:
         return {service: sorted(times) for service, times in found.items()}
 
     def down(self, lost: frozenset[str]) -> dict[str, float]:
-        """Return when each node that went down came back up, by node. The time is infinite if it has not returned."""
+        """Return the recovery time of each node that went down, as a Unix time, or infinity if it is still down."""
         until = dict.fromkeys(lost, math.inf)
         for when, node, status in self.changes:
             if status == "down" or node in until:
