@@ -18,9 +18,9 @@ if t.TYPE_CHECKING:
 
 @contextmanager
 def replacing(path: str | Path, mode: int = 0o666) -> Iterator[t.BinaryIO]:
-    """Yield a new file that replaces ``path`` if the block succeeds, and is deleted if the block fails.
+    """Yield a temporary file that atomically replaces ``path`` if the ``with`` block succeeds.
 
-    The umask applies to ``mode``.
+    If the block fails, the temporary file is deleted. The umask applies to ``mode``.
     """
     # Avoid the tempfile module: its imports would increase the sampler's memory use.
     part = f"{path}.{int.from_bytes(os.urandom(6), 'big')}"

@@ -28,7 +28,7 @@ _SECRET_NAME = rf"{_WORDS}|_(?:pass|pwd|pw|psk)$"
 # Matches name suffixes such as `_file` or `_length`, which indicate metadata about a secret and not its value.
 _METADATA_SUFFIX = r"_(file|path|dir|prompt|method|length|count|expiry|name)$"
 # Matches the parenthesised status that ends an API error message (see api/errors.py).
-# Error counts are keyed by API error message, and such a key must not be mistaken for the name of a secret.
+# API error messages are used as dictionary keys, and must not be mistaken for the names of secrets.
 _ERROR = r" \([A-Za-z_]+\)$"
 # Warren RPCs whose names contain "Secret" or "Token". The text after `DeleteSecret:` is an error, not a secret.
 CALLS = ("CreateSecret", "DeleteSecret", "ListSecrets", "GetSecretByName", "GenerateJoinToken")
@@ -40,7 +40,7 @@ _NAME = rf"(?:{_WORDS})s?(?:[_-]?(?:data|value|text|string|hash|base64|b64|id|ke
 _PROSE = r"(?:and|cannot|has|is|must|not|secret|set|was)[ \t]+[a-z-]"
 _NOT_HARMLESS = rf"""(?![ \t"'\\]{{0,200}}\(removed\)|(?:null|none|true|false)\b|{_PROSE})"""
 _QUOTED = r"""\\+["'](?:(?!\\{1,16}["']).)*|"(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?"""
-# An unquoted value ends at whitespace, a quotation mark or the next `name=`, and excludes trailing , ; and &.
+# An unquoted value ends at whitespace, a quotation mark or the next `name=`. A trailing `,`, `;` or `&` is excluded.
 _CHARACTER = r"""(?:[^\s"'<>,;&\\]|\\(?!\\{0,16}["']))"""
 _BARE = rf"{_CHARACTER}+(?:[,;&](?![\w.-]{{1,60}}=){_CHARACTER}+)*"
 _VALUE = rf"{_NOT_HARMLESS}(?P<value>{_QUOTED}|{_BARE})"
@@ -51,7 +51,7 @@ _ASSIGNMENT = (
     rf"{_BLANKS}"
 )
 # Matches a value that has an upper-case letter, a lower-case letter and a digit.
-# Where no `=` or `:` follows a word like `password`, only random-looking text is masked, so that prose is left alone.
+# After `password` with no `=` or `:`, only a random-looking value is masked, so that ordinary prose is left alone.
 _MIXED = (
     r"""(?-i:(?=[^\s"',;]{0,400}?[a-z])(?=[^\s"',;]{0,400}?[A-Z])(?=[^\s"',;]{0,400}?\d)"""
     r"""(?:[^\s"',;\\]|\\(?!\\{0,16}["'])){8,400})"""
@@ -148,7 +148,7 @@ _HINTS = tuple({hint for hints, _form in (*_MULTILINE_PATTERNS, *_LINE_PATTERNS)
 # Matches values too common to mask everywhere: a word, a hyphenated or dotted name, or a number of up to 9 digits.
 _WORD = r"[A-Za-z]?[a-z]*(?:[-_.][a-z]+)*|\d{1,9}"
 _LONGEST_WORD = 19
-_MAX_PARTLY_MASKED_LENGTH = 400  # maximum length of a known secret whose partly masked variants are also searched for
+_MAX_PARTLY_MASKED_LENGTH = 400  # partly masked forms are searched for only if the secret is at most this long
 
 
 @functools.cache
@@ -212,7 +212,7 @@ class Secrets:
         return text if key in ("sha256", "pin", "digest", "fingerprint") else _compiled(_HEXADECIMAL).sub(REMOVED, text)
 
     def found_in(self, text: str) -> Secrets:
-        """Return a copy limited to the secrets that occur in ``text`` in any encoding, to make masking much faster."""
+        """Return a copy that knows only the secrets that occur in ``text``, in any encoding. It masks much faster."""
         fewer = Secrets()
         fewer._forms = {value: forms for value, forms in self._forms.items() if any(form in text for form in forms)}
         fewer._sort_values()
@@ -241,10 +241,10 @@ def _long_lines(value: str) -> list[str]:
 
 
 def _partly_masked(value: str) -> set[str]:
-    """Return the forms that a secret can take after a host has masked only part of it.
+    """Return the forms that a secret can take after a remote host has masked only part of it.
 
-    Hosts do not know the secret values and mask by pattern, so their masking may stop at a space or punctuation mark
-    inside the secret. Hosts also collapse whitespace.
+    Remote hosts do not know the secret values, so they mask by pattern. A pattern may stop matching at a space or
+    punctuation mark inside the secret, and leave the rest visible. The hosts also collapse whitespace.
     """
     found = set()
     for form in (

@@ -35,7 +35,7 @@ SWEEP_PERIOD = MAX_CHECK_INTERVAL  # a deprecated alias of MAX_CHECK_INTERVAL
 MIN_CHECK_INTERVAL = 0.001  # resolution of deadline checks, in seconds
 TIMEOUT_MAX = 99_999_999  # maximum call timeout in ms; the grpc-timeout header allows at most eight digits
 REFUSALS = 4  # maximum retries of a call that the server refuses; the first retry is immediate
-REQUESTS_KEPT = 1024  # maximum encoded requests cached per method; a load test repeats its requests
+REQUESTS_KEPT = 1024  # maximum number of encoded requests to cache for reuse, per RPC method
 RECONNECT_PAUSE = 0.1  # seconds to wait after a failed attempt to reconnect
 CONNECT_TIMEOUT = 5.0  # timeout in seconds for one connection attempt
 # HPACK static table encodings of whole header fields and of header names (RFC 7541, appendix A).
@@ -148,7 +148,7 @@ class LeanClient:
         finally:
             if self._connection is not connection:
                 connection.end(self._connect_error)
-                if socket:  # close the socket here: the Connection only gets it after the TLS handshake
+                if socket:  # the Connection does not own the socket until the TLS handshake ends, so close it here
                     socket.abort()
         self.room()
 
@@ -208,7 +208,7 @@ class LeanClient:
         (self.waiting.appendleft if first else self.waiting.append)(call)
 
     def room(self) -> None:
-        """Send queued calls until the server's limit on concurrent streams is reached."""
+        """Called when the connection has room for more calls: send queued calls up to the server's stream limit."""
         while self.waiting and self._connection is not None:
             call = self.waiting[0]
             if not call.over:
@@ -231,7 +231,7 @@ class LeanClient:
         self._enqueue(call, first=True)
 
     def closing(self, connection: Connection) -> None:
-        """Stop using ``connection`` for new calls, and reconnect if calls are queued."""
+        """Handle a connection that is closing: stop using it for new calls, and reconnect if calls are queued."""
         if self._connection is connection:
             self._connection = None
             self.closed[connection.why] += 1

@@ -4,9 +4,11 @@
 
 """Warren's messages as protobuf classes, built on first use.
 
-The schema is that of Warren v1.3.0 to v1.6.0. It also works with older servers (the ``tasks`` dialect), whose fields
-differ only in name. The HealthCheck message is incompatible, so it is never sent to those servers. Generated code is
-avoided because it would pin the user's protobuf version and fail ansible-test sanity.
+The schema matches Warren v1.3.0 to v1.6.0. It also works with older servers, which use ``tasks`` instead of
+``containers``, because the fields differ only in name. The one exception is the HealthCheck message, which is never
+sent to older servers.
+
+Generated code is avoided because it would pin the user's protobuf version and fail ansible-test sanity.
 """
 
 from __future__ import annotations
@@ -28,7 +30,7 @@ except ImportError as error:
 PACKAGE = "warren.v1"
 SERVICE = "warren.v1.WarrenAPI"
 
-# Format: `Message = number name:type; …`, where `[]` marks a repeated field.
+# Each message is defined as `Message = number name:type; …`, where `[]` marks a repeated field.
 MESSAGES = """
 # Nodes
 Node = 1 id:string; 2 role:string; 3 address:string; 4 overlay_ip:string; 5 resources:NodeResources; 6

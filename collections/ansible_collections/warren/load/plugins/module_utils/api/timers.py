@@ -19,13 +19,13 @@ HEARTBEAT = 5.0
 NODE_DOWN_AFTER = 30.0  # seconds without a heartbeat before a node counts as down
 METRICS_TICK = 15.0
 HEALTH_CHECK = 30.0  # default interval of container health checks
-MINUTE = 60.0  # the assumed interval of other periodic jobs on the hosts, such as cron jobs
-NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # worst case until a silent node is marked down
+MINUTE = 60.0  # the assumed interval, in seconds, of periodic jobs outside Warren, such as cron jobs
+NODE_DOWN_WITHIN = NODE_DOWN_AFTER + RECONCILER_TICK + HEARTBEAT  # maximum seconds until a dead node is marked down
 CYCLES = 4  # a latency measurement must cover this many cycles of the longest timer
-# The minimum seconds of a latency measurement, by test scale.
+# The minimum duration of a latency measurement in seconds, by test scale.
 # At the "small" scale, a measurement only needs to cover Warren's metrics refresh timer, so it can be shorter.
 WINDOWS = {"small": CYCLES * METRICS_TICK}
-WINDOW = CYCLES * HEALTH_CHECK  # the minimum seconds of a latency measurement at all scales except "small"
+WINDOW = CYCLES * HEALTH_CHECK  # default minimum duration of a latency measurement, in seconds
 # The intervals, in seconds, of the periodic work that could cause recurring stalls.
 PERIODS = (WORKER_POLL, SCHEDULER_TICK, RECONCILER_TICK, METRICS_TICK, HEALTH_CHECK, MINUTE)
 SEEN = (("scheduler tick", SCHEDULER_TICK), ("reconciler cycle", RECONCILER_TICK), ("metrics cycle", METRICS_TICK))

@@ -27,11 +27,11 @@ CAUSES = (
 )
 OF_WORKERS = ("heartbeats", "nodes", "containers")
 NOT_FOR_LACK_OF_CPU = ("crash", "replies", "refusals", "memory", "creates")
-CPU_WAIT_LIMIT = 20.0  # maximum percent of the time that a manager may wait for a CPU held by other programs
+CPU_WAIT_LIMIT = 20.0  # a process counts as starved if it waits for a CPU for more than this percentage of the time
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
 # Warren's load testing guide sets targets for the number of nodes, services and containers.
-# TARGETS maps each of the three counts to (the search dimension that varies it, the Ansible variable that sets it).
+# TARGETS maps "nodes", "services" and "containers" to their (search dimension, Ansible variable).
 TARGETS = {
     "nodes": ("nodes", "warren_load_workers"),
     "services": ("services", "warren_load_services"),
@@ -42,7 +42,8 @@ TARGETS = {
 class Failure(t.TypedDict):
     """A failure at one load size.
 
-    The ``of`` field names the component at fault: Warren, the load generator, the hollow workers or a shared CPU.
+    The ``of`` field says what is to blame: Warren, the load generator, the hollow (simulated) workers, or CPU
+    contention with other programs.
     """
 
     cause: str
@@ -118,7 +119,7 @@ def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None
 
 
 def _capacity_measurement(name: str, found: Data, held: Data | None, failed: Data | None) -> Data:
-    """Return the cluster's capacity in nodes, services or containers, in the format that objectives are checked on."""
+    """Return the cluster's capacity in nodes, services or containers, as a measurement that objectives can check."""
     dimension, setting = TARGETS[name]
     value = held[name] if held else found["holds"]
     capacity: Data = {"value": value, "unit": name}
@@ -133,9 +134,9 @@ def _capacity_measurement(name: str, found: Data, held: Data | None, failed: Dat
 
 
 def fit_growth_curves(rows: Sequence[Data]) -> dict[str, Growth]:
-    """Fit a curve of each metric against load size. Metrics with too few points and sizes that failed are skipped.
+    """Fit a curve of each metric against load size. Metrics with too few data points are skipped.
 
-    Measurements of an overloaded cluster would distort the curve.
+    Load sizes that failed are left out, because measurements of an overloaded cluster would distort the curve.
     """
     first_failure = next((place for place, row in enumerate(rows) if row["failures"]), len(rows))
     found = {}

@@ -2,10 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start, stop and monitor the hollow workers on the generator during a capacity search.
-
-PRIVATE to the collection.
-"""
+"""Start, stop and monitor the hollow (simulated) workers during a capacity search. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -64,7 +61,7 @@ class Fleets:
         return sum(one.count for one in self._added)
 
     def is_running(self, node_id: str) -> bool:
-        """Return whether an added hollow worker with this node id is still running."""
+        """Return whether the capacity search started a simulated worker with this node id and has not stopped it."""
         return any(node_id in one.node_ids for one in self._added)
 
     async def resize(self, count: int, manager: str) -> None:

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Create and remove services and nodes as a capacity search changes size. PRIVATE to the collection."""
+"""Create and remove services and nodes to reach each load size of a capacity search. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ REMOVAL_TIMEOUT = 300.0
 
 @dataclasses.dataclass(frozen=True)
 class Shape:
-    """The load at one size of the search: the numbers of services, replicas and nodes, and the call rate."""
+    """The load at one step of a capacity search: the numbers of services, replicas and nodes, and the call rate."""
 
     services: int
     replicas: int
@@ -71,7 +71,7 @@ class Load:
         Return an error message if services could not be created, or else "".
         """
         # To change the replica count, recreate the services instead of resizing them.
-        # Warren puts added replicas on other nodes, so resizing would make placement depend on the sizes tried before.
+        # Resizing a service would make replica placement depend on the load sizes that were tested earlier.
         kept = list(self.replicas)[: shape.services if shape.replicas == self._replicas_per_service else 0]
         if len(kept) < len(self.replicas):
             self.replicas = {name: self.replicas[name] for name in kept}
@@ -79,7 +79,7 @@ class Load:
             async with quiet(self._options.hollow_workers):
                 await self._cleanup(reporter).run()
         elif kept:
-            # Start deleting the container records that earlier probe services left, so that the records do not pile up.
+            # Start deleting the container records of earlier probe services, so that they do not accumulate.
             # Do not wait for the old container records to be deleted, because Warren finishes that in the background.
             await self._cleanup(reporter).step()
         self._replicas_per_service = shape.replicas
@@ -121,7 +121,7 @@ class Load:
         return f"{failed} of {count} creates failed: {next(iter(result['causes']), 'no reply')}" if failed else ""
 
     def _cleanup(self, reporter: Reporter) -> Cleanup:
-        """Return a Cleanup for the probe services and for the services that are no longer part of the load."""
+        """Return a Cleanup that deletes the probe services and any services that are no longer part of the load."""
         options = self._options
 
         def owns(name: str) -> bool:

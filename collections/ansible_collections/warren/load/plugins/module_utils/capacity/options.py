@@ -82,7 +82,7 @@ class Options:
 
     @property
     def capped_by(self) -> str:
-        """What limits the largest load size, as text for reports: the workers' free memory, or a setting's name."""
+        """The name of the limit on the load size, for reports: the workers' free memory or the configured maximum."""
         limited = self.largest_size < (self.max_size or MAX_SIZES[self.dimension])
         return "the workers' free memory" if limited else "warren_load_capacity_max"
 

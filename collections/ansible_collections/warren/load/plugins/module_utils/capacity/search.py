@@ -17,7 +17,7 @@ DIMENSIONS = {"services": "services", "replicas": "replicas", "nodes": "nodes", 
 # Each step of the search multiplies the load size by this factor.
 # A small growth factor keeps overloads brief, and two bisections then find the capacity to within 10 %.
 GROWTH = math.sqrt(2)
-PRECISION = 1.1  # bisection stops when the size that failed is within this factor of the size that passed
+PRECISION = 1.1  # bisection stops when the ratio of the failing size to the passing size is at most this
 
 
 def next_size(
@@ -31,13 +31,14 @@ def next_size(
 ) -> int | None:
     """Return the next load size to try, or None if the search is done.
 
-    ``largest_passed`` is 0 until a size passes, and ``smallest_failed`` is None until one fails.
-
-    ``target_sizes`` are the sizes that objectives require. After bisection, any of them that is still undecided is tried
-    too.
-
-    Pass ``near_limit`` if a metric was close to its limit at the last size. The size then grows by only 10 %, which avoids a
-    heavy overload that could slow Warren down permanently, and makes bisection unnecessary.
+    Args:
+        largest_passed: The largest size that has passed, or 0 if none has.
+        smallest_failed: The smallest size that has failed, or None if none has.
+        min_size: The smallest size to try.
+        max_size: The largest size to try.
+        target_sizes: The sizes that the objectives require. Those that bisection leaves undecided are tried last.
+        near_limit: Whether a metric was close to its limit at the previous size. If so, the size grows by only 10 %.
+            This avoids a heavy overload, which could slow Warren down permanently, and makes bisection unnecessary.
     """
     if smallest_failed is None:
         larger = math.floor(largest_passed * PRECISION) if near_limit else _rounded(largest_passed * GROWTH)

@@ -40,7 +40,7 @@ if t.TYPE_CHECKING:
 Data = dict[str, t.Any]
 
 # A load size fails if the cluster makes no progress for STALL_TIMEOUT seconds (less on a fast simulator).
-# While worker calls to the managers are failing, the stall timeout is only FAILING_STALL_TIMEOUT seconds.
+# The shorter FAILING_STALL_TIMEOUT applies while the workers' calls to the managers are failing.
 STALL_TIMEOUT, FAILING_STALL_TIMEOUT = NODE_DOWN_WITHIN, 4 * HEARTBEAT
 # The stall timeout is at least this many real seconds, because a faster simulator clock does not speed up the host.
 MIN_STALL_TIMEOUT = 4.0
@@ -49,14 +49,10 @@ NEAR_LIMIT_FRACTION = 0.7  # a value above this fraction of its limit counts as 
 POLL_PAUSE_FACTOR = 10  # the pause between polls, as a multiple of a poll's duration, so that polling adds little load
 # The failure cause to report when an objective fails, keyed by the measurement that the objective checks.
 CAUSE_BY_MEASUREMENT = {"resources": "memory", "await": "scheduler", "latency": "calls"}
-OVERLOAD_CAUSES = (
-    "unreachable",
-    "heartbeats",
-    "nodes",
-)  # the kinds of failure after which Warren may mark workers down
-OVERLOAD_SETTLE_TIME = (
-    2 * NODE_DOWN_WITHIN
-)  # seconds for which Warren may keep replacing containers after a worker overload
+# The kinds of failure after which Warren may mark workers as down.
+OVERLOAD_CAUSES = ("unreachable", "heartbeats", "nodes")
+# Warren may keep replacing containers for this many seconds after the workers were overloaded.
+OVERLOAD_SETTLE_TIME = 2 * NODE_DOWN_WITHIN
 FIGURES = {
     "latency_p50": ("response_time", "p50"),
     "latency_p99": ("response_time", "p99"),
@@ -78,10 +74,12 @@ class _PollResult:
 
 
 class Trials:
-    """Tests one load size after another on a cluster.
+    """Tests a cluster at successive load sizes.
 
-    ``memory_limit`` is the managers' memory limit in MB, which is known after the first size. ``near`` is true if any
-    metric was close to its limit at the last size. ``replies`` accumulates the results of reply validation.
+    Attributes:
+        memory_limit: The managers' memory limit in MB, or None until the first size has been tested.
+        near: Whether any metric was close to its limit at the most recent size.
+        replies: The combined results of reply validation for all sizes so far.
     """
 
     def __init__(self, cluster: Cluster, options: Options, load: Load, fleets: Fleets, vitals: Vitals) -> None:
@@ -167,9 +165,8 @@ class Trials:
             if fewest_left is None or state.left < fewest_left:
                 fewest_left, progress_at, before = state.left, now, snapshot
             if failed_calls(snapshot) > failed_calls(last):
-                healthy_from = (
-                    now + 1 + 2 * max(1.0, HEARTBEAT / factor)
-                )  # wait long enough to see whether the next heartbeat fails too
+                # Wait long enough to see whether the next heartbeat fails too.
+                healthy_from = now + 1 + 2 * max(1.0, HEARTBEAT / factor)
             last = snapshot
             if not state.left and now >= healthy_from:
                 break
@@ -212,7 +209,7 @@ class Trials:
         return failures
 
     async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
-        """Measure API latency at one load size. Return (result row, whether the size failed conclusively)."""
+        """Measure API latency at one load size. Return the result row and whether it shows a definite failure."""
         options = self._options
         seconds = min(options.seconds, MAX_OPEN_LOOP_CALLS / shape.rate)
         calls = latency.Options(
@@ -221,7 +218,7 @@ class Trials:
             window=seconds,
             clock_factor=options.clock_factor,
             warm_up=seconds / 20,
-            # Allow many calls in flight, so that an overload shows as latency before any call is skipped.
+            # Allow many concurrent calls, so that an overload shows up as high latency rather than as skipped calls.
             outstanding=max(1000, round(2 * shape.rate)),
             calls=max(1, round(shape.rate * seconds)),
             rate=shape.rate,
@@ -290,7 +287,7 @@ def _reply_failures(timed: Data) -> list[Failure]:
 
 
 def _objective_failure(cause: str, judged: Data, generator: ResourceUsage | None, errors: dict[str, int]) -> Failure:
-    """Build the Failure for a failed objective. It is attributed to the load generator if that may be the cause."""
+    """Build the Failure for a failed objective, blaming the load generator if it may have caused the failure."""
     value = ("at least " if judged["at_least"] else "") + quantity(judged["value"], judged["unit"])
     limit = limit_text(judged["limit"], judged["unit"], judged["direction"], inclusive=judged["inclusive"])
     text = f"{judged['label']} was {value} (limit {limit})"

@@ -22,10 +22,15 @@ OWN = "-"
 
 
 class _Reading(t.NamedTuple):
-    """One sample of a process's resource use. ``time`` is Unix time, and ``memory`` is in MB.
+    """One sample of a process's resource use. All CPU times are cumulative, in seconds.
 
-    The other fields are cumulative seconds: the process's CPU time (``cpu``) and run queue wait (``waited``), and the
-    whole host's CPU time (``machine``) and steal time (``stolen``).
+    Attributes:
+        time: The Unix time of the sample.
+        memory: The process's memory use, in MB.
+        cpu: The CPU time that the process has used.
+        waited: The time that the process has spent waiting for a CPU.
+        machine: The CPU time that the whole host has used.
+        stolen: The host's CPU steal time.
     """
 
     time: float
@@ -117,7 +122,7 @@ class Vitals:
             return None
         spent = _Reading(*(last - first for first, last in zip(inside[0], inside[-1], strict=True)))
         # The CPU wait of a process includes the time that its threads wait for each other.
-        # Other programs cannot have delayed the process by more than the CPU time that they used, so cap the wait.
+        # Cap the CPU wait at the CPU time used by other programs, which is the most delay they can have caused.
         waited = max(0.0, min(spent.waited, spent.machine - spent.cpu)) + spent.stolen * min(
             1.0, spent.cpu / spent.time
         )

@@ -16,17 +16,19 @@ if t.TYPE_CHECKING:
     from .calls import Recording
 
 # The maximum number of reply timestamps to keep in a timeline.
-# The kept timestamps are evenly spaced by reply count rather than by time.
-# Spacing timestamps by reply count keeps interpolation accurate when a stalled server sends many replies at once.
+# The timeline keeps the timestamp of every nth reply, instead of sampling at fixed time intervals.
+# Sampling every nth reply keeps interpolation accurate when a server sends a burst of replies after a stall.
 MARKS = 300
 
 
 def answers(recording: Recording) -> dict[str, t.Any] | None:
     """Return a compact timeline of when replies arrived, or None if no calls were sent.
 
-    ``start`` and ``end`` are the Unix times of the sending period, and ``count`` is the number of replies in it. The
-    timeline keeps an evenly spaced sample of the replies, and ``gaps`` lists the milliseconds between them. ``gaps`` is
-    a space-separated string, because Ansible handles that much faster than a list of numbers.
+    The timeline is a dict with these keys:
+        start, end: The Unix times at which sending began and ended.
+        count: The number of replies that arrived in that period.
+        gaps: The milliseconds between sampled replies (every nth reply). This is a space-separated string, because
+            Ansible handles a string much faster than a list of numbers.
     """
     seconds = max(recording.sent, default=0.0)
     if seconds <= 0:

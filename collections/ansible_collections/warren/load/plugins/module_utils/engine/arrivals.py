@@ -75,11 +75,11 @@ def parts(kind: str, rate: float, seconds: float) -> list[Part]:
 
 
 def _time_fraction(kind: str, share: float) -> float:
-    """Return the fraction of a schedule's duration that has passed when the fraction ``share`` of its calls is due."""
+    """Convert a fraction of a schedule's calls (``share``) to the fraction of its duration needed to send them."""
     if kind == "ramp":
         return math.sqrt(share)
     if kind == "steps":
-        # Measure progress in units of the first step's call count: step k contains k units.
+        # Step k has k times as many calls as step 1, so count the calls in multiples of step 1.
         due = share * STEPS * (STEPS + 1) / 2
         for step in range(1, STEPS + 1):
             if due <= step:

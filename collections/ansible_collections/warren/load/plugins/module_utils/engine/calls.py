@@ -4,14 +4,19 @@
 
 """Sends and times calls, either on a schedule (open loop) or each after the previous reply (closed loop).
 
-Each call has three timestamps, in seconds since the start: intended, sent and done. Send lag (sent - intended) is the
-delay before the request left. Service time (done - sent) is the latency of the call itself. Response time (done -
-intended) is the latency for a user who arrived at the planned time. A closed loop has no schedule: a stalled server
-also delays the next requests, so the percentiles hide the stall. A call is done when its whole reply has arrived; time
-to first byte is not measured.
+Each call has four timestamps, in seconds since the start:
+    intended  when the call was scheduled
+    ready     when the generator started the call; any delay up to this point is the generator's fault
+    sent      when the request left, possibly after waiting for a new connection or a free stream
+    done      when the whole reply had arrived; time to first byte is not measured
 
-A fourth timestamp, ``ready``, is when the generator started the call. Any delay before that is the generator's fault.
-After that, a request may still wait for the server: for a new connection, or for a free stream.
+Three metrics are derived from them:
+    send lag       sent - intended: the delay before the request left
+    service time   done - sent: the latency of the call itself
+    response time  done - intended: the latency for a user who arrived at the scheduled time
+
+A closed loop has no schedule. A stalled server therefore delays the next requests too, and the percentiles hide the
+stall.
 """
 
 from __future__ import annotations
@@ -52,11 +57,10 @@ __all__ = [
 ]
 
 
-LEAD = 0.02  # seconds from calling open_loop() to the schedule's start, so that the first call is not late
-WATCH_PERIOD = 0.25  # seconds between progress reports and checks for a stop
-FAILURE_PAUSE = (
-    0.01  # seconds to pause after a failed call, so that instant connection failures do not cause a busy loop
-)
+LEAD = 0.02  # delay in seconds before an open-loop schedule starts, so that its first call is not late
+WATCH_PERIOD = 0.25  # interval in seconds for reporting progress and checking for a stop request
+# Seconds to pause after a failed call, so that instant connection failures do not cause a busy loop.
+FAILURE_PAUSE = 0.01
 # A skipped call is blamed on the server if the oldest call in flight has been waiting for this many seconds.
 UNANSWERED = 1.0
 
@@ -69,8 +73,10 @@ def describe_by_type(error: BaseException) -> str:
 class Share(t.NamedTuple):
     """The subset of a schedule that one of several load generators sends.
 
-    ``place`` is the generator's index and ``of`` is the number of generators, so it sends ``calls[place::of]``.
-    ``start`` is the event loop time at which the schedule begins.
+    Attributes:
+        place: This generator's zero-based index.
+        of: The number of generators, n. Each generator sends every nth call, beginning at its own index.
+        start: The event loop time at which the schedule begins.
     """
 
     place: int = 0
@@ -85,7 +91,7 @@ COLUMNS = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error")
 
 
 class _Monitor:
-    """A background task that reports progress and checks for a stop a few times a second, outside the timed path."""
+    """A background task that periodically reports progress and checks for a stop request, outside the timed code."""
 
     def __init__(
         self,
@@ -148,8 +154,9 @@ class _TimedCaller:
     ) -> None:
         """Send call number ``index`` and record its timing. ``intended`` is its scheduled time, if it has one.
 
-        With LeanClient, also send the calls whose numbers ``following`` yields, one after another, until one fails or
-        has to wait. Each is started from the previous call's completion callback, which saves an event loop iteration.
+        ``following`` yields the numbers of further calls to send back to back, and is used only with LeanClient.
+        Each of these calls starts from the previous call's completion callback, which saves an event loop
+        iteration. The chain ends when a call fails or could not be sent immediately.
         """
         call, clock, start, queued = self._call, self._clock, self._start, self._recording.queued
         keep_reply = self._recording.replies.keep
@@ -168,7 +175,7 @@ class _TimedCaller:
                 index, ready = after, now
                 try:
                     then, reply = reply.then, call(index)
-                    # Reuse reply.then instead of referring to go_on(): a self-reference would leak the replies.
+                    # Pass on the existing callback: naming go_on() here would create a cycle that leaks replies.
                     reply.then = then
                     if not reply.over:
                         return
@@ -218,13 +225,15 @@ async def open_loop(
 ) -> Recording:
     """Start ``call(index)`` at each time in ``offsets`` (seconds, ascending), without waiting for earlier replies.
 
-    At most ``outstanding`` calls are in flight. Further calls are skipped, or sent late if ``patient`` is true. A
-    skipped call is recorded as unanswered if the server has stalled, and as refused otherwise. After the last call,
-    wait up to ``drain`` seconds for replies.
-
-    Sending stops early when the ``ended`` or ``hopeless`` callback returns true. The ``keep`` callback receives the
-    recording periodically and at the end, so that it can save new calls. ``share`` selects the calls that this
-    generator sends.
+    Args:
+        share: The subset of the calls that this generator sends.
+        outstanding: The maximum number of calls in flight. Calls over this limit are skipped. They are recorded as
+            unanswered if the server has stalled, and as refused otherwise.
+        patient: If true, calls over the limit are sent late instead of being skipped.
+        drain: The seconds to wait for replies after the last call was sent.
+        ended: A callback that returns true to stop sending early.
+        hopeless: A callback that inspects the recording so far, and returns true to give up early.
+        keep: A callback that saves new calls. It receives the recording periodically and at the end.
     """
     recording = Recording()
     loop = asyncio.get_running_loop()
@@ -292,7 +301,7 @@ async def closed_loop(
 
     def until_stop() -> Iterator[int]:
         for first in range(0, calls, BATCH):
-            # Flush the recording later, so as not to delay the call that is being timed.
+            # Defer the flush to the next event loop iteration, so that it does not delay the call being timed.
             asyncio.get_running_loop().call_soon(recording.flush)
             for index in range(first, min(first + BATCH, calls)):
                 if watch.stop:

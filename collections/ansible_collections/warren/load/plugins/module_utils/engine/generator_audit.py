@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 SEND_LAG_LIMIT_MS = 20.0  # maximum p99 send lag; more would distort latencies in the tens of ms
 RUN_DELAY_LIMIT = 200.0  # limit on the time spent waiting for a CPU, in ms per second
 PRESSURE_LIMIT = 75.0  # limit on the percentage of time in which some task on the host waited for a CPU
-RUN_DELAY_HIGH = 50.0  # ms per second; above this, CPU wait is reported as a likely cause of send lag
+RUN_DELAY_HIGH = 50.0  # CPU wait above this many ms per second is reported as a likely cause of send lag
 PRESSURE_HIGH = 25.0
 STEAL_HIGH = 2.0  # CPU steal time above this percentage is reported as a likely cause of delay
 STALL_PERIOD = 0.005  # seconds between checks that the event loop is responsive
@@ -40,7 +40,7 @@ class Stalls:
     def __init__(self) -> None:
         self._begins: list[float] = []
         self._ends: list[float] = []
-        self._before = [0.0]  # prefix sums: total seconds of all stalls before each stall
+        self._before = [0.0]  # prefix sums: entry i is the total duration of the first i stalls, in seconds
 
     def add(self, begin: float, end: float) -> None:
         """Record a stall. Stalls must be added in chronological order."""
@@ -190,10 +190,11 @@ class Audit:
     def report(
         self, send_lag_ms: Sequence[float], shares_host_with: Iterable[str] = (), shortfall: str = ""
     ) -> dict[str, t.Any]:
-        """Return the generator's send lag and CPU metrics, whether its measurements are reliable, and if not, why.
+        """Return the generator's send lag and CPU metrics, and whether its measurements are reliable.
 
-        ``send_lag_ms`` is the lag of every scheduled call, and is empty for a closed loop, which has no schedule.
-        ``shortfall`` is the message to report if less load was sent than planned.
+        If they are not reliable, the report gives the reasons. ``send_lag_ms`` holds the lag of every scheduled
+        call; it is empty for a closed loop, which has no schedule. ``shortfall`` is the message to report if less
+        load was sent than planned.
         """
         before, after = self._before, self._after or _read_counters(self._proc)
         if before is None:

@@ -16,17 +16,16 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 BEGINS, ENDED = "phase-begins", "phase-ended"  # the journal events that mark the start and end of a phase
-FAULT_MARKER_PREFIX = (
-    "hit-"  # prefix of the marker file "hit-<node>", created next to the journal when a fault affects that node
-)
+# When a fault affects a node, a marker file named "hit-<node>" is created next to the journal.
+FAULT_MARKER_PREFIX = "hit-"
 FAULT_OVER = "fault-over"  # marker file, created next to the journal once a run's last fault has ended
 
 
 class Journal:
-    """Appends events to a file. Writes are unbuffered, so killing the process loses no event.
+    """Appends events to a file. Writes are unbuffered, so no event is lost if the process is killed.
 
-    A write error, such as a full disk, does not end the run, because everything that a run creates can also be found by
-    name. ``lost`` counts the events that were not written, and ``error`` holds the message.
+    A write error, such as a full disk, does not end the run, because cleanup can also find the run's objects by
+    name. ``lost`` counts the events that could not be written, and ``error`` holds the error message.
     """
 
     def __init__(self, path: str | os.PathLike[str]) -> None:

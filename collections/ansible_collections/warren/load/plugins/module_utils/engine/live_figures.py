@@ -27,7 +27,7 @@ SHARES = {"p50": 0.5, "p99": 0.99}
 
 
 class LiveFigures:
-    """Estimates response time percentiles from a histogram of sampled calls. For progress only, never for results."""
+    """Estimates response time percentiles from a sample of calls, for the progress line only (not the results)."""
 
     def __init__(self) -> None:
         self._buckets: Counter[int] = Counter()
@@ -85,7 +85,7 @@ def final_text(recording: Recording) -> str:
 
 
 def _percentiles_to_show(samples: int) -> dict[str, float]:
-    """Return the percentiles to display, by label. If there are too few samples for one, use the maximum instead."""
+    """Return the percentiles to display, by label. A percentile with too few samples is replaced by the maximum."""
     return (
         dict(pair if has_enough_samples(samples, pair[1]) else ("max", 1.0) for pair in SHARES.items())
         if samples

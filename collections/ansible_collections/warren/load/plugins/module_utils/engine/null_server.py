@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A gRPC server that does no work, so the latency of calls to it is the overhead of the host and the generator.
+"""A no-op gRPC server, used to measure the latency that the host and the load generator add to each call.
 
-It runs from its source text in a separate process, serves one connection on an inherited socket, and exits when that
-connection closes. It answers every call with a message filled with zeros. Standard library only.
+The server runs in a separate process, which executes this module's source code. It serves one connection on an
+inherited socket, and exits when that connection closes. It answers every call with a message filled with zeros.
+Standard library only.
 """
 
 from __future__ import annotations

@@ -18,10 +18,10 @@ if t.TYPE_CHECKING:
 
     Call = Callable[[int], Awaitable[object]]
 
-BATCH = 512  # calls to buffer before a flush(); a larger buffer would cause a memory allocation each time
-EDGE = 0.1  # seconds of stall-free time that the generator is assumed to need to send a request or read a reply
+BATCH = 512  # number of calls to buffer before a flush(); small enough to avoid a memory allocation per batch
+EDGE = 0.1  # assumed time in seconds for the generator to send a request or read a reply, excluding stalls
 CUT_OFF = "cut off: the phase ended before the reply came"
-WRONG_REPLY_PREFIX = "wrong reply"  # the prefix of the message for a call that was answered with a wrong reply
+WRONG_REPLY_PREFIX = "wrong reply"  # prefix of the error message for a reply that failed validation
 
 
 class Recording:
@@ -40,13 +40,13 @@ class Recording:
         self.unanswered: list[tuple[int, float]] = []
         self.refused = 0  # the number of calls skipped because the generator had too many calls in flight
         self.left_out = 0  # the number of calls not sent because the phase was stopped
-        self.gave_up = False  # whether sending stopped early because the `hopeless` callback returned true
+        self.gave_up = False  # whether the caller's callback chose to abandon the remaining calls
         self.began = 0.0  # the zero point of all timestamps, in event loop time
         self.origin = 0.0  # the zero point of all timestamps, in Unix time
         self.clock_error = 0.0  # maximum error of `origin` relative to the journal's clock, in seconds
         self.sending = 0.0  # seconds from the start until the last call was sent
         self.duration = 0.0
-        # Buffers successful closed-loop calls as flat (index, sent, done) triples until flush() stores them in bulk.
+        # Successful closed-loop calls that await flush(), as a flat list with three values per call: index, sent, done.
         self.queued: list[float] = []
         self.replies = Replies()  # replies to answered LeanClient calls, kept for validation
         self._text_indexes: dict[str, int] = {}
@@ -178,12 +178,12 @@ class Recording:
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
         """Return the latency that a user would have seen for each planned call, in ms, ordered by planned time.
 
-        A call that failed, or was skipped because the server was not responding, counts as at least ``timeout``
-        seconds.
+        Failed calls count as taking at least ``timeout`` seconds. So do calls that were skipped because the server
+        was not responding.
 
-        To exclude the generator's own send lag and stalls, pass ``stalled``: a function that returns how many seconds
-        the generator was stalled between two times. The ``timeout`` penalty is then waived for a failed call if the
-        generator was stalled for at least half the timeout.
+        ``stalled`` is an optional function that returns how many seconds the generator was stalled between two
+        times. If it is given, the generator's own send lag and stalls are subtracted. In that case, a failed call
+        keeps its real latency if the generator was stalled for at least half of ``timeout``.
         """
         waits = [(intended, timeout) for _index, intended in self.unanswered]
         columns = zip(self.intended, self.ready, self.done, self.outcome, strict=True)
@@ -205,10 +205,10 @@ class Recording:
 
 
 def stalled_midway(stalled: Callable[[float, float], float], ready: float, done: float) -> float:
-    """Return how many seconds the generator was stalled while a call was merely waiting for the server.
+    """Return how many seconds the generator was stalled while a call was waiting for the server's reply.
 
-    Such stalls cannot have delayed the call. A stall is included only if the generator had enough time to send the
-    request before the stall, and to read the reply after the stall.
+    Such stalls cannot have delayed the call. A stall counts only if the generator had enough time to send the
+    request before it, and to read the reply after it.
     """
     start, end = ready, done
     while start < end and (missing := EDGE - (start - ready - stalled(ready, start))) > 0:

@@ -19,7 +19,7 @@ if t.TYPE_CHECKING:
 MAX_BYTES = 16 << 20
 MAX_REPLIES = 4000  # maximum distinct replies to store, which bounds the time to decode them
 MAX_COMPARISONS = 3  # a new reply is compared with this many stored replies of the same length
-# Scales the random rank of a reply with a previously unseen length, making it 100 times likelier to be kept.
+# This factor makes sampling 100 times more likely to keep a reply whose length has not been seen before.
 NEW_LENGTH_RANK_FACTOR = 0.01
 GRPC_PREFIX_BYTES = 5  # size of the prefix before a gRPC message, in bytes
 

@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Iterator, Sequence
 
 CAPTURE_SECONDS = 10.0
-CAPTURE_LEAD = 4.0  # seconds that a request for profiles may take to reach the hosts
+CAPTURE_LEAD = 4.0  # maximum seconds for a profiling request to reach the hosts
 
 
 class Reporter:
@@ -57,7 +57,7 @@ class Reporter:
         self.returned: dict[str, t.Any] = {}
         self.ended_early: str | None = None
         self.limits: dict[str, float] = {}  # each objective's limit; exceeding one triggers profiling of the managers
-        self._requested: dict[str, float] = {}  # when profiles were last requested for each group of related objectives
+        self._requested: dict[str, float] = {}  # time of the latest profiling request, by objective group
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
@@ -99,7 +99,7 @@ class Reporter:
         return min(self._lease.time_left(), self._part_ends - time.monotonic())
 
     def extend(self) -> None:
-        """Restart the deadline, for a phase that should time out only when it stops making progress."""
+        """Restart the countdown to the deadline. Used by phases that should time out only when progress stops."""
         self._lease.extend()
 
     async def pause(self, seconds: float) -> None:
@@ -114,7 +114,7 @@ class Reporter:
 
     @contextlib.contextmanager
     def asking(self, request: dict[str, t.Any]) -> Iterator[None]:
-        """Send ``request`` to the controller with every progress update, until the context exits."""
+        """Attach ``request`` to every progress update for the controller, for the duration of the ``with`` block."""
         self._status.asks = request
         try:
             yield

@@ -13,7 +13,7 @@ from .journal import BEGINS, ENDED
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
 
-LOADED = ("create", "await")  # phases that cannot be repeated, because services start up only once
+LOADED = ("create", "await")  # the phases that start the services; startup can be measured only once
 # The final phase of each built-in scenario that can be resumed.
 _LAST_PHASE = {"load": "latency", "api-throughput": "throughput"}
 
@@ -40,11 +40,11 @@ def finished_steps(
 ) -> dict[str, t.Any]:
     """Return the result of each step that finished before the run was killed, by step key.
 
-    ``events`` are the run's journal entries, and ``steps`` are the scenario's steps, from Schedule.resumable.
-    If a step lacks the flags ``creates`` and ``awaits``, they are derived from its phase.
+    ``events`` are the run's journal entries. ``steps`` are the scenario's steps, as returned by Schedule.resumable.
+    A step's ``creates`` and ``awaits`` flags say whether it creates services or waits for their containers; by
+    default they are derived from its phase.
 
-    Raises ValueError if the run cannot be resumed, for example because it created services with other settings
-    than those now requested in ``step["asked"]``.
+    Raises ValueError if the run cannot be resumed, for example because the service settings have changed.
     """
     steps = [{"creates": step["phase"] == LOADED[0], "awaits": step["phase"] == LOADED[1], **step} for step in steps]
     results: dict[str, t.Any] = {}

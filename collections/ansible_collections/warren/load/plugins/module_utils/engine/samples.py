@@ -119,8 +119,10 @@ _cell = functools.lru_cache(maxsize=1000)(cell)
 def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Callable[[Recording], None]:
     """Return a callback that appends a CSV row to ``table`` for each newly finished call of a recording.
 
-    ``before`` is an optional first cell for every row. The timing columns (calls.COLUMNS) come next. ``what``
-    is a function that returns the remaining cells, given the call's number.
+    Each row consists of:
+        1. the cell ``before``, if it is not empty
+        2. the timing columns (calls.COLUMNS)
+        3. the cells that the function ``what`` returns for the call's number
 
     The callback runs while other calls are being timed, so it is optimised to take about 1 µs per row.
     """

@@ -27,8 +27,8 @@ from .replies import Reply
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Mapping, Sequence
 
-READY, SENT = "ready", "sent"  # a generator waits for the controller twice: before and after sending its calls
-# Files written by the controller: the first gives the start time, the second says which generators succeeded.
+READY, SENT = "ready", "sent"  # synchronisation points: before and after a generator sends its calls
+# The controller writes the common start time to the START file, and which generators succeeded to the OUTCOME file.
 START, OUTCOME = "shared-start.json", "shared-outcome.json"
 MAX_PART_BYTES = 512 * untrusted.MEGABYTE  # maximum uncompressed size of one generator's results: about 5 million calls
 _UNREADABLE = (EOFError, OSError, RecursionError, zlib.error)
@@ -165,8 +165,7 @@ class MergedRecording(Recording):
     def waits(self, timeout: float, stalled: Callable[[float, float], float] | None = None) -> list[float]:
         """Return the latency of each scheduled call as a user would experience it, in ms.
 
-        Unless ``stalled`` is None, the time for which the sending generator was stalled is subtracted from each
-        latency.
+        If ``stalled`` is given, each latency excludes the stalls of the generator that sent the call.
         """
         if stalled is None:
             return super().waits(timeout)
@@ -181,8 +180,8 @@ class MergedRecording(Recording):
 def merge_audits(audits: Mapping[str, Mapping[str, t.Any]], lost: Sequence[str] = ()) -> dict[str, t.Any]:
     """Merge the health checks (audits) of several generators into one.
 
-    Each metric takes its worst value, and each message is prefixed with its generator's name. ``lost`` holds
-    one more message for each generator whose results are missing.
+    Each metric takes its worst value, and each message is prefixed with its generator's name. ``lost`` holds the
+    error messages about generators whose results are missing.
     """
 
     def named(key: str) -> list[str]:

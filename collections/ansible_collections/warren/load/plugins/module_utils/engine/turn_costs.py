@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Measures a manager's background CPU use, and overlapping calls, while two runs take turns sending calls.
+"""Measures a manager's background CPU use while two runs send alternating calls, and how often the calls overlap.
 
-While the other run is sending, this run's manager serves no measured call. The CPU time that it uses then is therefore
-background work, such as heartbeats and scheduling. PRIVATE to the collection.
+Each run has its own manager. During the other run's turn, this run's manager receives no measured calls, so any CPU
+time it uses is background work, such as heartbeats and scheduling. PRIVATE to the collection.
 """
 
 from __future__ import annotations
@@ -28,17 +28,17 @@ if t.TYPE_CHECKING:
     from .turns import Slots
 
 READ_LEAD_TIME = 0.0005  # read the CPU time this many seconds before a call is due, so that the call is not delayed
-MIN_IDLE_FRACTION = 0.1  # minimum fraction of time with no call in flight that is needed to estimate background CPU use
+MIN_IDLE_FRACTION = 0.1  # background CPU use is estimated only if the manager is idle for this fraction of the time
 
 Reading = tuple[float, float]  # (seconds since the schedule started, CPU seconds that the manager has used)
 
 
 @contextlib.asynccontextmanager
 async def cpu_readings(slots: Slots, pid_file: str) -> AsyncIterator[list[Reading]]:
-    """Yield a list that fills with readings of the manager's CPU time, one just before each call of either run.
+    """Sample the manager's CPU time just before each call of either run, and yield the growing list of samples.
 
     While the context is active, the load generators of both runs are pinned to the same CPU, so that neither gets a
-    faster one.
+    faster CPU than the other.
     """
     readings: list[Reading] = []
     manager = identity.running_record(pid_file)

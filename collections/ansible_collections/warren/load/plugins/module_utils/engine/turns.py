@@ -30,7 +30,7 @@ POLL_INTERVAL = 0.01  # seconds between checks of whether the other run is ready
 START_DELAY = 0.15  # seconds from the moment both runs are ready until the first call
 SYNC_TIMEOUT = 30.0  # maximum seconds to wait for the other run to be ready to send its calls
 # The random variation of the gaps between calls, as a fraction of the mean gap.
-# With equal gaps, each run's calls would always fall at the same point of the kernel's timer tick.
+# Without jitter, each run's calls would stay in phase with the kernel's timer tick.
 JITTER = 0.2
 WRITE_RATE = 40.0  # create or delete calls per second that each run sends
 _LEFT = "left"

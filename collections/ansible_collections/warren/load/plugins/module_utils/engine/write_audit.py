@@ -2,11 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Checks writes after a fault: an acknowledged create must exist exactly once, and a refused create must not exist.
+"""Checks writes after a fault: an acknowledged service must exist exactly once, and a refused one must not exist.
 
-These pure functions compare the writer's journal with a service listing made after the fault. A write with an unknown
-outcome is neither correct nor a defect, and is counted separately. A duplicate service counts as a defect of the
-cluster, unless we may have caused it ourselves by retrying a write whose outcome was unknown.
+These pure functions compare the create requests in the journal with the services listed after the fault. A request
+with an unknown outcome is neither correct nor a defect, and is counted separately. A duplicate service is a defect
+of the cluster, unless our own retry of such a request may have caused it.
 """
 
 from __future__ import annotations
@@ -30,9 +30,11 @@ SHOWN = 20  # maximum service names listed in the results for each kind of defec
 class Write:
     """The outcome of one request to create a service, as the client saw it.
 
-    ``said`` is "acknowledged", "refused" or "ambiguous". ``id`` is the service's id, or empty if none was
-    returned. ``time`` is a Unix time. ``seconds`` is the total duration of all attempts, or infinity if it is
-    unknown.
+    Attributes:
+        said: The outcome: "acknowledged", "refused" or "ambiguous".
+        id: The service's id, or empty if none was returned.
+        time: The Unix time of the request's journal entry.
+        seconds: The total duration of all attempts, or infinity if it is unknown.
     """
 
     service: str
@@ -61,7 +63,7 @@ class WriteAudit:
     lost: list[str]
     doubled: list[str]
     resent_doubled: list[str]  # duplicates that our own retry may have caused
-    resurrected: list[str]  # services that exist although their create was refused
+    resurrected: list[str]  # services that exist although the request to create them was refused
     unasked: list[str]  # services that exist but were never requested
     ambiguous_present: int
     ambiguous_absent: int

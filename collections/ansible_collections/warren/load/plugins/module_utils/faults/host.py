@@ -23,7 +23,7 @@ CGROUPS = "/sys/fs/cgroup"
 BLOCK_DEVICES = "/sys/dev/block"
 ANYWAY = "set warren_load_fault_anyway to true to apply the fault to the whole machine"
 MIN_FREE_MB = 64  # MB that a memory_pressure fault must leave free on the host
-CHUNK_BYTES = 16 << 20  # bytes allocated at a time, so that undoing the fault never waits for the whole allocation
+CHUNK_BYTES = 16 << 20  # memory is allocated in chunks of this size, so that the fault can be undone midway
 PAGE = mmap.PAGESIZE
 
 

@@ -83,8 +83,9 @@ class Cut(Kind):
             return str(error)
         if ruled:
             return (
-                f"Fault `cut` needs routing rule preference {RULE_PRIORITY}, which is already in use: end the earlier fault "
-                f"with playbook cleanup, or remove the rule with ip {ruled} rule del pref {RULE_PRIORITY}."
+                f"Fault `cut` needs routing rule preference {RULE_PRIORITY}, which is already in use: "
+                "end the earlier fault with playbook cleanup, "
+                f"or remove the rule with ip {ruled} rule del pref {RULE_PRIORITY}."
             )
         return None
 
@@ -105,7 +106,7 @@ class Cut(Kind):
         gone = 0
         for family in FAMILIES:
             # Each ip command deletes one rule, so repeat it until it fails.
-            # Bound the loop, but allow for duplicate rules that an interrupted attempt may have left behind.
+            # The iteration limit is generous, because an interrupted attempt may have left duplicate rules.
             for _turn in range(8 * len(plan["ports"]) + 8):
                 if _ip(family, "rule", "del", "pref", str(plan["preference"])) is not None:
                     break

@@ -8,8 +8,8 @@ the fault, and it undoes the fault when it is signalled, when the duration is ov
 fault never exists without a process to undo it. If the watchdog itself is killed, undo() works from the saved record.
 Each fault has a subfolder named after its id:
 
-    fault.json   State: the request, the data needed to undo the fault, and the outcome
-    lease        touched to renew the lease
+    fault.json   the fault's record: the request, the data needed to undo it, and the outcome
+    lease        a file that the controller touches to keep the fault active
     pid.json     the watchdog's pid file, written by node/supervision.py
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.

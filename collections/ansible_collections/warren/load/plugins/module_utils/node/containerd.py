@@ -39,7 +39,7 @@ UNPACKING_PREFIX = "extract-"  # name prefix of a snapshot whose image layer is 
 RUNNING, STOPPED = "running", "stopped"
 STATES = {"CREATED": STOPPED, "STOPPED": STOPPED} | dict.fromkeys(("RUNNING", "PAUSED", "PAUSING", "UNKNOWN"), RUNNING)
 IDENTIFIER = re.compile(r"[A-Za-z0-9][A-Za-z0-9._-]*")
-LIST_OUTPUT_LABEL = "ctr's lists"  # how warnings refer to the output of `ctr ... list` when it cannot be parsed
+LIST_OUTPUT_LABEL = "ctr's lists"  # the name used in warnings about unparsable `ctr ... list` output
 
 
 class ContainerdError(Exception):
@@ -96,7 +96,7 @@ def container_states(
             tasks[words[0]] = STATES[words[2]]
         else:
             bad.append(line)
-    # Containers without a task count as stopped. If any line was unparsable, assume that they are running instead.
+    # A container with no listed task counts as stopped, or as running if part of the task list could not be parsed.
     found = dict.fromkeys(filter(IDENTIFIER.fullmatch, names), RUNNING if bad else STOPPED)
     if on_unreadable is not None:
         for line in [*(name for name in names if name and name not in found), *bad]:
@@ -122,7 +122,7 @@ def is_hung(address: str) -> bool:
         connection.settimeout(CTR_TIMEOUT)
         connection.connect(address)
         connection.sendall(HTTP2_PREFACE)
-        # Split the timeout into ten waits, so that if the whole host is suspended, only one of them is used up.
+        # Wait in ten short steps, so that a suspension of the whole host cannot use up the entire timeout.
         return not any(select.select([connection], [], [], CTR_TIMEOUT / 10)[0] for _step in range(10))
 
 
@@ -198,7 +198,7 @@ def _await_pulls(address: str, wanted: set[str]) -> None:
     last_progress = 0.0
     while time.monotonic() < end and wanted - container_states(address, TEARDOWN_TIMEOUT).keys():
         pulls = _active_pulls(address)
-        # A snapshot key contains one space, so it is the first two words of the line.
+        # The snapshot key is the first two words of the line, because the key itself contains a space.
         keys = [" ".join(pull.split()[:2]) for pull in pulls if pull.startswith(UNPACKING_PREFIX)]
         seen = pulls + (run_ctr(address, "snapshots", "usage", *keys, lenient=True).splitlines() if keys else [])
         now = time.monotonic()
@@ -250,7 +250,7 @@ def _delete_in_batches(address: str, wanted: list[str]) -> None:
 
 def _delete_batch(address: str, ids: list[str]) -> None:
     """Kill and delete one batch of containers, sequentially."""
-    # Parallel batches slow each other down, so extend the timeout by one second per container across all batches.
+    # Parallel batches slow each other down, so add a second to the timeout for every container being deleted.
     patience = TEARDOWN_TIMEOUT + PARALLEL_DELETES * len(ids)
     # If one container fails, ctr continues with the rest but exits non-zero, hence lenient=True.
     run_ctr(address, "tasks", "delete", "--force", *ids, timeout=patience, lenient=True)

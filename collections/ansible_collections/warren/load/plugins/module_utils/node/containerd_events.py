@@ -31,10 +31,11 @@ HANG_CHECK_INTERVAL = 5.0  # seconds between checks for a hung containerd
 MAX_EVENTS = 200_000  # maximum container events to record, so that a crash loop cannot fill the disk
 EVENT = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # a line of `ctr events`: time, namespace, topic, JSON
 TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\d\d):?(\d\d)(?: \S+)?)")
-# Matches harmless ctr log messages, such as deprecation warnings. Excludes "cannot unmarshal": that is a lost event.
+# Matches harmless ctr log messages, such as deprecation warnings.
+# A "cannot unmarshal" message is not harmless, because it means that an event was lost.
 CTR_LOG_MESSAGE = re.compile(r"(?:ctr: |time=\S+ level=)(?!.*cannot (?:un)?marshal)")
 UNREADABLE = "unreadable"  # the event type recorded for a line that cannot be parsed
-# This Python one-liner runs a command that gets SIGKILL (9) when its parent dies (PR_SET_PDEATHSIG, 1).
+# A Python wrapper that makes a command die with its parent: prctl(1, 9) is prctl(PR_SET_PDEATHSIG, SIGKILL).
 # Running `ctr events` through this wrapper ensures that it does not outlive the sampler.
 DIE_WITH_PARENT = "import ctypes, os, sys; ctypes.CDLL(None).prctl(1, 9); os.execvp(sys.argv[1], sys.argv[1:])"
 WATCH_FILE = "containers.csv"
@@ -219,7 +220,7 @@ def parse_lifetimes(
             if what == "start":
                 life[1] = when
                 if life[3] is None:
-                    # The initial listing showed the container as stopped only because it had not started yet.
+                    # Clear the end time: the container was listed as stopped only because it had not started yet.
                     life[2] = None
             elif what == "exit":
                 life[2], life[3] = when, int(value)

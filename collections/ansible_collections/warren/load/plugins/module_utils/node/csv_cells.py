@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 
 # Matches text that looks like a spreadsheet formula, even after leading apostrophes.
-# Leading apostrophes are allowed so that a value such as '=1 is unchanged after being escaped and unescaped.
+# Text that already starts with an apostrophe, such as `'=1`, is escaped too, so that unescaping restores it exactly.
 _FORMULA = re.compile(r"'* *[=+\-@\t\r\n]")
 _HARMLESS = re.compile(r"-|[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?", re.ASCII)
 _SPECIAL = re.compile(r'[,"\r\n]')

@@ -35,7 +35,7 @@ MAX_LOG_BYTES = 8 << 20  # maximum bytes that are read from the end of each log
 PORTS = {"9090": "metrics and profiles", "8000": "the ingress", "6060": "a worker's profiles"}
 STAMP = re.compile(rb"(\d{4})[-/](\d\d)[-/](\d\d)[T ](\d\d:\d\d:\d\d)(?:\.\d+)?(Z|[-+]\d\d:?\d\d)?")
 STARTED = re.compile(rb"(?:Manager|Worker) is running\.")
-TIMESTAMP_TOLERANCE = 2.0  # seconds by which a rounded timestamp can make a log line seem older than it is
+TIMESTAMP_TOLERANCE = 2.0  # maximum rounding error of a log line's timestamp, in seconds
 SIGNS = {
     "pull": rb"failed to pull image",
     "start": rb"failed to start container|failed to create container",
@@ -183,7 +183,7 @@ def _cpu_seconds(pid: int) -> float | None:
 
 
 def _port_owner(port: int, pids: list[int]) -> str:
-    """Return who listens on a local port: `ours` (one of ``pids``), `other`, or `free` (nobody)."""
+    """Return "ours" if one of ``pids`` listens on the local port, "other" if another process does, or else "free"."""
     try:
         socket.create_connection(("127.0.0.1", port), timeout=0.5).close()
     except OSError:

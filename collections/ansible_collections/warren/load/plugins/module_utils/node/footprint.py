@@ -25,17 +25,18 @@ if TYPE_CHECKING:
 
 
 PPROF_TIMEOUT = 15.0  # timeout in seconds for a pprof request; a heap request waits for a garbage collection
-# Maximum bytes of a pprof response; generous, because a heap profile's totals come at its end.
+# Maximum size of a pprof response in bytes. The limit is high because the totals are at the end of a heap profile.
 MAX_PPROF_BYTES = 128 << 20
 # Number of garbage collections to force before measuring the heap. Go needs at least two to free pooled objects.
 COLLECTIONS = 3
-# How warnings refer to each kind of profile when it cannot be parsed.
+# The name of each kind of profile, as used in warnings about parse errors.
 PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
 STATE = "warren.db"
 LOG = "raft-log.db"
 HEAP = re.compile(r"^# HeapAlloc = (\d+)\r?\n", re.MULTILINE)
 OBJECTS = re.compile(r"^# HeapObjects = (\d+)\r?\n", re.MULTILINE)
-# The layout of a bbolt meta page after its 16-byte header. A file has two; the one with the higher txid is current.
+# The layout of a bbolt meta page after its 16-byte header.
+# A bbolt file has two meta pages, and the one with the higher transaction id (txid) is current.
 META = struct.Struct("<IIIIQQQQQ")  # magic, version, page size, flags, root (page, sequence), free list, pages, txid
 PAGE = struct.Struct("<QHHI")  # the header of a bbolt page: id, flags, element count, overflow
 MAGIC = 0xED0CDAED

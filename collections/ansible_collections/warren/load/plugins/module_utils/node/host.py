@@ -148,7 +148,7 @@ def _os_name(system: str) -> str:
 
 def _cpu_model() -> str | None:
     text = process_table.read_text(os.path.join(process_table.PROC, "cpuinfo"))
-    # On ARM, /proc/cpuinfo gives a part number instead of a model name, so other fields are accepted too.
+    # On ARM, /proc/cpuinfo has no CPU model name, so also accept fields such as `Model` and `Hardware`.
     found = re.search(r"^(?:model name|Model|Hardware|cpu model)\s*:\s*(\S.*)$", text, re.MULTILINE)
     if found:
         return found.group(1).strip()
