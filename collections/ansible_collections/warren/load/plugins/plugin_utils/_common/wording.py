@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import number
 
 
 def shown(folder: Path) -> str:
-    """Format a path for display: relative to the current directory if it is inside it."""
+    """Format a path for display. A path below the current directory is made relative to it."""
     try:
         return str(folder.relative_to(Path.cwd()))
     except (ValueError, OSError):
@@ -40,7 +40,7 @@ _LIMITS = {
 
 
 def highest_rate_text(throughput: t.Mapping[str, t.Any]) -> str:
-    """Describe the highest call rate and what limited it: ``4312 calls/s (4100 to 4500), the limit of the server…``."""
+    """Format the highest call rate, its range, and the bottleneck that limited it."""
     rate, limit = throughput["highest_rate"], throughput["limit"]
     ends = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
     return f"{rate['value']:.0f} calls/s{ends}, {_LIMITS[limit['of']]}: {limit['because']}"

@@ -125,7 +125,7 @@ class Await(Phase):
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         step["first"] = self.covers(load)[0].first
-        # Merge this step's results only if it waits for new services, so that no container is counted twice.
+        # Merge this step's results into the totals only if its services are new, so no container is counted twice.
         step["merged"] = load.awaited < len(load.batches)
         load.awaited = len(load.batches)
 

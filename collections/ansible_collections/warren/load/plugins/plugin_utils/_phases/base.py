@@ -60,7 +60,7 @@ class Phase:
     """The built-in scenario whose objectives apply to a scenario with this phase."""
 
     def arguments(self, options: Options) -> Arguments:
-        """Return the module arguments that are specific to this phase. Those that are None are not passed."""
+        """Return the module arguments that are specific to this phase. Arguments whose value is None are not passed."""
         return {}
 
     def deadline(self, options: Options) -> float:
@@ -114,7 +114,10 @@ class Phase:
         return {}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
-        """Update ``load`` and ``step`` as the scenario is expanded. Raises StepError if the step cannot run here."""
+        """Update ``load`` and ``step`` with this step's effects, while the scenario's steps are being planned.
+
+        Raises StepError if the step cannot run at this point in the scenario.
+        """
 
     def interference(self, measured: Phase, settings: Settings) -> str:
         """Return why this step cannot run in parallel with the phase ``measured``, or "" if it can."""
@@ -124,7 +127,7 @@ class Phase:
         """Add the step's services, containers and other needs to ``demand``."""
 
     def steady_since(self, measurements: Measurements) -> float | None:
-        """Return the Unix time at which this step left the load steady, or None if it did not.
+        """Return the Unix time at which the load became steady after this step, or None if it never did.
 
         This is called only for the last step that changes the load.
         """
@@ -169,9 +172,10 @@ class Phase:
     """The measurement keys of the phase's start and end times, if the phase appears on a fault's timeline."""
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
-        """Yield (start time, name) for each sub-phase, such as each resize, so that resource peaks can be attributed.
+        """Yield (start time, name) for each sub-phase, such as each resize or injected fault.
 
-        A peak is attributed to the last sub-phase that started before it. A phase with one start time sets ``begins``.
+        Each peak in resource usage is attributed to the last sub-phase that started before it.
+        A phase without sub-phases sets the class attribute ``begins`` instead.
         """
         yield from ()
 
@@ -191,16 +195,16 @@ class Phase:
         return {}
 
     def timed_calls(self, measurements: Measurements) -> Measurements | None:
-        """Return the measurements of the step's scheduled API calls, or None if it sends no such calls."""
+        """Return the measurements of the API calls that the step timed, or None if it does not time any."""
         return None
 
     def fold(self, run: Folding) -> Measurements:
-        """Return the measurements that this phase adds to or replaces in the run's results, once all steps have run.
+        """Return this phase's additions to the run's final measurements. They replace any entries with the same keys.
 
-        This is called for every phase, even one that the run did not use.
+        This is called after the last step for every phase, even one that the run did not use.
         """
         return {}
 
     def salvage(self, step: Interrupted) -> Measurements:
-        """Return the measurements of a killed step, as far as they can be recovered from its journal and samples."""
+        """Recover as many measurements as possible from the journal and samples of a killed step."""
         return {}

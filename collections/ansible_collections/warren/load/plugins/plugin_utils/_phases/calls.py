@@ -29,7 +29,7 @@ from .base import NOTE, Arguments, Lines, Options, Phase
 from .folding import Interrupted
 from .hold import MIN_STEADY_SECONDS, Hold, too_short_note
 
-# The fraction of the required duration that a step must reach. It is below 1 because call rates are rounded.
+# A step is long enough if it lasts this fraction of the required time. The slack allows for rounded call rates.
 TOLERANCE = 0.98
 SLOWEST_CALLS_LISTED = 10  # how many of the slowest calls the results list
 

@@ -267,7 +267,7 @@ def _readings_within(
 
 
 def outcome(row: Measurements) -> str:
-    """Return the table cell that says whether the cluster sustained a load size: ``holds``, ``fails: memory``, etc."""
+    """Return the table cell that says whether the cluster sustained a load size, e.g. "holds" or "fails: memory"."""
     if not row["failures"]:
         return "recovered" if row["recovery"] else "holds"
     root = rank_failures(row)[0]

@@ -25,7 +25,7 @@ from .folding import Folding, Interrupted
 from .load import Demand, Load
 
 # If an await step comes next, the create step keeps polling the containers for up to this many seconds.
-# Most containers start within that many seconds after the last service is created.
+# Most containers are running within this time after the last service is created.
 LINGER = 20.0
 RATE_CAP = "cap on creates per second"
 MAX_KINDS_SHOWN = 5  # the maximum number of service kinds that the run's plan lists
@@ -56,7 +56,7 @@ class Create(Phase):
         return options["create_deadline"]
 
     def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        # In a run with a fault, service creation is slowed down to overlap the fault. Only the first step needs that.
+        # Service creation is slowed down so that it overlaps with the fault, but only in the first create step.
         return {"fault_target": ""} if settings["fault"] and load.next_number > 1 else {}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

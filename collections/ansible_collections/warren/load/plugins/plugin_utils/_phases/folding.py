@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The input types of Phase.fold() and Phase.salvage(), which turn the records of steps into the run's results."""
+"""The input types of Phase.fold() and Phase.salvage(), which build a run's results from the results of its steps."""
 
 from __future__ import annotations
 
@@ -40,13 +40,13 @@ class Observations:
 
     @property
     def clocks(self) -> dict[str, tuple[float, float]]:
-        """Each host's (clock offset, uncertainty) in seconds. A positive offset is ahead of the generator's clock."""
+        """Each host's (clock offset, uncertainty) in seconds. A positive offset means ahead of the generator."""
         return fault_figures.offsets(self.hosts, self.generator)
 
 
 @dataclasses.dataclass(frozen=True)
 class Folding:
-    """The input of Phase.fold(): a finished run's steps and records, and the measurements combined so far."""
+    """The input of Phase.fold(): a finished run's steps, their results, and the measurements combined so far."""
 
     steps: Sequence[StepOutline]
     records: Mapping[str, Record]

@@ -31,9 +31,9 @@ MIN_STEADY_SECONDS = 300.0  # the load must be steady for at least this many sec
 
 
 def too_short_note(remedy: str, *, expected: bool = False) -> tuple[str, str]:
-    """Return a note for the plan, saying that the run is too short to judge memory growth.
+    """Return a note for the run's plan, saying that the run is too short to assess memory growth.
 
-    The note is a warning if ``expected`` is true, meaning that the run is supposed to judge memory growth.
+    Set ``expected`` if the user expects that assessment. The note is then a warning.
     """
     text = f"Memory growth is not judged: it needs {MIN_STEADY_SECONDS:.0f} s of steady load. {remedy}"
     return NOTE, text if expected else Remark(text)
@@ -88,7 +88,7 @@ class Hold(Phase):
         }
 
     def deadline(self, options: Options) -> float:
-        # Add 180 s, which covers deleting the last replaced services and three ticks of Warren's reconciler.
+        # The extra 180 s allow for deleting the last replaced services, and for three ticks of Warren's reconciler.
         return options["hold"] + 180
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Phase `latency`: time calls at a fixed rate, or in a closed loop."""
+"""Phase `latency`: measure the latency of API calls that are sent at a fixed rate or in a closed loop."""
 
 from __future__ import annotations
 
@@ -77,14 +77,14 @@ def _generator(row: Measurements, tail: str) -> tuple[str, ...]:
 
 
 def _paths(statistic: str) -> tuple[str, ...]:
-    """Return where the results store a latency statistic, in order of preference: response time, then service time.
+    """Return the paths of a latency statistic in the results: first for response time, then for service time.
 
-    A closed loop measures only the service time.
+    Service time is the fallback, because a closed-loop test does not measure response time.
     """
     return f"latency.response_time.{statistic}", f"latency.service_time.{statistic}"
 
 
-# Prefer the CPU cost measured while two runs took turns sending calls: it excludes the manager's background work.
+# Prefer the CPU cost per call from side-by-side runs, because it excludes the manager's background work.
 _CPU_PER_CALL = ("latency.turns.cpu_per_call", "cost.cpu_per_call")
 
 

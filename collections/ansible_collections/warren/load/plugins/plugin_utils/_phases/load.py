@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The services of a run, as its steps create, change and delete them."""
+"""Track a run's services as its steps create, change and delete them."""
 
 from __future__ import annotations
 
@@ -24,7 +24,7 @@ class SettingsError(Exception):
 
 
 class Batch(t.NamedTuple):
-    """The services of one create step."""
+    """The services that one create step creates."""
 
     first: int
     settings: Settings
@@ -47,7 +47,7 @@ class Load:
     batches: list[Batch] = dataclasses.field(default_factory=list)
     groups: list[Group] = dataclasses.field(default_factory=list)
     awaited: int = 0  # how many of the batches an await step has already waited for
-    changed_by: str = ""  # the phase that changed the services since they were created
+    changed_by: str = ""  # the name of the phase that modified the services after their creation, if any
 
     @property
     def containers(self) -> int:
@@ -68,7 +68,7 @@ class Load:
 
 @dataclasses.dataclass
 class Demand:
-    """The total load that a run's steps put on the cluster and the disk, such as services, containers and samples."""
+    """The totals that a run's steps need from the cluster and the disk, such as services, containers and samples."""
 
     services: int = 0
     containers: int = 0
@@ -82,7 +82,7 @@ class Demand:
 
     @property
     def records(self) -> int:
-        """The number of container records before the cleanup."""
+        """The number of container records that Warren holds when the cleanup starts."""
         return self.created + self.added_by_resizing
 
     def add(self, services: int, containers: int) -> None:

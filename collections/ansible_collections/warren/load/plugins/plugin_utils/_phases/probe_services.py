@@ -21,7 +21,7 @@ from .base import Arguments, Lines, Options
 def count(options: Options, *, spread: bool) -> int:
     """Return how many probe services (extra one-replica services that time the scheduler) the step creates.
 
-    ``spread`` is true if the step sends calls on a schedule, in which case the probes are spread over the schedule.
+    ``spread`` is true if the probes are spread over the step's call schedule. Otherwise there is at most one probe.
     """
     wanted = options["probe_services"]
     if not options["step"]["probes"] or wanted == 0:

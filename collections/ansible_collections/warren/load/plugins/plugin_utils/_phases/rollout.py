@@ -25,10 +25,10 @@ from . import timing
 from .base import Arguments, Options, Phase, Step
 from .load import Load, StepError
 
-# Seconds allowed for a container to stop. This covers one worker poll, 10 s until SIGKILL, a heartbeat and a margin.
+# Seconds allowed for a container to stop: one worker poll, Warren's 10 s grace period, one heartbeat and a margin.
 STOP_TIMEOUT = 30.0
 POLL = 0.1  # seconds between polls
-# The minimum stop timeout and poll interval in seconds, which apply when the simulator's clock is sped up.
+# Lower bounds in seconds for the stop timeout and poll interval, which shrink when the simulator's clock is sped up.
 MIN_STOP_TIMEOUT, MIN_POLL = 5.0, 0.02
 
 
@@ -38,7 +38,7 @@ class RolloutOptions(Options):  # pylint: disable=duplicate-bases
     containers_before: int
     containers_created: int
     most_replicas: int
-    retag: bool  # whether the rolling update uses the current image with a made-up tag
+    retag: bool  # whether the rolling update switches to a dummy tag of the current image
 
 
 def rollout_options(options: Options) -> RolloutOptions:

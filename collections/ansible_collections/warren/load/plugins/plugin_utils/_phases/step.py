@@ -18,7 +18,7 @@ class StepOutline(t.TypedDict):
     phase: str
     beside: str  # the key of the step that this one runs in parallel with, if any
     merged: bool  # whether the step's measurements are merged with those of other steps of the same phase
-    separate: bool  # whether the step has its own entry in measurements.steps
+    separate: bool  # whether the results list this step's measurements separately, under measurements.steps
 
 
 class Step(StepOutline):
@@ -28,11 +28,11 @@ class Step(StepOutline):
     round: int
     rounds: int
     tasks: str  # the task file to run, for a step that does not call a module
-    vars: dict[str, object]  # the step's `with` values, if it runs the user's task file
+    vars: dict[str, object]  # the variables from the step's `with:` option, which are passed to its task file
     timeout: float
     settings: dict[str, object]  # the options that differ from the run's settings
-    first: int  # the number of the first service that the step creates or waits for
-    host: str  # the inventory alias that runs the step, if the step runs in parallel with a main step
+    first: int  # the sequence number of the first service that the step creates or waits for
+    host: str  # the inventory host that runs this step, if it runs in parallel with a main step
     companions: list[str]  # the keys of the steps that run in parallel with this step
     touches: list[str]  # the files that the step creates in the run's folder to signal that it has ended
     after_failure: bool
@@ -48,7 +48,7 @@ class WorkerMemory(t.TypedDict, total=False):
 
 
 class ObjectiveRow(t.TypedDict, total=False):
-    """The keys of an objective that the controller reads. module_utils/objectives/rows.py validates all of them."""
+    """The keys of an objective that the controller reads. See module_utils/objectives/rows.py for validation."""
 
     id: str
     label: str
@@ -67,7 +67,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
 
     run_dir: str
     marks: list[str]
-    ask_after: float  # seconds to wait for a first running container before inspecting containerd on the workers
+    ask_after: float  # if no container is running after this many seconds, inspect containerd on the workers
     real_workers: bool
     discards_cluster: t.NotRequired[bool]
     hollow_pid_file: str | None

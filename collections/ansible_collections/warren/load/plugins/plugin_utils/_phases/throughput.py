@@ -38,7 +38,7 @@ MAX_SAMPLES = 300_000  # the maximum number of call samples that the module keep
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report's API Throughput section: the highest call rates reached, then the latency at half the rate."""
     measured = tree_at(document["measurements"], "throughput")
-    # The key "ab" is missing if the step was killed before it had results. There is then no section to show.
+    # Omit the section if the step was killed before its first test (key "ab") had results.
     if "ab" not in measured:
         return
     yield "API Throughput"
@@ -95,7 +95,7 @@ class Throughput(calls.Calls):
 
     def estimate(self, options: Options) -> Span:
         low, high = timing.calls_in_turn(AB_CALLS + CLIENTS * CALLS_EACH)
-        # The step repeats the test with more clients once or twice, and each repeat lasts one scheduler tick.
+        # The test is repeated once or twice with more clients. Each repetition lasts one scheduler tick.
         tick = SCHEDULER_TICK / timing.speed_up(options)
         # The step warms up twice, so latency_warm_up is added a second time.
         planned = calls.sending_seconds(options) + calls.warm_up(options) + options["latency_warm_up"]

@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Time costs and helper functions for estimating how long each phase takes.
+"""Time constants and helper functions for estimating how long each phase takes.
 
-The costs were measured with three managers on one small machine. A sequential create takes 2 to 4 ms. A call takes 0.3
-ms on an idle manager and 10 ms on a busy one. The scheduler's scan takes 7 us per service and container.
+The constants were measured with three managers on one small machine. Creating services one at a time takes 2 to 4 ms
+each. A call takes 0.3 ms on an idle manager and 10 ms on a busy one. The scheduler's scan takes 7 us per service and
+container.
 """
 
 from __future__ import annotations
@@ -25,10 +26,10 @@ from .step import RunOptions
 CREATE = (0.0015, 0.02)  # the low and high estimates of the seconds needed to create one service
 CALL = (0.0003, 0.01)  # seconds per call, on an idle and on a busy manager
 SCHEDULE = 0.01  # the maximum seconds needed to schedule one container, which takes one Raft commit
-SCAN = 7e-6  # seconds that each scheduler tick takes per service and container
+SCAN = 7e-6  # the seconds that a scheduler tick spends scanning, per service and container
 PURGE = (0.003, 0.015)  # the low and high estimates of the seconds needed to purge one container record
-# The seconds that a real worker takes per container, if the image is already pulled (WARM) and if it is not (COLD).
-# Even a pulled image takes time, because Warren pulls and unpacks the image again for each container.
+# The (low, high) seconds for a real worker to start a container. WARM is with the image already pulled, COLD without.
+# Even WARM is not instant, because Warren pulls and unpacks the image again for each container.
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
 ESTIMATE_MARGIN = 1.5  # the factor by which a run may be faster or slower than earlier runs
 FINISH = 30.0  # seconds allowed for a hold or settle step to finish replacing or deleting services
@@ -58,7 +59,7 @@ def estimate_creation(options: RunOptions) -> Span:
 def estimate_startup(options: RunOptions, containers: int, earlier: Span | None = None) -> Span:
     """Estimate the time until all containers are running.
 
-    With real workers, ``earlier`` is used instead if it is given. It is an estimate based on earlier runs.
+    ``earlier`` is an estimate based on earlier runs. If it is given and the workers are real, it takes precedence.
     """
     low, high = 0.0, START / speed_up(options) + _scheduling_seconds(options, containers)
     if options["real_workers"]:
@@ -85,13 +86,13 @@ def cleanup(options: RunOptions, containers: int) -> Span:
 
 
 def per_container(options: RunOptions) -> Span:
-    """Estimate the time that a real worker takes for one container."""
+    """Estimate the time that a real worker takes to start one container."""
     pulled = options["image_at_hand"]
     return (COLD if pulled is False else WARM)[0], (WARM if pulled else COLD)[1]
 
 
 def calls_in_turn(calls: int) -> Span:
-    """Estimate the time for calls that are sent as fast as the manager answers them."""
+    """Estimate the time to send ``calls`` API calls back to back."""
     return calls * CALL[0], calls * CALL[1]
 
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The `outcome` filter, which combines the module results of a run's phases as a built-in scenario does."""
+"""The `outcome` filter, which combines the module results of a run's phases in the same way as a built-in scenario."""
 
 from __future__ import annotations
 

@@ -74,7 +74,7 @@ def _planned(run: Run) -> Result:
 
 
 DERIVED: dict[str, Callable[[Run], object]] = {
-    # A new run gets a new id even if a play has set one. An id given with -e is kept, because -e overrides set_fact.
+    # Give a new run a new id even if a play has set one. An id passed with -e still wins over set_fact.
     "run_id": lambda run: run.state.id if run.variables.get("load_begins") else run.id,
     "scenario_read": lambda run: run.scenario | {"steps": run.restore_step_values(run.scenario["steps"])},
     "begun": lambda run: run.state.started,
@@ -132,7 +132,7 @@ def adopt_variables(run: Run) -> None:
 
 
 def value(run: Run, name: str) -> object:
-    """Return the value of the variable load_NAME."""
+    """Return the value of the `load_*` variable that has the suffix ``name``."""
     if name in DERIVED:
         return DERIVED[name](run)
     if name in (*PHASES, TASKS):

@@ -93,7 +93,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
         for phase in options["phases"]
         if phase.get("status") == "failed"
     }
-    # If a CPU shortage made an objective invalid, do not also report the phase's timeout as an error.
+    # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
     notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
     starved = {name: why for name, why in cpu_shortage.by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}

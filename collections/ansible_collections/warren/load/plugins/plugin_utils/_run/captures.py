@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Pass a module's request for profiles on to Warren's hosts.
+"""Forward a module's profiling requests to the hosts that run Warren.
 
-The module runs on the generator, but Warren serves profiles only on each host's loopback. So the step's task returns
-while its module keeps running, another task appends the request to a file of each sampler, and the step continues.
+The module runs on the load generator, but Warren serves profiles only on each host's loopback interface. The step's
+task therefore returns while its module keeps running. Another task then appends the request to a file that each
+sampler reads, and the step continues.
 """
 
 from __future__ import annotations
@@ -27,7 +28,7 @@ from .state import Job, Result
 MAX_WORKER_HOSTS = 3  # the maximum number of worker hosts to inspect or profile when containers are late
 # A profiling request older than this many seconds is dropped, because its profile would show the next step.
 MAX_REQUEST_AGE = CAPTURE_LEAD + 2.0
-# Maps the id of each objective that triggers profiling when it fails to the unit that its limit must have.
+# The objectives that trigger profiling when their limit is exceeded. Each id maps to the expected unit of the limit.
 UNITS = {
     **{f"{name}-{statistic}": "ms" for name in ("api-latency", "write-latency") for statistic in ("p50", "p99")},
     **{f"reads-during-{write}-{statistic}": "ms" for write in ("create", "delete") for statistic in ("p50", "p99")},
@@ -43,9 +44,9 @@ UNITS = {
 
 
 class Request(t.TypedDict):
-    """A request to run a stage on other hosts, which the task file run/ask_hosts.yml carries out.
+    """A request to run the stage named ``stage`` on each of ``hosts``. The task file run/ask_hosts.yml executes it.
 
-    ``stage`` is run on each of ``hosts``. ``then`` names the task file to include afterwards.
+    ``then`` names the task file to include afterwards.
     """
 
     next: str
@@ -115,7 +116,7 @@ def request_capture(run: Run, host: Host, name: str) -> None:
 
 def _deliver(host: Host, path: str, line: str, since: float) -> str:
     """Append a request to a sampler's file, unless it is too old. Return why it was not delivered, or ""."""
-    for text in ("", line):  # append "" first to open the connection, then check again that the request has not expired
+    for text in ("", line):  # the empty write only opens the connection, which may take until the request expires
         if (age := time.monotonic() - since) > MAX_REQUEST_AGE:
             return f"the request was dropped, as it would have arrived {age:.0f} s late"
         if not host.append(path, text):
@@ -124,7 +125,7 @@ def _deliver(host: Host, path: str, line: str, since: float) -> str:
 
 
 def steady_load_request(run: Run, step: Step) -> Result | None:
-    """Return a request that notifies the profilers that the load is now steady, or None if it is not time for that.
+    """Return a request that tells the profilers that the load is now steady, or None if no such request is due.
 
     In a profiled run, the request is made once, right after the last step that changes the load.
     """
@@ -144,5 +145,5 @@ def signal_steady_load(run: Run, host: Host, name: str) -> None:
 
 
 def _manager_hosts(run: Run) -> list[str]:
-    """Return the hosts on which a sampler watches a manager."""
+    """Return the hosts that run a sampler for a manager process."""
     return [one["host"] for one in run.settings["profilers"] if one["managers"] and one["host"] in run.state.watched]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stages before the cluster is touched: check the request, and begin the run."""
+"""The stages that run before the cluster is modified: validate the user's input, and begin the run."""
 
 from __future__ import annotations
 
@@ -56,7 +56,7 @@ def _check_forks(run: Run, scenario: PreparedScenario) -> None:
 def _check_task_files(scenario: Scenario, host: Host, *, side_by_side: bool) -> None:
     """Raise ScenarioError if a step's task file is unusable.
 
-    Otherwise, a file that Ansible cannot load would end the playbook in the middle of the run, without a cleanup.
+    Without this check, a file that Ansible cannot load would end the playbook mid-run and skip the cleanup.
     """
     for step in (one for one in scenario.each_step() if one.tasks):
         try:
@@ -148,7 +148,7 @@ def _check_claims(run: Run, host: Host) -> None:
     started from another Ansible controller.
     """
     connection = run.settings["connection"]
-    # Use no CA file for a cluster that these playbooks started, because the file may not have been fetched yet.
+    # Skip the CA file if these playbooks started the cluster, because the file may not have been fetched yet.
     # Do not pin the server's certificate yet, because the run's plan must show it to the user first.
     trust = {"ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
     if in_use := host.call("cluster_info", {**connection, **trust, "watch_claims": True}).get("in_use"):

@@ -43,10 +43,10 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
                 state.cleanup = result
                 require_success(result)
     finally:
-        # Unlock the cluster (release the run's claim) if the cluster stays up and the cleanup has not unlocked it.
+        # If the cluster keeps running and the cleanup did not unlock it, unlock it now.
         stays = (settings["keep"] or not settings["ours"]) and JOB not in state.jobs
         if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
-            # If the run keeps its services, there is no cleanup, so the run's final checks are made while unlocking.
+            # A run that keeps its services skips the cleanup, so the unlock call also does the final checks.
             checking = state.plan and settings["keep"]
             deadline = run.cleanup_deadline if checking else RELEASE_DEADLINE
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})

@@ -50,7 +50,7 @@ CONTROLLER_ONLY = ("ansible", "junit-xml", "plotly")
 
 
 def running_nodes(directory: str) -> list[RunningNode]:
-    """Return the running processes that module `process` started below ``directory``, sorted by node name."""
+    """Return the running nodes that the `process` module started under ``directory``, sorted by name."""
     found: list[RunningNode] = []
     for node in sorted(os.listdir(directory)) if os.path.isdir(directory) else []:
         record = identity.running_record(os.path.join(directory, node, "pid.json"))
@@ -124,7 +124,7 @@ class OneHost(Mapping[str, object]):
 
 
 def requirements() -> list[str]:
-    """Return the Python requirements of a generator: the collection's, except those that only the controller needs."""
+    """Return the Python packages that a load generator needs: requirements.txt without the controller-only ones."""
     with open(os.path.join(COLLECTION, "requirements.txt"), encoding="utf-8") as stream:
         lines = [line.split("#")[0].strip() for line in stream]
     return [line for line in lines if line and not line.startswith(CONTROLLER_ONLY)]
@@ -133,7 +133,7 @@ def requirements() -> list[str]:
 def derive(
     variables: Variables, templar: Templar, loader: DataLoader, changes: Mapping[str, object] | None = None
 ) -> Settings:
-    """Return the result of the `cluster` lookup. ``changes`` overrides settings, named without their prefix."""
+    """Compute the result of the `cluster` lookup. ``changes`` maps unprefixed setting names to override values."""
     host = magic(variables).get("inventory_hostname", "localhost")  # undefined while a play's `hosts` is templated
     host_vars = magic(variables).get("hostvars") or {}  # undefined during a syntax check
     around = Surroundings(
@@ -172,9 +172,9 @@ def extra_var_settings(variables: Variables, templar: Templar, loader: DataLoade
 
 
 def scenario(variables: Variables, templar: Templar, loader: DataLoader) -> files.Scenario:
-    """Return the built-in scenario that the variable load_scenario names. Raises ScenarioError.
+    """Load the scenario to run. Raises ScenarioError.
 
-    If that variable is empty, return the scenario that the user's setting scenario_file names.
+    The variable load_scenario selects a built-in scenario. If it is empty, the setting scenario_file is used instead.
     """
     if name := templar.template(variables.get("load_scenario", files.DEFAULT)):
         return files.built_in(str(name))

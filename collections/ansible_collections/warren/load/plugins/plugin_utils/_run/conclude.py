@@ -51,7 +51,7 @@ def conclude(run: Run, host: Host) -> None:
 def _profile_arguments(run: Run) -> dict[str, object]:
     outcome, state = Outcome(run), run.state
     measured = [(phase, outcome.of_phase(name)) for name, phase in PHASES.items()]
-    # If the run keeps its services, count none as removed. That turns off the leak check on the profiles.
+    # If the run keeps its services, report 0 as removed, which disables the leak check on the profiles.
     removed = 0 if run.settings["keep"] else sum(phase.services_created(own) for phase, own in measured)
     unstarted = [result for one in state.watched.values() for result in one["profilers"] if "pid" not in result]
     return {

@@ -2,10 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A host that starts the generator's modules itself. PRIVATE to the collection.
+"""A Host that runs the load generator's modules directly, bypassing Ansible. PRIVATE to the collection.
 
-Ansible packs a module with its imports, and compiles them on each call. That costs seconds in each round of a
-side-by-side comparison, whose host is always the controller and so can import the modules from the collection.
+Ansible packages each module with its imports, and compiles them on every call. That adds seconds to each round of a
+side-by-side comparison. Such comparisons always run on the controller, which can import the modules directly.
 """
 
 from __future__ import annotations

@@ -1,9 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stages that inject faults and time them.
+"""The stages that inject faults and control their timing.
 
-A watchdog on the target's host undoes a fault that is no longer renewed, even if the playbook dies.
+If a fault's lease is not renewed, for example because the playbook died, a watchdog on the target's host undoes the
+fault.
 """
 
 from __future__ import annotations
@@ -74,7 +75,7 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         **run.settings["connection"],
         "role": plan["role"],
         "kind": plan["kind"],
-        # Before the first fault, ask for as many targets as there will be faults, to fail early if there are too few.
+        # The first request asks for one target per planned fault, so that the run fails early if there are too few.
         "count": plan["count"] if first else 1,
         "hit": [row["target"] for row in injected_faults(run)],
         "anyway": plan["anyway"],
@@ -106,7 +107,7 @@ def inject(run: Run, host: Host) -> None:
 
 
 def announce(run: Run, host: Host) -> None:
-    """Notify the user and the `recovery` phase of the node that the fault was injected into.
+    """Tell the user and the `recovery` phase which node the fault was injected into.
 
     The phase is notified through a marker file, and uses the file's timestamp as the time of the fault.
     """

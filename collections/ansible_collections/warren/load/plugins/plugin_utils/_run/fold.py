@@ -45,7 +45,7 @@ def fold(
     broken: Mapping[str, str],
     observations: Observations | None = None,
 ) -> Outcome:
-    """Combine the results of the steps and the data collected outside them into the input for the judge and report.
+    """Combine the step results with the samples and profiles, to build the input for judging and reporting the run.
 
     ``records`` maps step keys, "preflight" and "cleanup" to module results. It omits steps that were not reached.
     ``broken`` maps the id of each failed step, or the name of a failed stage such as bring-up, to its error message.
@@ -151,7 +151,7 @@ def _cost(run: Folding) -> Measurements:
 def _rows(
     steps: Sequence[StepOutline], records: Mapping[str, Record], broken: Mapping[str, str], measurements: Measurements
 ) -> list[PhaseRow]:
-    """Return one row per step, covering all its rounds. A step failed if it raised an error or stopped early."""
+    """Return one status row per step, covering all its rounds. An error or an early stop counts as a failure."""
     results: dict[str, list[Record]] = {"preflight": [records.get("preflight", {})], "lock": [], "plan": []}
     for step in (one for one in steps if phase_of(one).reported):
         results.setdefault(step["id"], []).append(records.get(step["key"], {}))

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The stages that run on the additional load generators, which send part of a step's calls for the first generator."""
+"""The stages that run on additional load generators, which take over part of the first generator's API calls."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from .run import Run
 def prepare_generator(run: Run, host: Host) -> None:
     """Remove the files of earlier runs from this generator.
 
-    That includes the lease file of any load engine that is still running here, so the engine stops.
+    This also stops any load engine that is still running here, because its lease file is removed.
     """
     require_success(host.call("state_folder", {"path": run.settings["shares_dir"], "state": "absent"}))
     require_success(host.call("state_folder", {"path": run.settings["dir"]}))

@@ -20,7 +20,10 @@ def resume_notes(run: Run) -> list[str]:
 
 
 def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours: bool) -> list[str]:
-    """Return a note on whether the processes that a fault killed were restored. ``error`` is why that failed, if so."""
+    """Return a note on whether the processes that a fault killed were restarted.
+
+    ``error`` is the error message if the restart failed.
+    """
     names, one = " and ".join(killed), len(killed) == 1
     if not killed:
         restarted = restored and role != "worker" and not error

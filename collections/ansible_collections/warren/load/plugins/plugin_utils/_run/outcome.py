@@ -77,7 +77,7 @@ class Outcome:
 
     @cached
     def records(self) -> dict[str, Record]:
-        # A run that keeps its services has no cleanup, so its final checks are reported by the unlock call instead.
+        # A run that keeps its services skips the cleanup, so take its final checks from the unlock call's result.
         release = self._state.release
         cleanup = release if release.get("stopped") else self._state.cleanup
         records = {"preflight": self._state.preflight, **self.step_records, "cleanup": cleanup}
@@ -93,7 +93,7 @@ class Outcome:
 
     @cached
     def span(self) -> list[float | None]:
-        """The Unix times at which the run first created and first deleted a service. An unknown time is None."""
+        """The Unix times of the run's first service creation and first service deletion. Each is None if unknown."""
         creating = (self.of_phase(name) for name, phase in PHASES.items() if phase.creates_services)
         sent = min((one["first_sent"] for one in creating if one.get("first_sent") is not None), default=None)
         return [sent, self.of_phase("cleanup").get("first_delete")]

@@ -29,7 +29,10 @@ from .variables import Variables
 
 
 def with_earlier_runs(plan: Plan) -> Plan:
-    """Return the plan with the timings of this cluster's earlier runs, which improve the estimates for real workers."""
+    """Return a copy of the plan that includes the timings of earlier runs on this cluster.
+
+    These timings improve the duration estimates for real workers.
+    """
     steps, run = plan.schedule.steps, plan.schedule.run.copy()
     run["earlier"] = []
     if run["real_workers"] and all(step["rounds"] == 1 for step in steps):
@@ -40,7 +43,7 @@ def with_earlier_runs(plan: Plan) -> Plan:
 def announce(plan: Plan, identity: Identity, variables: Variables, *, check_mode: bool) -> tuple[PlanData, list[Line]]:
     """Print the plan, and return (the plan's data, the lines of the full plan).
 
-    Raises StageError if the hosts would expire before the run ends.
+    Raises StageError if the hosts' expiry time comes before the estimated end of the run.
     """
     data = plan.data()
     now = datetime.datetime.now(datetime.UTC)

@@ -34,7 +34,7 @@ def prepare(run: Run, host: Host) -> None:
     with run.phase("preflight"):
         if refusal := faults.refusal_reason(run) or generators.refusal_reason(run):
             raise StageError(refusal)
-        # Check mode starts no cluster, so it can check only a cluster that these playbooks do not manage.
+        # In check mode no cluster is started, so preflight can run only against an externally managed cluster.
         if not run.check_mode or (run.has_libraries and not run.settings["ours"]):
             state.preflight = host.call("preflight", _preflight_arguments(run))
         if not run.check_mode:  # in check mode, a failed preflight is shown in the plan instead of raised

@@ -44,7 +44,7 @@ def settings_and_digests(
 ) -> dict[str, t.Any]:
     """Return the settings and the file checksums to record in a run's results, as ``{settings, digests}``.
 
-    ``variables`` are the generator's variables, and ``cluster`` is the generator's result of the lookup `cluster`.
+    ``variables`` and ``cluster`` (the result of the `cluster` lookup) must both come from the load generator.
     """
     scenario = cluster_lookup.scenario(variables, templar, loader)
     public = public_variables(templar, loader, variables, scenario.settings)

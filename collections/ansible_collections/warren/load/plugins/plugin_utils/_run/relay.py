@@ -4,9 +4,8 @@
 """Pass messages between load generators that send the calls of one step together. PRIVATE to the collection.
 
 Each generator runs a load engine, which its Ansible task polls. After each poll, the task's relay answers the engine's
-requests, such as for the common start time. module_utils/phases/sharing.py has the engine's side.
-
-The relays have only the controller in common, so they exchange files in a folder there (see lanes.py).
+requests, such as a request for the common start time. The engine's side is in module_utils/phases/sharing.py.
+The relays cannot reach each other directly, so they exchange files in a folder on the controller (see lanes.py).
 """
 
 from __future__ import annotations
@@ -30,9 +29,7 @@ Data = dict[str, t.Any]
 CLOCK_READINGS = 5
 START_LEAD_TIME = 2.5  # seconds allowed for every generator to learn the common start time, which takes two polls
 ROUND_TRIPS = 3  # delay the generators' common start by this many round trips to the slowest host
-GENERATOR_TIMEOUT = (
-    120.0  # seconds that the first generator waits for the others, before the calls and again after them
-)
+GENERATOR_TIMEOUT = 120.0  # seconds that the first generator waits for the others to get ready, and later to finish
 # The CA and the pinned certificate are public, so they are copied from the first generator. Client keys are not.
 TRUST = ("ca_file", "pin_file")
 # The module arguments that the other generators copy from the first generator.
@@ -111,7 +108,7 @@ class _Relay:
         self._answered.add(shares.READY)
 
     def _keep_samples(self, place: int) -> None:
-        """Fetch the generator's own samples into the results. A killed engine leaves them uncompressed."""
+        """Copy this generator's sample file to the results folder. It is not gzipped if the engine was killed."""
         name = shares.samples_file(self._step, place)
         for file in (f"{name}.gz", name):
             with contextlib.suppress(AnsibleError, OSError):
@@ -238,8 +235,8 @@ class OtherGeneratorRelay(_Relay):
     def end(self, lost: str) -> str:
         """Fetch this generator's samples, and notify the first generator that this one has finished.
 
-        Return why this generator dropped out of the step, or "" if it did not.
-        ``lost`` is that reason if the caller already knows it, and "" otherwise.
+        Return the reason why this generator dropped out of the step, or "" if it did not.
+        If the caller already knows such a reason, it passes it as ``lost``.
         """
         if not lost and shares.READY not in self._answered:
             lost = "it missed the start"

@@ -53,7 +53,7 @@ class Sizes(t.TypedDict):
 
 
 class Run:
-    """A load test as one Ansible task sees it.
+    """A load test, as seen from one Ansible task.
 
     Only values that cannot change during a task are cached. Everything else is read from ``state``.
     """
@@ -71,7 +71,7 @@ class Run:
     def id(self) -> str:
         """The run's id.
 
-        If the variable load_run_id is set on the generator, its value is used, unless an earlier run had that id.
+        The variable load_run_id on the generator overrides it, unless an earlier run already used that id.
         """
         generator = next(iter(self.variables.group("generators")), self.host)
         own = self.variables.get("load_run_id")
@@ -118,7 +118,7 @@ class Run:
 
     @contextlib.contextmanager
     def phase(self, name: str) -> Iterator[None]:
-        """Record the duration and any StageError of the enclosed block as the phase ``name``, for the JUnit report."""
+        """Time the enclosed block as the phase ``name``, and record any StageError from it, for the JUnit report."""
         began = time.monotonic()
         try:
             yield
@@ -189,7 +189,7 @@ class Run:
     @cached
     def schedule(self) -> Schedule:
         more = {
-            # Use load_work_dir only where load_run_id is defined, because a user's value may refer to load_run_id.
+            # A user's load_work_dir may refer to load_run_id, so use the default folder if load_run_id is undefined.
             "run_dir": self.work_dir if "load_run_id" in self.variables else self._default_work_dir,
             "generators": self.generators,
             "marks": self.marks,
@@ -209,7 +209,7 @@ class Run:
     def fault(self) -> FaultPlan | None:
         """The fault plan, or None if no step injects a fault.
 
-        Without such a step, warren_load_fault_target affects only how the sandbox is set up.
+        If no step injects a fault, the setting warren_load_fault_target only affects how the sandbox is set up.
         """
         injects = any(phase_of(step).injects_fault for step in self.scenario["steps"])
         return self.settings["fault"] if injects else None
@@ -272,9 +272,9 @@ class Run:
 
     @overridable("load_lock_silence")
     def lock_stale_after(self) -> float:
-        """The seconds that a run may go without renewing its lease before its lock counts as stale.
+        """The number of seconds without a lease renewal after which the run's lock is considered stale.
 
-        Only the collection's modules renew the lease, so this time has to cover image pulls and the user's task files.
+        The lease is not renewed during image pulls or the user's task files, so this time has to cover both.
         """
         silent = max((step["timeout"] for step in self.schedule.steps if step["phase"] == TASKS), default=0)
         return MARGIN + self.pull_seconds + silent
@@ -312,7 +312,7 @@ class Run:
 
     @overridable("load_containers_real")
     def real_workers(self) -> bool:
-        """Whether any worker runs real containers. This is assumed for a cluster that is known only by its address."""
+        """Whether any worker runs real containers. Assumed to be true if only the cluster's address is known."""
         return bool(self.settings["container_hosts"]) or "hollow" not in self.marks
 
     @property

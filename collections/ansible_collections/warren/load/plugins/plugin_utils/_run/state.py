@@ -163,7 +163,7 @@ class State:
     id = StoredValue(Lifetime.RUN, "")
     resumed = StoredValue[dict[str, Result]](
         Lifetime.RUN, {}
-    )  # the records of the steps that a killed run had finished
+    )  # when resuming a killed run, the results of the steps that it had already finished
     hosts_to_watch = StoredValue[list[str]](Lifetime.RUN, [])
     generators_to_prepare = StoredValue[list[str]](Lifetime.RUN, [])
 
@@ -175,7 +175,7 @@ class State:
     identity = StoredValue[Identity | None](Lifetime.LOAD, None)
     dropped = StoredValue[list[str]](Lifetime.LOAD, [])  # hosts that Ansible removed from the play during the steps
     cleanup = StoredValue[Result](Lifetime.LOAD, {})
-    # The result of the separate module call that unlocks the cluster when the cleanup has not done so.
+    # The result of the module call that unlocks the cluster. That call is made only if the cleanup did not unlock it.
     release = StoredValue[Result](Lifetime.LOAD, {})
     restores = StoredValue(Lifetime.LOAD, False)  # whether the nodes stopped by a fault will be restarted
     steady = StoredValue(Lifetime.LOAD, False)  # whether the profilers have been told that the load is steady

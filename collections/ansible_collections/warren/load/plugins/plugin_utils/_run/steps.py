@@ -58,10 +58,10 @@ def companions(run: Run) -> dict[str, str]:
 
 
 def helper_hosts(run: Run) -> list[dict[str, str]]:
-    """Return the hosts to add to the play that runs the steps: any additional generators, and an idle local host.
+    """Return the extra hosts that the play needs to run the steps: any additional generators, and the "bystander".
 
-    The idle host is called the bystander. If Ansible removes the generator from the play during the user's tasks, the
-    bystander adds it back.
+    The bystander is an idle local host. Its job is to add the generator back to the play if Ansible drops it during
+    the user's tasks.
     """
     if run.check_mode or run.errors:
         return []
@@ -116,7 +116,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
 def _begin(run: Run, host: Host, step: Step) -> bool:
     """Mark a step as begun and return True, or return False if the step must be skipped.
 
-    A parallel step starts together with its main step, and is skipped only for an error on its own host.
+    A parallel step first waits for its main step to begin. It ignores errors that occurred on other hosts.
     """
     errors = [error for error in run.errors if not step["beside"] or error["host"] == run.host]
     if errors and not (step["after_failure"] and run.state.records):
@@ -135,7 +135,7 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
 
 
 def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Result:
-    # If "job" is given, the module is already running and all generators have sent their calls, so just poll it.
+    # A "job" argument means that this call resumes polling a running module, so no coordination is needed.
     if not run.is_shared(step) or "job" in given:
         return host.run_phase(phase_of(step).module, given, step["id"], lambda _status: None)
 
@@ -215,7 +215,7 @@ def _write_journal_event(run: Run, host: Host, step: Step, **event: object) -> N
 def _parse_measurements(given: object) -> dict[str, object]:
     """Validate the measurements that a user's task file returned, and convert them to numbers.
 
-    Raises ValueError. The message has no subject, because the caller prepends "load_step_measurements".
+    Raises ValueError. The caller completes the error message by prepending "load_step_measurements".
     """
     if not isinstance(given, dict) or len(given) > MOST_MEASUREMENTS:
         raise ValueError(f"must be a mapping of at most {MOST_MEASUREMENTS} numbers, such as {{size: 12.5}}.")

@@ -38,7 +38,7 @@ from .assembly import ReportOptions
 from .fold import fold
 
 BEGUN = "begun.json"
-STATUS_FILE = "status.json"  # the last progress report of the killed engine
+STATUS_FILE = "status.json"  # the file with the load engine's last progress report before it was killed
 
 Document = dict[str, object]
 
@@ -65,8 +65,8 @@ class BegunFile(t.TypedDict):
 def begin(folder: Path, told: t.Mapping[str, object]) -> None:
     """Write begun.json, which marks a run as unfinished. Raises ResultsError.
 
-    ``told`` is the data needed to report on the run if it gets killed. Its keys are ``run``, ``marks``, ``plan``,
-    ``steps`` and ``work_dir``.
+    ``told`` is the data to store, from which a report can be built if the run is killed. Its keys are ``run``,
+    ``marks``, ``plan``, ``steps`` and ``work_dir``.
     """
     pid = playbook_pid()
     owner = {"machine": process_table.machine_id(), "pid": pid, "start": process_table.start_time(pid)}
@@ -85,9 +85,10 @@ def end(folder: Path) -> None:
 
 
 def find(home: Path, wanted: str) -> Path | None:
-    """Return the folder of a killed run, or None if ``wanted`` (a run id, a path or "latest") is not a killed run.
+    """Return the folder of the killed run that ``wanted`` identifies, or None if there is no such run.
 
-    "latest" selects a killed run only if no later run has results. Raises ResultsError if the run is still active.
+    ``wanted`` is a run id, a path or "latest". "latest" selects a killed run only if no later run has results.
+    Raises ResultsError if the run is still active.
     """
     if wanted == "latest" and not (home / "latest").exists():
         begun = sorted(path.parent for path in home.glob(f"*/{BEGUN}") if state_folder.NAME.fullmatch(path.parent.name))
@@ -120,7 +121,10 @@ def _is_running(folder: Path) -> bool:
 
 
 def options(folder: Path) -> ReportOptions:
-    """Return the ``report`` module's arguments for a killed run whose journal and samples are in ``folder``/samples."""
+    """Return the ``report`` module's arguments for the killed run in ``folder``.
+
+    The run's journal and samples must be in the subfolder "samples".
+    """
     known = read_begun(folder)
     run = known["run"]
     events = list(read(folder / "samples/journal.jsonl"))
@@ -157,9 +161,12 @@ def options(folder: Path) -> ReportOptions:
 def _replay(
     known: BegunFile, events: t.Sequence[Document]
 ) -> tuple[list[StepOutline], dict[str, Record], dict[str, int]]:
-    """Replay the journal. Return (steps, last record by step, journal index of the last start by step)."""
+    """Replay the journal, and return (steps, results, start positions).
+
+    The last two map each step's key to its latest result, and to the index in ``events`` of its latest start.
+    """
     marks = [(place, event) for place, event in enumerate(events) if event.get("event") in (BEGINS, ENDED)]
-    # Older releases journaled only phase names, not steps. For their runs, count each create phase as a new round.
+    # Journals from older releases name only phases, not steps, so assume that each create phase begins a new round.
     creating = [name for name, phase in PHASES.items() if phase.creates_services]
     starts = {place for place, event in marks if event["phase"] in creating and event["event"] == BEGINS}
     steps = known.get("steps") or built_in_steps(text_at(known, "run.scenario") or "load", {"rounds": len(starts)})

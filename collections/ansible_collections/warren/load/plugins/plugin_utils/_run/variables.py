@@ -10,7 +10,7 @@ import typing as t
 from collections.abc import Callable, Mapping
 
 T = t.TypeVar("T")
-# In the `load` role, every variable kept from an earlier release defaults to a call of this lookup.
+# The lookup that supplies the defaults of the `load` role's backward-compatible variables.
 # If a variable's untemplated value does not contain the lookup's name, a playbook has overridden the variable.
 RELEASED_DEFAULT = "warren.load._released"
 
@@ -57,9 +57,9 @@ Owner = t.TypeVar("Owner", bound=HasVariables)
 
 
 def overridable(variable: str) -> Callable[[Callable[[Owner], T]], functools.cached_property[T]]:
-    """Return a decorator like cached_property, except that a playbook can override the value.
+    """Return a decorator like cached_property, except that the Ansible variable ``variable`` overrides the value.
 
-    To override it, the playbook sets ``variable``, a variable of the `load` role.
+    The override applies only if a playbook has set that variable, replacing the default of the `load` role.
     """
 
     def decorate(compute: Callable[[Owner], T]) -> functools.cached_property[T]:

@@ -16,7 +16,7 @@ from .host import Host
 from .run import Run
 from .state import CollectionResults, MonitoringResults, Result
 
-MAX_SIGNALLED_HOSTS = 10  # above this many profiled hosts, only managers get the load-start signal
+MAX_SIGNALLED_HOSTS = 10  # if more hosts are profiled, only managers are notified that the load starts
 
 
 def inspect(run: Run, host: Host) -> None:
@@ -96,7 +96,7 @@ def uncollected_hosts(run: Run) -> dict[str, str]:
 def collect(run: Run, host: Host, name: str) -> None:
     """Remove the containers that Warren left on host ``name``, then stop the host's sampler and profiler."""
     watched, found = run.state.watched[name], CollectionResults(removals=[], samplers=[], profilers=[])
-    planned = run.state.plan is not None  # a run that was rejected has no plan, and its data is not fetched
+    planned = run.state.plan is not None  # a rejected run has no plan, and no data is fetched for it
     with run.phase("resources"):
         for item in (one["item"] for one in watched["samplers"] if "pid" in one):
             found["removals"].append(_remove_containers(run, host, name) | {"item": item})

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Copies a file from a task's host to the controller, reading it as the user that the task runs as."""
+"""Copy a file from a task's host to the controller, reading it as the user that the task runs as."""
 
 from __future__ import annotations
 

@@ -41,7 +41,7 @@ class Row(t.NamedTuple):
         return MARK + "\0".join((self.step, self.text, "" if self.percent is None else str(self.percent), self.time))
 
     def render(self, columns: int, blocks: str = "█░") -> str:
-        """Render the row in at most ``columns`` columns. If the text is too long, drop other parts before latencies."""
+        """Render the row in at most ``columns`` columns. If the text must be shortened, the latencies are cut last."""
         head = f"{self.step:<{NAME_WIDTH}} "
         room = columns - width(head) - len(self.time) - 2
         gauge = ""

@@ -49,8 +49,7 @@ def owner(pid: int) -> Owner:
 def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) -> tuple[dict[str, t.Any], set[str]]:
     """Find the runs that have ended but still hold a claim (a reservation of the cluster).
 
-    ``look()`` must return a module result that lists the claims. Return (that result, ids of the ended runs).
-
+    ``look`` is a callback that returns a module result with the claims. Return (that result, ids of the ended runs).
     A run from this machine has ended if its process is gone. A run from another machine has ended if its claim has
     expired and is not renewed within SILENCE seconds. If ``patient`` is false, do not wait for a renewal.
     """

@@ -42,7 +42,8 @@ def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, 
     return (
         f"touch {quote(work_dir + '/lease')} 2>/dev/null; "
         f"head -c {STATUS} {quote(work_dir + '/status.json')} 2>/dev/null; "
-        f"echo; echo {MARK}; head -c {untrusted.MAX_REPLY_BYTES} {quote(results_file)} 2>/dev/null; echo; echo {MARK}; {alive}"
+        f"echo; echo {MARK}; head -c {untrusted.MAX_REPLY_BYTES} {quote(results_file)} 2>/dev/null; "
+        f"echo; echo {MARK}; {alive}"
     )
 
 
@@ -61,7 +62,7 @@ def parse_poll(stdout: str) -> Poll | None:
 
 
 def longest_pause(age: float, *, here: bool) -> float:
-    """Return the maximum seconds between polls for a phase that is ``age`` seconds old.
+    """Return the maximum seconds between polls for a phase that has been running for ``age`` seconds.
 
     ``here`` is true if the module runs on the controller.
     """

@@ -139,7 +139,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         playbook = playbook_pid()
         owner = quote(lease_text(playbook))
         # Check the folder's owner: another user could replace the lease file with a link to one of our files.
-        # Ignore a failed write to the lease file, as on a full disk: the load engine then checks only the file's age.
+        # Ignore errors from writing the lease file (e.g. a full disk). The engine can still use the file's mtime.
         prepared = self._low_level_execute_command(
             f"umask 077; mkdir -p {quote(work_dir)} || exit 1; "
             f"test -O {quote(work_dir)} || {{ echo it belongs to another user; exit 1; }}; "
@@ -200,8 +200,8 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             if poll is None:
                 if now - answered > UNRESPONSIVE_TIMEOUT:
                     return self._failure(
-                        f"the host has not answered for {UNRESPONSIVE_TIMEOUT:.0f} s; the load engine on that host stops by itself "
-                        "within 30 s"
+                        f"the host has not answered for {UNRESPONSIVE_TIMEOUT:.0f} s; "
+                        "the load engine on that host stops by itself within 30 s"
                     )
                 continue
             answered = now

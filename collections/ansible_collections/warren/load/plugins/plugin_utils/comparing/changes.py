@@ -27,7 +27,7 @@ if t.TYPE_CHECKING:
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
 FALSE_ALARM_RATE = 0.04  # false alarm rate across all measurements combined
 PRIMARY_SHARE = 0.75  # the fraction of FALSE_ALARM_RATE that is allotted to the primary measures
-MIN_SPREAD = 0.002  # minimum spread between runs, because rounded values can be equal by chance
+MIN_SPREAD = 0.002  # lower bound on the standard deviation between runs, as rounded values can be identical
 MIN_RUNS = 2  # minimum runs per side
 MAX_SUGGESTED_RUNS = 200  # the maximum number of runs per side that a report recommends
 
@@ -157,6 +157,6 @@ def _extra_runs_needed(shift: Shift, current_runs: int, alpha: float, threshold:
 def percent(log_ratio: float) -> float:
     """Convert a log ratio to a change in percent.
 
-    The ratio is capped, because with only two runs an interval can be wide enough to overflow.
+    The input is capped to prevent overflow, because a confidence interval from only two runs can be extremely wide.
     """
     return 100 * math.expm1(min(log_ratio, 100))

@@ -46,7 +46,7 @@ _RECORDED = (
     ("level from which on a run fails", "run.fail_at", "fail_at"),
     ("warren.load", "environment.controller.collection", ""),
 )
-# Settings that choose the program under test, or that affect no measurement.
+# Settings that may differ between runs, because they select the program under test or affect no measurement.
 _IGNORED = frozenset(
     ("binary", "binary_sha256", "seed", "results_dir", "state_dir", "port_base", "confirm", "resume", "wipe", "wheels")
 )
@@ -116,7 +116,7 @@ def _sentence(name: str, before: str, after: str) -> str:
 
 
 def _settings(document: Results) -> dict[str, str]:
-    """Return the settings that differ from their defaults. Paths of files that have a digest are omitted."""
+    """Return the run's non-default settings. File settings that are compared by checksum are omitted."""
     given = (document["run"].get("settings") or {}).items()
     skipped = _IGNORED | _digests(document).keys()
     return {

@@ -36,10 +36,10 @@ if t.TYPE_CHECKING:
 
 BROKEN, ERROR = "fails", "error"
 THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
-# An inconclusive primary measurement passes only if a regression above this multiple of the threshold is ruled out.
+# An inconclusive primary measurement passes only if its worst-case regression is within this many times the threshold.
 _MAX_POSSIBLE_LOSS_FACTOR = 4
 # An inconclusive measurement blocks the comparison if it is _HUGE_FACTOR times worse than the base.
-# Being _LARGE_FACTOR times worse is enough if the variation between the base runs does not explain it.
+# _LARGE_FACTOR applies instead if the regression also exceeds the normal variation between the base runs.
 # Lower factors would cause false alarms, because tail latencies vary by 30 % between runs of the same program.
 _LARGE_FACTOR, _HUGE_FACTOR = 1.5, 2.0
 
@@ -123,8 +123,8 @@ def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]
 def _is_large_loss(change: Change, threshold: float) -> bool:
     """Return whether an inconclusive measurement shows a regression large enough to block the comparison.
 
-    A regression that affects only some runs, such as a stall, widens the confidence interval and so hides itself. The
-    regression is therefore compared with the variation between the base runs only.
+    A regression that affects only some runs, such as a stall, widens the confidence interval and so fails to reach
+    significance. This check therefore uses only the variation between the base runs.
     """
     if change.loss <= 2 * threshold:
         return False
@@ -143,8 +143,8 @@ def _is_large_loss(change: Change, threshold: float) -> bool:
 def _doubled_in_rounds(change: Change) -> bool:
     """Return whether a measurement is consistently at least twice as bad in side-by-side rounds.
 
-    It must be worse in every round, and twice as bad in at least two rounds, with at most one round below that factor.
-    The mean would cause false alarms, because tail latencies and timings of a few writes often double in a single
+    It must be worse in every round. It must also be twice as bad in all rounds but one, and in at least two rounds.
+    Testing the mean would cause false alarms, because noisy metrics such as tail latencies often double in a single
     round. Occasional stalls are checked separately, in rounds.py.
     """
     sign = -1 if change.measure.higher_is_better else 1

@@ -45,7 +45,7 @@ CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES
 _NOT_COMPARED = (
     *("scheduler-latency", "schedule-p95", "start-p99"),  # these mostly measure the wait for the next scheduler tick
     *("cluster-size", "services-per-cluster", "containers-per-cluster"),  # the load size is a test condition
-    *("capacity-nodes", "capacity-services", "capacity-containers"),  # multiples of capacity-found
+    *("capacity-nodes", "capacity-services", "capacity-containers"),  # these are just multiples of capacity-found
 )
 
 
@@ -55,7 +55,7 @@ def readings(document: Results) -> dict[Measure, float]:
     measured = document.get("measurements")
     searched = lookup(measured, "capacity") is not None
     for measure, paths in CATALOG.items():
-        if searched and paths[0].startswith("resources."):  # the peak depends on how far the search got
+        if searched and paths[0].startswith("resources."):  # in a capacity search, peaks depend on the load reached
             continue
         values = (_in_unit(lookup(measured, path), measure.unit) for path in paths)
         if (value := next((one for one in values if one is not None and one >= 0), None)) is not None:

@@ -25,9 +25,9 @@ if t.TYPE_CHECKING:
 
     from .sets import RunSet
 
-# With three runs per side, this p-value is reached only if all new runs fail and no base run does.
+# The p-value threshold for failures. With three runs per side, it takes three failed new runs and no failed base run.
 _SIGNIFICANCE = 0.05
-_DOUBT_P_VALUE = 0.1  # p-value that casts doubt on the new program, e.g. 3 of 8 new runs fail and 0 of 8 base runs
+_DOUBT_P_VALUE = 0.1  # a p-value up to this prevents a pass, e.g. if 3 of 8 new runs fail but no base run does
 # Crashes and lost writes fail a comparison even if the base has them too.
 _NEVER_ACCEPTED = ("process-stability", "writes-applied", "lost-writes")
 
@@ -130,6 +130,6 @@ def _errors_text(base: RunSet, new: RunSet) -> str:
 
 
 def _label(entry: Judgement) -> str:
-    """Return an objective's label, restoring the percentile that a run with too few samples replaced with "max"."""
+    """Return an objective's label with its percentile. A run with too few samples has "max" there instead."""
     percentile = re.search(r"-(p\d+)\b", entry["id"])
     return re.sub(r"\bmax\b", percentile[1], entry["label"]) if percentile else entry["label"]

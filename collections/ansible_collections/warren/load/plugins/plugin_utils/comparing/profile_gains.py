@@ -32,7 +32,7 @@ if t.TYPE_CHECKING:
 
     from .profile_owners import Owner
 
-ALPHA = 0.05  # two-sided significance level; only increases are reported, so at most half of this are false alarms
+ALPHA = 0.05  # two-sided significance level; only increases are reported, so the false alarm rate is half of this
 MIN_RELATIVE_INCREASE = 0.05  # minimum increase to report, as a fraction of the function's usage in the base runs
 MIN_SHARE_OF_TOTAL = 0.01  # minimum increase to report, as a fraction of the processes' total usage
 FEW_RUNS = 4
@@ -81,7 +81,7 @@ class _Candidate(t.NamedTuple):
     subject: Subject
     share: FunctionUsage
     total: float
-    replaced: float  # base usage rate of the removed Warren functions that this new function may have replaced
+    replaced: float  # the base runs' usage rate in removed functions, which this new function may have replaced
 
 
 def profile_gains(base: Sequence[Path], new: Sequence[Path], regressed_kinds: Collection[str] = ()) -> Gains:
@@ -201,8 +201,8 @@ def _test_usage_change(
 ) -> Shift:
     """Run Welch's t-test on a function's usage rates, with the profiler's sampling error as the minimum spread.
 
-    If ``pooled`` is true, the sampling error is the only noise assumed. That suits side-by-side runs, where changes in
-    the machine's speed affect both sides equally.
+    If ``pooled`` is true, ignore the variation between runs and use only the sampling error. That suits side-by-side
+    runs, where changes in the machine's speed affect both sides equally.
     """
     parts = [*share.base, *share.new]
     sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
@@ -233,7 +233,7 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
     if shift.p > alpha and not (pooled and _callee_usage_increased(share, callee, alpha)):
         return None
     if not share.method:
-        # A shorter run with the same work has a higher usage per second, so require the total to have risen too.
+        # Also require the total usage to rise, because a run that finishes sooner has a higher usage per second.
         whole = _test_usage_change(share, lambda _part: 1.0)
         if whole.estimate < MIN_SHARE_OF_TOTAL * total or whole.p > ALPHA:
             return None

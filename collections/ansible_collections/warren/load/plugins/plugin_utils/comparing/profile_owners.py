@@ -28,7 +28,7 @@ _INLINED_CLOSURE = re.compile(r"^(.*/[^./]+\.(?:\(\*\w+\)\.)?\w+)\.\(\*.*")
 
 
 class Owner(t.NamedTuple):
-    """The function that a stack is attributed to (empty if outside Warren), and the API method being served."""
+    """The Warren function and API method that a stack is attributed to. Both are empty for a stack outside Warren."""
 
     function: str
     method: str
@@ -52,8 +52,8 @@ def owner(stack: Stack, shared: Collection[str]) -> Owner:
     """Return the Warren function that a stack's usage is attributed to.
 
     This is the innermost Warren function that is not a simple storage accessor, as in the report of a single run.
-    ``shared`` lists the functions that exist in both builds. Any other function's usage is attributed to its caller, so
-    that renaming or extracting a function does not appear as a change.
+    ``shared`` lists the functions that exist in both builds. Any other function's usage is attributed to its
+    caller, so that renaming or extracting a function does not appear as a change.
     """
     names = [stable_name(frame.function) for frame in stack]
     ours = [index for index, name in enumerate(names) if _is_ours(name)]

@@ -18,7 +18,7 @@ if t.TYPE_CHECKING:
     from .profile_usage import Stack, Usage
 
 MIN_CALLS = 10
-# Use a profile for an API method only if it has at least this fraction of the highest call count of any profile.
+# To count for an API method, a profile needs this fraction of the calls that the busiest profile has for that method.
 # A profile that covers fewer calls must have been taken during another part of the load.
 MIN_COVERAGE = 0.25
 
@@ -36,7 +36,7 @@ class RunUsage(t.NamedTuple):
         return sum(self.amounts.values())
 
     def spent_in(self, callee: str) -> RunUsage:
-        """Return a copy with only the usage in ``callee``. An empty ``callee`` selects the function's own code."""
+        """Return a copy with only the usage inside ``callee``, or in the function itself if ``callee`` is empty."""
         return self._replace(amounts={each: amount for each, amount in self.amounts.items() if each.callee == callee})
 
 
@@ -81,9 +81,9 @@ class UsageBreakdown:
         return statistics.fmean(sum(run.stacks.values()) for run in self._runs)
 
     def by_function(self) -> list[FunctionUsage]:
-        """Return a Share for each combination of function and API method.
+        """Return a FunctionUsage for each combination of function and API method.
 
-        A run is omitted from a Share if its profile covers too few calls of that method.
+        A run is left out for a method if its profile covers too few calls of that method.
         """
         split = [[(run, self._split(run)) for run in side] for side in self.sides]
         shares = []

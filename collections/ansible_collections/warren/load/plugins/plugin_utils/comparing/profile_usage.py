@@ -34,7 +34,7 @@ if t.TYPE_CHECKING:
 
 CPU, ALLOCATIONS = "CPU", "allocations"
 PROCESSES = {"manager": "managers", "worker": "workers"}
-MIN_OVERLAP_SECONDS = 10.0  # required overlap of a CPU profile with the latency step; at most half of the step
+MIN_OVERLAP_SECONDS = 10.0  # a CPU profile must overlap the latency step this long, or for half the step if less
 
 Stack = tuple["Frame", ...]  # the outermost call first
 
@@ -88,7 +88,7 @@ def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
     for processes, by_name in rows.items():
         for kind, capture in ((CPU, _cpu), (ALLOCATIONS, _allocations)):
             profiled = any(row["profile"] == "cpu" for own in by_name.values() for row in own)
-            if (kind, processes) == (CPU, "workers") and not profiled:  # a large cluster, or a run of release 0.2
+            if (kind, processes) == (CPU, "workers") and not profiled:  # expected in large clusters and in release 0.2
                 continue
             try:
                 captures = [capture(folder / "profiles", own) for own in by_name.values()]
@@ -111,7 +111,7 @@ def _cpu(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
 
 
 def _allocations(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
-    """Return the allocations during the run. Go counts from the start of the process, so subtract the baseline."""
+    """Return the allocations during the run. The baseline is subtracted, because Go's counts are cumulative."""
     first, last = _row(rows, "baseline", "allocs"), _row(rows, "after", "allocs")
     if first.get("pid") != last.get("pid"):
         raise _UnusableError(f"{first['process']} was restarted, so its allocations are unknown")

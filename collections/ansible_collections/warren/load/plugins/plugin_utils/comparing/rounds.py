@@ -22,10 +22,10 @@ if t.TYPE_CHECKING:
 
     from .sets import RunSet
 
-# A stall is a call that takes at least MIN_STALL_MS, and STALL_FACTOR times the other side's slowest call.
+# A call is a stall if it takes at least MIN_STALL_MS and at least STALL_FACTOR times the other side's slowest call.
 STALL_FACTOR, MIN_STALL_MS = 5, 100.0
 LONG_STALL_MS = 500.0  # minimum duration in ms at which even a single stall is reported
-# Maximum percentage of calls that may overlap the other side's turn; more would distort the median.
+# The maximum percentage of calls that may overlap with the other side's calls. More would distort the median.
 MAX_OVERLAP_PERCENT = 100 / 3
 
 
