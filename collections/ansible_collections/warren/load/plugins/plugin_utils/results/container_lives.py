@@ -4,9 +4,11 @@
 
 """Build ``measurements.containers`` by comparing the containers observed on the hosts with Warren's records.
 
-If no host was monitored, only Warren's records are used, and each number is labelled accordingly. A container counts as
-having died if it ends before its service is deleted, unless the run ended it with a fault, a resize or a rolling
-update. Containers of probe services are counted only if they remain on a host after the cleanup.
+If no host was monitored, only Warren's records are used, and each number is labelled accordingly.
+A container has died if it ended before its service was deleted, for a reason other than an injected fault, a resize or
+a rolling update.
+The containers of probe services (extra services that time the scheduler) are ignored, unless the cleanup leaves them
+behind.
 """
 
 from __future__ import annotations
@@ -57,7 +59,7 @@ class Life:
 
 @dataclasses.dataclass(frozen=True)
 class ExpectedUptime:
-    """The period, in Unix seconds, during which a service is expected to have ``wanted`` containers running."""
+    """The period in which a service should have ``wanted`` containers running. Times are in Unix seconds."""
 
     wanted: int
     since: float
@@ -83,14 +85,18 @@ def container_metrics(
     generator: str = "",
     workers: t.Iterable[str] = (),
 ) -> Measurements:
-    """Return the run's container metrics, such as deaths and leftovers, or {} if all workers are hollow.
+    """Return the run's container metrics, such as the numbers of dead and leftover containers.
 
-    ``seen``: the ``sampler`` module's result for each host.
-    ``run``: Warren's records of the containers, from the ``cleanup`` module.
-    ``removed``: the ``containers`` module's results after the cleanup.
-    ``hollow``: whether some workers are hollow, that is, run no real containers.
-    ``clocks``: the rows of ``environment.hosts``, which give each host's clock offset from the ``generator`` host.
-    ``workers``: the hosts that should have been monitored.
+    Return {} if there are no records, or if all workers are hollow (they run no real containers).
+
+    Args:
+        seen: The ``sampler`` module's result for each host.
+        run: Warren's records of the containers, as the ``cleanup`` module returns them.
+        removed: The ``containers`` module's results after the cleanup.
+        hollow: Whether any worker is hollow.
+        clocks: The rows of ``environment.hosts``, which hold the hosts' clock offsets.
+        generator: The name of the load generator's host, whose clock is the reference.
+        workers: The hosts that should have been monitored.
     """
     hosts = {_host(result): t.cast("Watch", result["containerd"]) for result in seen if result.get("containerd")}
     if not run or (hollow and not hosts):
@@ -191,7 +197,7 @@ def _unreadable_on(hosts: set[str]) -> list[str]:
 
 
 def _watched_throughout(watch: Watch, first: float) -> bool:
-    """Return whether a host was monitored from ``first`` until the end of the run. ``first`` is on the host's clock."""
+    """Return whether a host was monitored from time ``first`` (on the host's own clock) until the end of the run."""
     return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
 
 
@@ -231,7 +237,7 @@ def _host(result: Told) -> str:
 
 
 def _fault_period(measurements: Told) -> tuple[float, float]:
-    """Return when the first fault started and when the cluster recovered. An event that never happened is infinity."""
+    """Return (start of the first fault, time of recovery). Either is infinity if that event never happened."""
     faults = rows_at(measurements, "faults.faults")
     recovery = tree_at(measurements, "recovery")
     began = min((require(fault, "start") for fault in faults), default=math.inf)
@@ -255,9 +261,9 @@ def _is_unexplained(when: float | None, deleted: float | None, measurements: Tol
 
 
 def _written_off_during_fault(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
-    """Return whether Warren marked a container as ended during a fault, although it was still running.
+    """Return whether Warren marked a still-running container as ended during a fault.
 
-    The worker stops such a container later, so its end is an effect of the fault.
+    The worker later stops such a container, so the container's exit is attributed to the fault.
     """
     began, over = _fault_period(measurements)
     return life.id in ended and began <= ended[life.id] <= min(over, life.end or math.inf)
@@ -285,8 +291,8 @@ def _unexpected_changes(
 ) -> set[str]:
     """Return the ids of the containers that unexpectedly appeared or ended after their service was fully running.
 
-    ``what`` is "came" for containers that appeared, or "ended" for those that ended. Changes that the run itself caused
-    with a delete, a rollout or a fault are ignored.
+    ``what`` selects the event to look for: "came" (appeared) or "ended".
+    Changes caused by deleting a service, by a rollout or by an injected fault are expected, and are ignored.
     """
     return {
         one
@@ -306,10 +312,10 @@ def _min_running(
     measurements: Told,
     slack: float = 0.0,
 ) -> int | None:
-    """Return the minimum number of containers running at any moment.
+    """Return the lowest number of running containers at any time while the services were expected to be up.
 
-    If Warren and the hosts disagree, the lower count is used. ``slack`` is the uncertainty, in seconds, of the times in
-    ``lives``.
+    If Warren's records and the hosts' observations (``lives``) disagree, the lower count is used.
+    ``slack`` is the uncertainty of the hosts' timestamps, in seconds.
     """
     waited = tree_at(measurements, "await")
     expected = count_at(measurements, "await.expected" if "expected" in waited else "recovery.expected")
@@ -321,8 +327,8 @@ def _min_running(
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
-            # If Warren already had a record of the container, treat a slightly late start as clock error.
-            # A replacement container that was created later keeps its measured start time.
+            # If a container seems to start slightly late but Warren had recorded it in time, assume clock error.
+            # Do not adjust the start time of a replacement container, which Warren recorded later.
             duty = duties.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
                 if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
@@ -393,9 +399,9 @@ def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapp
 
 
 def _replacements(lives: list[Life], services: list[Service]) -> dict[str, float]:
-    """Return the seconds until each ended container was replaced, by id.
+    """Map the id of each ended container to the seconds until its replacement started.
 
-    Containers are paired with replacements in the order in which they ended.
+    Within a service, the first container to end is matched with the first replacement, and so on.
     """
     starts: dict[int, list[float]] = defaultdict(list)
     for life in lives:

@@ -26,8 +26,10 @@ class Service(t.TypedDict):
 class RunContainers(t.TypedDict):
     """Warren's view of the run's containers, as the cleanup module returns it.
 
-    ``records`` has three events: "came" (the container's record appeared), "ran" (it was last reported as running), and
-    "ended" (it was reported as ended).
+    ``records`` maps each of these event names to the event's time for each container:
+    - "came": the container's record first appeared.
+    - "ran": the container was last reported as running.
+    - "ended": the container was reported as ended.
     """
 
     time: float  # the Unix time at which Warren was last polled
@@ -42,7 +44,8 @@ class Watch(t.TypedDict):
 
     since: float | None
     until: float | None  # when monitoring stopped; None if it lasted until the end of the run
-    lives: list[tuple[str, float | None, float | None, int | None, bool]]  # id, start, end, exit code, out of memory
+    # One tuple per container: (id, start time, end time, exit code, whether it ran out of memory).
+    lives: list[tuple[str, float | None, float | None, int | None, bool]]
     silent: list[tuple[float, float | None, str]]  # (start, end, reason) of each period containerd was unresponsive
     image_at_hand: bool | None
     unreadable: t.NotRequired[list[Measurements]]

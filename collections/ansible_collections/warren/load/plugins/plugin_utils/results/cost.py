@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Compute ``measurements.cost``: the managers' CPU time and allocated bytes per measured call.
 
-PRIVATE to the collection. A counter's growth between its first and last reading during the measured calls is divided by
-the number of calls answered between those readings. The managers' background work is included.
+PRIVATE to the collection. Each cost is the increase of a manager's counter during the load, divided by the number of
+calls answered in the same period. It includes the managers' background work.
 """
 
 from __future__ import annotations
@@ -49,7 +49,8 @@ def cost_per_call(
     ``offsets`` has each host's clock offset. A metric that cannot be computed has the value None, and the reason is
     stored under the key ``unknown``.
     """
-    if not any("answers" in step for step in steps):  # no replies recorded: no calls, killed step or older release
+    # No replies are recorded if no calls were made, the step was killed, or an older release wrote the results.
+    if not any("answers" in step for step in steps):
         return {}
     recorded = [step.get("answers") for step in steps]
     found: Measurements = {}
@@ -82,7 +83,7 @@ def _per_call(
     The increase is summed over all managers. The number of calls is the smallest for any manager.
     """
     windows = _windows(steps)
-    # Weight each period by all its calls, because the number of calls between its readings depends on sample timing.
+    # Weight each period by its total calls. The count between two readings would vary with the sampler's timing.
     weights = [sum(step.between(*window) for step in steps) for window in windows]
     total, counted = 0.0, []
     for manager in managers:
@@ -117,9 +118,9 @@ def _windows(steps: Sequence[Answers]) -> list[Span]:
 def _readings(
     manager: Measurements, counter: str, counter_label: str, offsets: Offsets
 ) -> tuple[list[list[Span]], float]:
-    """Return (a counter's readings, uncertainty of their times in seconds).
+    """Return (a counter's readings, uncertainty of their timestamps in seconds).
 
-    The readings are on the generator's clock, in one list for each lifetime of the process between restarts.
+    Timestamps are converted to the generator's clock. The readings are split into a new list at each process restart.
     """
     try:
         lives = counters.decode(text_at(manager, f"counters.{counter}"))
@@ -138,7 +139,10 @@ def _readings(
 def _first_and_last_reading(
     lives: Sequence[Sequence[Span]], window: Span, name: str, counter_label: str
 ) -> tuple[Span, Span]:
-    """Return the first and last reading within a window. Raises Unknown unless the readings cover the window."""
+    """Return the first and last counter reading within a time window.
+
+    Raises CostUnavailableError if the readings do not cover the window, or if the process restarted during it.
+    """
     start, end = window
     inside = [points for life in lives if (points := [one for one in life if start <= one[0] <= end])]
     if len(inside) > 1:

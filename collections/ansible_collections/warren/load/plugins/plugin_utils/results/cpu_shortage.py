@@ -1,10 +1,10 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Mark the phases that did not finish while managers or hollow workers were starved of CPU.
+"""Flag the phases that did not finish while managers or hollow workers were starved of CPU.
 
-PRIVATE to the collection. The mark is the key ``cpu_shortage``, whose text gives the evidence. The judge then treats
-the phase's unfinished work as invalid, because Warren might have finished it with enough CPU.
+PRIVATE to the collection. A flagged phase gets a ``cpu_shortage`` key that describes the evidence. Its unfinished work
+is then judged invalid rather than failed, because Warren might have finished it with enough CPU.
 """
 
 from __future__ import annotations

@@ -1,13 +1,13 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Estimate how much of a measured time was caused by managers waiting for a CPU. PRIVATE to the collection.
+"""Estimate how much of a measured duration the managers spent waiting for a CPU. PRIVATE to the collection.
 
-The estimate is stored in the measurement's ``starved`` key, as the fraction of the value that may be discounted when it
-is judged. For a measurement without that key, the run's average (``audit.managers``) is used.
+The estimate is stored as a fraction in the measurement's ``starved`` key. That fraction may be discounted when the
+value is checked against a limit. If the key is absent, the run's average (``audit.managers``) is used instead.
 
-Tail latency arises in a few short periods, so only the CPU waits in those periods count. Waits that also occur while
-calls are fast cannot explain the slow calls, so only the excess over that baseline counts.
+For tail latencies, only the CPU waits during the slow calls count, and only as far as they exceed the normal waits
+during fast calls.
 """
 
 from __future__ import annotations
@@ -35,7 +35,7 @@ from .process_figures import DISTURBED_LIMIT
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
 WINDOWS = (("started", "ended"), ("first_sent", "last_acknowledged"), ("first_delete", "last_gone"))
-# The baseline of CPU waits is computed only if at least 5 samples, and at least 20 % of all, contain no slow call.
+# A baseline for CPU waits needs at least 5 samples without slow calls, and these must be 20 % of all samples or more.
 MIN_QUIET, MIN_QUIET_SHARE = 5, 0.2
 MIN_HEADROOM = 0.5
 READS_PER_CREATE = 10  # a create call's CPU wait is assumed to be at most this multiple of the mean read time
@@ -53,7 +53,7 @@ class SlowSpan(t.TypedDict):
 
 
 class _Context(t.TypedDict, total=False):
-    """The context of a group of measurements: its time window, its periods of slow calls, and the manager it called."""
+    """The context of a group of measurements: the time window, the periods of slow calls and the target manager."""
 
     window: Span
     spans: Sequence[SlowSpan]
@@ -82,7 +82,7 @@ class Waits:
         return first < bisect.bisect_right(self._asleep, span["end"] - self._slack)
 
     def _samples(self, start: float, end: float) -> range:
-        """Return the indexes of the samples that overlap a span. Sample i lasts from point i to point i + 1."""
+        """Return the indexes of the samples that overlap a period. Sample i spans timestamps i and i + 1."""
         first = bisect.bisect_right(self._times, start - self._slack) - 1
         return range(max(0, first), min(len(self._times) - 1, bisect.bisect_left(self._times, end + self._slack)))
 
@@ -100,7 +100,7 @@ class Waits:
         return waited / passed
 
     def worst(self, until: float, seconds: float) -> float | None:
-        """Return the highest fraction of time spent waiting in any window of ``seconds`` that ends by ``until``."""
+        """Return the highest CPU wait fraction of any ``seconds``-long window that ends no later than ``until``."""
         ends = [end for end in self._times[1:] if self._times[0] + seconds <= end <= until] or [until]
         return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
 
@@ -123,7 +123,7 @@ class Waits:
             waited, passed = self._sum(each)
             share = waited / passed
             if baseline is not None:
-                # Divide the extra wait by the part of the call's duration that normal waiting does not already use.
+                # Express the excess wait as a fraction of the call's duration, excluding the baseline wait.
                 length = max(span["end"] - span["start"], 1e-3) * max(MIN_HEADROOM, 1 - baseline)
                 share = (waited - baseline * passed) / length
             shares += [0.0 if self._was_idle(span) else share] * span.get("calls", 1)
@@ -145,10 +145,10 @@ def process_waits(rows: Sequence[Measurements], clocks: Mapping[str, tuple[float
 
 
 def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits], *, busy: bool) -> Measurements:
-    """Return a copy of the measurements in which times and rates have a ``starved`` key.
+    """Return a copy of the measurements with a ``starved`` key added to each duration and rate.
 
-    ``starved`` is the fraction of the value that managers spent waiting for a CPU. A fraction of 0 is omitted unless
-    the host was ``busy``. On a busy host it is needed, because a missing key stands for the run's average.
+    ``starved`` is the fraction of the measured time that the managers spent waiting for a CPU.
+    A fraction of 0 is stored only if the host was ``busy``, because there a missing key means "use the run's average".
     """
     if not waits:
         return dict(measurements)
@@ -195,10 +195,11 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
 
 
 def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, Waits]) -> float | None:
-    """Return the fraction of the probe services' create time that the managers spent waiting for a CPU.
+    """Return the fraction of the probe services' creation time that the managers spent waiting for a CPU.
 
-    Return None unless the run's overall create rate was taken from the probe services. For the manager that also served
-    the reads, the fraction is capped, because longer CPU waits would have slowed the reads too.
+    Return None unless the run's overall create rate is based on the probe services.
+    The fraction is capped for the manager that served the read calls, because longer CPU waits would also have slowed
+    those calls.
     """
     latency = tree_at(measurements, "latency")
     create, read_time = value_at(latency, "probes.create_time.mean"), value_at(latency, "service_time.mean")
@@ -217,13 +218,13 @@ def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, 
 
 
 def _scheduler_work(measurements: Measurements) -> float | None:
-    """Return an upper bound, in seconds, on the part of a scheduling latency that the manager spent working.
+    """Return an upper bound, in seconds, on the manager's processing time within a scheduling latency.
+
+    The bound is 4 times the longest measured scheduler pass: a service waits for at most two passes, and a pass may
+    take twice as long as measured, because on average only half of the containers existed at the time.
+    The duration of the slowest API call is added, to allow for a stall of the whole manager.
 
     Return None if no probe services or scheduler passes were measured.
-
-    A service waits for at most two scheduler passes. Each can take twice as long as the longest measured pass, because
-    that pass handled only half of the containers on average. The bound is therefore 4 times the longest pass. The
-    slowest API call is added to allow for a stall of the whole manager.
     """
     waited = tree_at(measurements, "await")
     placing = max((require(tick, "duration") for tick in rows_at(waited, "scheduler.rows")), default=None)

@@ -23,8 +23,7 @@ TAKEN = 3
 def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> list[dict[str, float]]:
     """Return the container count and the await and cleanup durations of recent runs that had real containers.
 
-    If ``at_hand`` is True, use only runs whose image was already pulled. If it is False, use only runs that had to pull
-    it.
+    ``at_hand`` filters the runs by whether the image was already on the hosts. None disables the filter.
     """
     found: list[dict[str, float]] = []
     home = run_folder(results_dir, "")
@@ -42,7 +41,10 @@ def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> 
 
 
 def _row(document: Results, cluster: str, at_hand: bool | None) -> dict[str, float]:
-    """Return a run's container count and durations, or {} if the run does not match or not all its containers ran."""
+    """Return a run's container count and phase durations.
+
+    Return {} if the run is not comparable (for example, it used another cluster), or if some containers never ran.
+    """
     measured = document["measurements"]
     hosts, cold = lookup(measured, "containers.hosts"), bool(lookup(measured, "containers.cold"))
     settled = lookup(measured, "await.settled") is True and not in_rounds(measured)

@@ -33,13 +33,13 @@ if t.TYPE_CHECKING:
 
     Row = Mapping[str, object]
 
-# Tolerance in seconds for an unknown clock offset: an outage that ends this long before a fault may still be due to it.
+# An outage that ends up to this many seconds before a fault may still be due to it, if the clock offset is unknown.
 UNKNOWN_OFFSET_TOLERANCE = 0.5
 MAX_OUTAGE_DELAY = 2.0  # an outage is attributed to the loss of a manager only if it starts within this many seconds
 
 
 def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, float]]:
-    """Return each host's clock offset from the generator and its uncertainty, in seconds. See ``environment.hosts``."""
+    """Return (clock offset from the generator, uncertainty) in seconds for each host, by host name."""
     known = {str(host.get("name")): offset for host in hosts if (offset := read(host, "clock_offset"))}
     base = known.get(generator, Value(0.0))
     return {
@@ -172,12 +172,14 @@ def fault_metrics(
 def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = ()) -> Measurements:
     """Return ``measurements.loss``: the effects of faults on workers and containers.
 
-    ``faults`` must be on the generator's clock. Durations are measured from the first fault, except that a targeted
-    worker's ``detection`` time is measured from the fault on that worker. They are accurate to the recovery step's
-    ``resolution``, and are None if the event never happened.
+    The times in ``faults`` must be on the generator's clock.
 
-    ``undetected`` counts the workers that were unresponsive for NODE_DOWN_WITHIN but were never marked down. It is None
-    if no worker was unresponsive for that long.
+    Durations are measured from the start of the first fault, with the resolution of the recovery step's polls. The
+    exception is the ``detection`` time of a targeted worker, which is measured from that worker's own fault. A duration
+    is None if its event never happened.
+
+    ``undetected`` counts the workers that Warren never marked down, although they were unresponsive for at least
+    NODE_DOWN_WITHIN seconds. It is None if no worker was unresponsive for that long.
     """
     began = min(float(fault["start"]) for fault in faults)
     down: dict[str, float] = {}

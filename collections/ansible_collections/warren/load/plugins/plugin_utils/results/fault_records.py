@@ -30,11 +30,11 @@ class Fault(Period):
 
 class Outage(Period):
     seconds: float
-    within: t.NotRequired[float]  # the resolution of the times
+    within: t.NotRequired[float]  # the resolution of the start and end times, in seconds
 
 
 class Term(t.TypedDict):
-    """A period in which one manager acknowledged the writes."""
+    """A leadership term as seen by the client: a period in which the same manager acknowledged all writes."""
 
     leader: str
     start: float

@@ -14,14 +14,14 @@ from .model import Measurements, Record
 def invariant_metrics(records: Iterable[Record], measurements: Measurements) -> Measurements:
     """Return the counts of lost writes and unexpectedly changed containers, or {} if the run did not check them.
 
-    Each check covers the run from its start, so the last check is used.
+    The checks are cumulative, so the lost writes are taken from the last one.
     """
     steps = [step for record in records if tree_at(step := tree_at(record, "measurements"), "invariants")]
     last = tree_at(steps[-1], "invariants") if steps else {}
     if not count_at(last, "services"):
         return {}
     gap = {"complete": False, "coverage": "unreadable records in the run's journal"} if last.get("unreadable") else {}
-    # Use the cleanup's count of lost services if higher: it also includes those for which GetService did not reply.
+    # The cleanup may count more lost services, because it includes those whose GetService call got no reply.
     lost = max(count_at(last, "creates_lost") or 0, count_at(steps[-1], "services_vanished") or 0)
     lost_writes = lost + (count_at(last, "deletes_lost") or 0)
     found = last | {"creates_lost": lost, "writes_lost": {"value": lost_writes, "unit": "services", **gap}}

@@ -68,7 +68,7 @@ HELD = (
     ResourceKind("containers", "containers", 1, 1),
     ResourceKind("containers_known", "containers", 1, 1),
 )
-# These resources are counted exactly instead of fitted to a trend, because a container lives as long as its record.
+# Containers are counted exactly, without fitting a trend, because each one exists exactly as long as its record.
 COUNTED = ("containers", "containers_known")
 # Maps each judged leak metric to the resources that it covers. Stopped containers count while containerd keeps them.
 JUDGED = {
@@ -81,7 +81,7 @@ JUDGED = {
 ALARM = 0.01  # the accepted chance of a false alarm, for each kind of resource
 # Growth counts as a leak only if the slope over the later rounds is at least this fraction of the earlier slope.
 MIN_LATE_SLOPE_RATIO = 0.6
-# Candidate rates for fitting exp(-rate * fraction of the run), the curve by which a filling cache is recognized.
+# Decay rates to try when fitting an exponential curve, which detects growth that levels off like a filling cache.
 FILLING = (1, 1.5, 2, 3, 4, 6, 10)
 MIN_ROUNDS_FOR_WARMUP = 4  # in runs with at least this many rounds, the first round is ignored as warm-up
 
@@ -106,7 +106,7 @@ def leaks(
     found: Row = {
         "rounds": len(rounds),
         "churned": churned[-1],
-        # Report the worst round, because each round deletes the services that the previous round left behind.
+        # Use the maximum over all rounds, because each round deletes the previous round's leftover services.
         "service_records": _exact(max(require(one, "services_left") for one in rounds), churned[-1], "services"),
         "container_records": _exact(require(last, "orphans"), churned[-1], "records"),
         "still_running": last["running"],
@@ -174,9 +174,10 @@ def _expected(
 
 
 def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], footprints: int, *, of_managers: bool) -> Row:
-    """Return the keys that mark a leak metric as incomplete, or {} if every process was measured in every round.
+    """Return ``coverage`` and ``complete`` fields that mark a leak metric as incomplete, or {} if it is complete.
 
-    Unmeasured workers count as a gap only if some other worker reports this resource.
+    A metric is complete if every process was measured in every round. Workers are ignored if none of them reports this
+    resource.
     """
     kinds = {row["kind"] for row in rows} | ({"manager"} if of_managers else set())
     wanted = sum(kind in kinds for kind in expected.values())
@@ -272,8 +273,8 @@ def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
 def _worst(rows: list[Row]) -> Row | None:
     """Return the largest growth per service of any process, with its confidence bounds ``low`` and ``high``.
 
-    Return None if no process has a confidence interval, for example after a single round. ``low`` is above 0 only if a
-    leak is reported. A filling cache affects only ``high``, because it is not a leak but could hide one.
+    ``low`` is positive only if a leak was detected. Growth that levels off is not a leak but could hide one, so it
+    raises only ``high``. Return None if no process has a confidence interval, for example after a single round.
     """
     figures = [tree_at(row, "per_service") for row in rows]
     lows = [

@@ -20,10 +20,10 @@ SCHEMA = 1
 
 
 def load(path: Path, *, masked: bool = True) -> Results:
-    """Load a results.json. Raises ResultsError if it is unreadable, incomplete or of another schema.
+    """Load a results.json. Raises ResultsError if it is unreadable, incomplete or has a different schema version.
 
-    An older version, or a manual edit, may have left secrets in the file. Masking them takes most of the time. A caller
-    that passes ``masked=False`` must mask and clean every text that it shows.
+    Secrets are masked, because an older version or a manual edit may have left some in the file.
+    ``masked=False`` skips this slow step. The caller must then mask and sanitize any text that it displays.
     """
     try:
         document = untrusted.load_json(untrusted.read_file(path), str(path))

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Read a tree of measurements. A measurement is a value, or the reason why there is none.
+"""Accessors for the nested dictionary of measurements. Each measurement has a value or a reason why it is missing.
 
-A path is a dotted list of keys, such as ``create.service_time.p99``. The empty path is the tree itself.
+A path is a dotted list of keys, such as ``create.service_time.p99``. The empty path refers to the whole tree.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ from .model import Measurements
 
 @dataclasses.dataclass(frozen=True)
 class Value:
-    """A finite number that was measured. In an f-string it is formatted by units.number(), or by the format spec."""
+    """A finite measured number. In an f-string without a format spec, it is formatted with units.number()."""
 
     value: float
     unit: str = ""
@@ -132,7 +132,7 @@ def text_at(tree: object, path: str) -> str:
 
 
 def counts_at(tree: object, path: str = "") -> dict[str, int]:
-    """Return the ``{name: count}`` at a path, without the counts that are missing or invalid."""
+    """Return the name-to-count dictionary at a path, skipping counts that are missing or invalid."""
     counts = {str(name): value_at(entry) for name, entry in tree_at(tree, path).items()}
     return {name: int(count) for name, count in counts.items() if count is not None}
 

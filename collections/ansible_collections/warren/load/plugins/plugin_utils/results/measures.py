@@ -10,7 +10,7 @@ import dataclasses
 
 @dataclasses.dataclass(frozen=True)
 class Measure:
-    """A row of a comparison. ``id`` names JUnit cases and exported series, so it must never change."""
+    """A metric that is compared between runs. ``id`` appears in JUnit reports and exports, so it must stay stable."""
 
     id: str
     label: str = dataclasses.field(compare=False)

@@ -36,7 +36,7 @@ class MeasuredValue(t.TypedDict):
     timers: t.NotRequired[float | None]  # the part of a duration spent waiting for Warren's timers
     capped: t.NotRequired[str]  # the setting that capped this rate
     missing: t.NotRequired[int]  # the number of calls that got no reply
-    worst: t.NotRequired[float | None]  # the value that would result if all unanswered calls were the slowest
+    worst: t.NotRequired[float | None]  # the worst-case value, assuming that the unanswered calls were the slowest
     starved: t.NotRequired[float]  # the fraction of the value that a manager spent waiting for a CPU
     unjudged: t.NotRequired[str]  # the reason why the value is not judged against a limit
 
@@ -72,7 +72,7 @@ class PhaseRow(t.TypedDict):
 
 
 class Command(t.TypedDict):
-    """The arguments that repeat the run."""
+    """The command-line arguments needed to reproduce the run."""
 
     playbooks: list[str]
     inventory: list[str]
@@ -86,7 +86,7 @@ class RunInfo(t.TypedDict):
     started: str | None  # a timestamp in ISO 8601
     finished: str | None
     duration: float | None
-    marks: list[str]  # caveats: simulator, hollow, shared-host
+    marks: list[str]  # caveats of the run: any of "simulator", "hollow" and "shared-host"
     phases: list[PhaseRow]
     cluster: t.NotRequired[str]
     scenario: t.NotRequired[str]
@@ -171,7 +171,7 @@ class Timeline(t.TypedDict):
 
 
 class AnatomyRow(t.TypedDict):
-    """The seconds that one stage of a container's start took."""
+    """The duration in seconds of one stage of a container's startup."""
 
     step: str
     low: float | None

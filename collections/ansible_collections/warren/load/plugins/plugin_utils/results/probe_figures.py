@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Combine the metrics of the main load's services with those of the probe services. PRIVATE to the collection.
+"""Combine the metrics of the main load with those of the probe services. PRIVATE to the collection.
 
-The worse of the two values is the one that is judged. The samples are not pooled, because the thousands of containers
-that one scheduler tick places would outweigh the few probe services.
+Probe services are extra services that time the scheduler. For each metric, the worse of the two values is checked
+against the limit. The samples are not pooled, because the main load's thousands of containers would outweigh the few
+probe services.
 """
 
 from __future__ import annotations
@@ -67,7 +68,7 @@ def with_overall_latency(waited: Measurements, probed: list[Measurements], *, wi
     """
     own = t.cast(dict[str, Number], copy.deepcopy(waited["scheduling_latency"]))
     period = max(filter(None, (value_at(one, "scheduler_period") for one in probed)), default=None)
-    # The confidence interval of a scheduling latency is one scheduler period wide.
+    # The scheduler's period determines the width of a scheduling latency's confidence interval.
     # If the scheduler's period was not measured, the longest scheduling latency of a probe service approximates it.
     longest = max(value_at(one, "scheduling_latency.max") or 0.0 for one in probed)
     for figure in own.values():

@@ -37,9 +37,9 @@ def merged(
 ) -> Measurements:
     """Merge the ``sampler`` module's results from all hosts. Return {} if no sampler was started.
 
-    ``load`` is the (start, end) of the load in Unix seconds; either may be None. Each maximum and count in the result
-    records how many processes and how much of the load it covers. ``interrupted`` is set in the result if a sampler had
-    started but its samples were lost.
+    ``load`` is the (start, end) of the load in Unix seconds; either may be None.
+    Each maximum and count is annotated with its coverage: the processes and the part of the load that were sampled.
+    The result has the key ``interrupted`` if a sampler started but its samples were lost.
     """
     found: dict[str, list[Row]] = {"managers": [], "workers": [], "others": [], "sampler": []}
     unavailable: list[str] = []
@@ -90,7 +90,7 @@ def merged(
             unavailable.append(_unbounded(name, rates))
     resources["unavailable"] = list(dict.fromkeys(unavailable))
     _mark_gaps(resources, lost)
-    # A sampler that started late was not interrupted: either the run was resumed, or the host's clock is ahead.
+    # A late start does not count as an interruption: it means that the run was resumed or the host's clock is ahead.
     died = share is not None and share < 1 and any(row.get("missed") for row in found["sampler"])
     if interrupted or died or any(gap["source"] != LOG_SOURCE for gap in unreadable):
         resources["interrupted"] = True
@@ -156,7 +156,7 @@ def _unanswered(result: t.Mapping[str, object]) -> str:
 
 
 def _largest(rows: list[Row], expected: int, kind: str, share: float | None) -> Measurements | None:
-    """Return the largest memory peak of any process, with its time in ``at``, or None if no process was sampled."""
+    """Return the highest peak RSS of any process and the time of that peak, or None if no process was sampled."""
     if not rows:
         return None
     most = max(rows, key=lambda row: require(row, "rss_peak"))
@@ -182,7 +182,7 @@ def _sampled_fraction(samplers: list[Row], load: t.Sequence[float | None]) -> fl
     spans = [(require(row, "began"), require(row, "ended")) for row in samplers if row.get("began") is not None]
     if begin is None or not spans:
         return None
-    # If the services are never deleted, the load has no end, so expect samples up to the time of their collection.
+    # If the load has no end time (its services were never deleted), expect samples until the results were collected.
     collected = [require(row, "ended") + require(row, "missed") for row in samplers if row.get("missed")]
     until = end if end is not None else max([begin, *collected])
     first, last = max(span[0] for span in spans), min(span[1] for span in spans)
@@ -204,8 +204,8 @@ def _container_memory_peak(rows: list[Row]) -> Measurements | None:
 def _growth(rates: list[tuple[str, Row]]) -> Row | None:
     """Return the highest growth rate of any process, or None if it is unknown.
 
-    If the rate of some processes is unknown, they might grow faster. The highest known rate is then returned only if it
-    is significantly positive, and without an upper bound. Such a rate can fail an objective but not pass it.
+    If some processes have no known rate, the result is only a lower bound, so it can fail an objective but not pass it.
+    In that case, return None unless the highest known rate is significantly positive.
     """
     known = [rate for _name, rate in rates if rate]
     if not known:
@@ -233,7 +233,7 @@ def _words(name: str) -> str:
 
 
 def disturbance(resources: Measurements) -> Measurements:
-    """Describe the longest CPU wait of any manager, or return {} if it is too short for the host to count as busy.
+    """Return the CPU wait of the most starved manager and a message about it, or {} if it is within DISTURBED_LIMIT.
 
     The wait includes time taken by other programs on the host and by other virtual machines (steal time).
     """

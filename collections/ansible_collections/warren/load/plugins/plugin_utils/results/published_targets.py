@@ -42,7 +42,7 @@ def published_target_metrics(measurements: Measurements) -> dict[str, Measuremen
 
 
 def _busiest_worker(awaited: Measurements) -> Measurements | None:
-    """Return the percentage of the run's containers that were placed on the fullest worker."""
+    """Return the percentage of the run's containers that were placed on the worker with the most containers."""
     counts = list(counts_at(awaited, "placement").values())
     if not counts:
         return None
@@ -102,7 +102,7 @@ def _p99(metrics: Measurements, metric: str, *noun: str) -> Measurements | None:
             value = low + (high - low) * (rank - below - 0.5) / (count - below)
             return {**found, "value": value, "low": low, "high": high}
         low, below = high, count
-    # With few samples, the p99 is the largest sample, so the mean of the histogram's last bucket is a lower bound.
+    # If the p99 is the largest sample, it is at least the mean of the samples in the last bucket.
     if rank == total:
         low = max(low, (gained.get(f"{metric}_sum", 0.0) - low * below) / (total - below))
     return {**found, "value": low, "low": low, "high": None, "at_least": True}

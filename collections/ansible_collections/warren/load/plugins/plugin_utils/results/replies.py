@@ -44,7 +44,7 @@ def _wrong_polls(record: Record) -> Iterator[Measurements]:
 
 
 def _summaries(measurements: object) -> Iterator[Measurements]:
-    """Yield the summary of each check of the server's replies in a step's measurements, at any depth."""
+    """Recursively yield each ``replies`` entry (a summary of validated replies) in a step's measurements."""
     for key, value in measurements.items() if isinstance(measurements, Mapping) else ():
         if key == "replies" and isinstance(value, dict):
             yield value

@@ -60,7 +60,7 @@ def over_rounds(results: t.Sequence[Record]) -> Record:
 
 
 def in_rounds(measurements: object) -> bool:
-    """Return whether the measurements of creates and containers cover several rounds."""
+    """Return whether the create and container measurements were aggregated over several rounds."""
     found = measurements if isinstance(measurements, dict) else {}
     return "settle" in found or (isinstance(found.get("create"), dict) and "round_times" in found["create"])
 
@@ -103,9 +103,9 @@ def _measurements(rounds: list[Row]) -> Row:
 
 
 def _rates(rounds: list[Row]) -> Row:
-    """Return ``rate`` and ``server_rate`` over the rounds in which no setting capped the create rate.
+    """Return the service creation rates (``rate`` and ``server_rate``) over all rounds.
 
-    If it was capped in every round, use all rounds.
+    Rounds in which a setting capped the rate are excluded, unless every round was capped.
     """
     uncapped = [one for one in rounds if not lookup(one, "rate.capped")]
     total, spent, unstalled = 0, 0.0, 0.0
@@ -123,7 +123,7 @@ def _rates(rounds: list[Row]) -> Row:
 
 
 def _reads(rounds: list[Row]) -> Row:
-    """Merge all rounds' metrics of the reads that ran alongside writes. Each statistic comes from its worst round."""
+    """Merge the metrics of the reads that ran alongside writes, taking each statistic from its worst round."""
     found = dict(max(rounds, key=lambda one: _slowness_key(tree_at(one, "response_time"))))
     for spread in ("response_time", "server_time"):
         figures = {name: _subtrees(rounds, f"{spread}.{name}") for name in tree_at(found, spread)}
@@ -139,10 +139,10 @@ def _worst(spreads: list[Row]) -> Row:
 
 
 def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
-    """Return a copy of the measured value ``figure`` that also carries the caveats of the values in ``others``.
+    """Return a copy of the measured value ``figure`` with the caveats of the values in ``others`` added.
 
-    The caveats are: incomplete data, being only a lower bound, and unanswered calls. If ``figure`` has a ``max``, it is
-    replaced by the maximum over ``others``.
+    A caveat says that the data is incomplete, that the value is only a lower bound, or that calls went unanswered.
+    If ``figure`` has a ``max`` key, it is set to the maximum of ``others``.
     """
     figure, others = dict(figure), list(others)
     if missing := [one for one in others if one.get("missing")]:

@@ -22,7 +22,7 @@ GENERATOR, WORKERS = "generator", "hollow workers"
 
 
 class RpcRow(t.TypedDict):
-    """The calls of one RPC by one kind of caller. Times are in ms, and describe the answered calls."""
+    """Statistics of one RPC method for one kind of caller. Latencies are in ms and cover only answered calls."""
 
     method: str
     caller: str

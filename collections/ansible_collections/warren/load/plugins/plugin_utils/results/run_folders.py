@@ -150,7 +150,7 @@ def unlink_previous_results(home: Path, *, junit: bool) -> list[str]:
 
 
 def point_latest(folder: Path, name: str = "latest") -> bool:
-    """Create or update a symbolic link to ``folder`` in its parent folder. Return False if that is not possible."""
+    """Point the symbolic link ``name``, which is next to ``folder``, at that folder. Return False on failure."""
     latest = folder.parent / name
     part = folder.parent / f".latest.{os.getpid()}"
     try:

@@ -22,8 +22,8 @@ def run_space_mb(services: int, replicas: int, calls: int) -> int:
 def hold_space_mb(seconds: float, replaced: float, processes: int, profiled: int) -> int:
     """Return the extra MB of disk space needed to keep the load running for ``seconds``.
 
-    The estimate covers the processes' samples and profiles, and the journal entries for replacing services.
-    ``replaced`` is the number of services replaced, and ``profiled`` is the number of processes profiled.
+    The estimate covers resource samples, profiles, and the journal entries of replaced services.
+    ``replaced`` is the number of services that are replaced. ``profiled`` is the number of profiled processes.
     """
     samples = processes * min(seconds, 7200.0) * 150  # bytes of samples, including the managers' metrics
     return math.ceil((samples + profiled * 30 * PROFILE + replaced * 700) / 1_000_000) if seconds else 0

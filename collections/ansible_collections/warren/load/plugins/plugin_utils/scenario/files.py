@@ -33,7 +33,7 @@ NAME = re.compile(r"[a-z0-9][a-z0-9_-]{0,39}")
 STEP_ID = re.compile(r"[a-z][a-z0-9_]{0,23}")
 # A step cannot use these names as its id, because they name parts that every run has.
 RESERVED = ("preflight", "lock", "plan", "resources", "cleanup", "judge", "report", "profiles")
-# The settings that a scenario may set: those of the load and its measurement, but not of the cluster or the controller.
+# The settings allowed in a scenario: load and measurement settings, but no cluster or controller settings.
 SETTINGS = sorted(
     {name for phase in PHASES.values() for name in (*phase.settings, *phase.run_settings)}
     | {"scale", ROUNDS, "image", "services_file", "objectives_file", "fail_at", "fault_target", "cleanup_deadline"}

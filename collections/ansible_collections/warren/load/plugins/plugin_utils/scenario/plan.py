@@ -28,7 +28,7 @@ from .schedule import Schedule
 
 HEAVY_NODE = 1000
 """Above this many containers on one node, a heartbeat may miss its 5 s deadline: each container costs a Raft commit."""
-# (low, high) estimate of the extra seconds that multiple generators need to synchronise and to deliver their samples.
+# Extra seconds (low and high estimate) that multiple generators need to synchronise and to deliver their samples.
 COORDINATION_SECONDS = (5.0, 15.0)
 SHARP_P99 = 3000
 
@@ -132,9 +132,9 @@ class Plan:
         return [count for row in applying for count in self._sample_counts(row)]
 
     def _sample_counts(self, row: ObjectiveRow) -> Iterator[SampleCount]:
-        """Yield the number of samples that an objective will get in the step that has the fewest.
+        """Yield the expected and required sample counts of an objective, based on the step with the fewest samples.
 
-        If the objective is evaluated separately for each RPC, yield one count per RPC.
+        If the objective is evaluated separately for each RPC, yield one entry per RPC.
         """
         statistic, path, name = str(row.get("statistic", "")), str(row.get("path", "")), row.get("id", "")
         needed = samples_needed(statistic, str(row.get("direction")))
@@ -241,10 +241,10 @@ class Plan:
 
 
 def _rpc_shares(options: Options, each: str) -> dict[str, float]:
-    """Return the fraction of the step's calls that goes to each RPC, by RPC name.
+    """Map each RPC's name to its fraction of the step's calls.
 
-    The result covers the write RPCs if ``each`` is "write", and the read RPCs otherwise. If it covers only one RPC, the
-    key is "" instead of the RPC's name.
+    Only write RPCs are included if ``each`` is "write", and only read RPCs otherwise.
+    If just one RPC is included, its key is the empty string.
     """
     mix = parse_mix(options["latency_methods"])
     total = sum(mix.values())

@@ -60,9 +60,9 @@ class Schedule:
 
     @functools.cached_property
     def shared(self) -> list[str]:
-        """The keys of the steps whose calls are shared among several load generators.
+        """The keys of the steps whose calls are distributed over several load generators.
 
-        Among steps that run in parallel, only the first eligible one is shared.
+        In a group of parallel steps, only the first step that supports this is distributed.
         """
         first: dict[str, str] = {}
         for step in self.steps:

@@ -42,7 +42,10 @@ class SeriesDisplay:
         self._display.display(f"{self._name:<{NAME_WIDTH}} {clean(text)}")
 
     def on_output(self, progress: Progress, line: str) -> None:
-        """Update the progress from a line of the run's output. Raises Ended if the parent playbook was killed."""
+        """Update the progress display from a line of the run's output.
+
+        Raises playbook_process.Ended if the parent playbook was killed.
+        """
         playbook_pid()
         if _STEP.fullmatch(line):
             self._step = re.sub(r", [\d:]+ left$", "", " ".join(clean(line).split()))

@@ -31,9 +31,13 @@ MAX_CONSECUTIVE_ERRORS = 3
 
 
 class Progress(t.NamedTuple):
-    """The progress of a series: the current run (or round) is ``number`` out of ``total``.
+    """The progress of a series of runs.
 
-    ``begun`` is the monotonic time at which it started. ``each`` is the mean duration of the earlier ones in seconds.
+    Attributes:
+        number: The number of the current run or round, counted from 1.
+        total: The total number of runs or rounds.
+        begun: The monotonic time at which the current run or round started.
+        each: The mean duration of the earlier runs or rounds, in seconds.
     """
 
     number: int

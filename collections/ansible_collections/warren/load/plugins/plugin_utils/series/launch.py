@@ -72,7 +72,8 @@ def run(job: supervisor.Job, on_output: Callable[[str], None], keep_open_fds: Se
     """Run a job under the supervisor and return its exit code.
 
     ``on_output`` is called with each line of output, and with "" after each idle second. If it raises, the supervisor
-    stops the run and cleans up in the background. The supervisor keeps the descriptors in ``keep_open_fds`` open until it exits.
+    stops the run and cleans up in the background.
+    The supervisor keeps the file descriptors in ``keep_open_fds`` open until it exits.
     """
     return run_together([job], on_output, keep_open_fds)[0]
 

@@ -36,16 +36,16 @@ _PLAYBOOKS: dict[str, dict[str, object]] = {
     "warren.load.load_small": {"load_scenario": "load", "warren_load_scale": "small"},
 }
 _PHASES = ("create", "await", "latency", "settle")
-# Calls per second to each of the two clusters. The calls alternate, so each one has a time slot of about 5 ms.
+# Calls per second to each of the two clusters. Calls alternate between the clusters, about 5 ms apart.
 RATE = 100
-# Seconds of calls per round. Calls start once the containers run, and continue past 30 s of manager uptime.
+# Duration of each round's calls, in seconds. It is long enough for the managers' uptime to pass 30 s during the calls.
 SECONDS = 25
 MAX_CONTAINERS, MAX_WORKERS = 300, 10
 HEAP_SAMPLE = 65536  # bytes per heap sample; Go's default yields too few samples to detect a small increase
 
 
 class Choice(t.NamedTuple):
-    """The result of planning a side-by-side run: its ``variables``, or the ``obstacle`` that makes it impossible."""
+    """The plan of a side-by-side run. If such a run is impossible, ``obstacle`` gives the reason."""
 
     variables: dict[str, object]
     obstacle: str = ""

@@ -30,16 +30,17 @@ SIDES = {"ab": ("base", "new"), "repeat": ("",)}
 SEED_LIMIT = 10**9  # exclusive upper bound of warren_load_seed
 DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
-# Default limits of a side-by-side comparison. The time budget, in seconds, excludes 10 s for set-up and the report.
+# Default limits of a side-by-side comparison. The budget is in seconds, and leaves 10 s for set-up and the report.
 MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 4, 8, 285.0
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 
 @dataclasses.dataclass(frozen=True)
 class Attempt:
-    """A finished run. ``run`` is its id, or "" if it has no results. ``error`` is set if it reached no verdict.
+    """A finished run of a series.
 
-    When two runs execute side by side, ``seconds`` is half of their shared duration.
+    ``run`` is the run's id, or "" if it produced no results. ``error`` is set if it ended without a verdict.
+    ``seconds`` is its duration. Two side-by-side runs are each assigned half of their shared duration.
     """
 
     side: str
@@ -125,7 +126,8 @@ class Series:
         """Return the side (such as base or new) that each run tests, in execution order.
 
         The runs form ABBA or BAAB blocks, which cancel out a steady drift in the host's speed. Adding runs does not
-        reorder the earlier ones. In side-by-side mode each pair runs together, and its first run sends the first call.
+        reorder the earlier ones. In side-by-side mode, each pair runs at the same time, and the order only determines
+        which run sends the first call.
         """
         sides = SIDES[self.kind]
         chance = random.Random(self.seed)

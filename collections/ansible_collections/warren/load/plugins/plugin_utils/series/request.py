@@ -67,9 +67,9 @@ class Program:
 
 
 def manager_count_override(programs: Iterable[Program], user_managers: object, downloads: Path) -> dict[str, int]:
-    """Return variables that limit both programs to one manager, if only one of the two supports several managers.
+    """Return variables that limit both programs to one manager, if just one of them supports multiple managers.
 
-    ``user_managers`` is the number of managers that the user set, if any. In that case no variables are returned.
+    Return {} if the user chose the number of managers, that is, if ``user_managers`` is not None.
     """
     limited = {program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs}
     return {"warren_load_managers": 1} if user_managers is None and len(limited) > 1 else {}
@@ -107,7 +107,7 @@ def load_test(playbook: str, cluster: Settings) -> tuple[str, dict[str, object]]
 
 
 def check_cluster(kind: str, cluster: Settings, running: Sequence[RunningNode]) -> None:
-    """Raise ResultsError if the runs would not be independent of each other. ``running`` lists the running nodes."""
+    """Raise ResultsError if one run could affect the next, for example by leaving services or a cluster behind."""
     if cluster["keep"]:
         raise ResultsError("warren_load_keep would carry each run's services over to the next run: remove the setting.")
     if kind == "ab" and not cluster["ours"]:

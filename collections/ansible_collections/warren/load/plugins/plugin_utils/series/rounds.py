@@ -48,7 +48,7 @@ ENTER = [
 ]
 _HIDDEN = re.compile(r"(?:^|[=@\s\"'])(?:/var)?/run/")
 _LOCK_EXPIRY = 3600.0  # seconds; for display only, because a local lock is held until its process exits
-_PROBE_TIMEOUT = 30.0  # timeout in seconds for the check that namespaces can be created
+_PROBE_TIMEOUT = 30.0  # lock expiry in seconds; informational, since a local lock lasts until its process exits
 
 
 def unsupported_reason(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]) -> str:

@@ -4,10 +4,11 @@
 
 """A program that runs one playbook, and cleans up if the playbook is interrupted.
 
-PRIVATE to the collection. It reads a job as one line of JSON, and copies the playbook's output to the job's log and to
-stdout. EOF on stdin means that the controller has died: the playbook is then killed, and cleanup.yml runs.
-A job in namespaces of its own needs no cleanup.yml, only the removal of its folder.
-It imports nothing from the collection.
+PRIVATE to the collection. The program imports nothing from the collection.
+
+It reads a job from stdin as one line of JSON, and copies the playbook's output to the job's log and to stdout. EOF on
+stdin means that the controller has died. The program then kills the playbook and runs cleanup.yml. If the job runs in
+its own Linux namespaces, the program only removes the job's folder instead of running cleanup.yml.
 """
 
 from __future__ import annotations
@@ -104,7 +105,10 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
 
 
 def _await_end(group: int) -> None:
-    """Wait until all processes in a group have exited. This covers a whole pid namespace, whose init exits last."""
+    """Wait until all processes in a process group have exited.
+
+    This also waits for the job's pid namespace, because its init process is in the group and exits last.
+    """
     end = time.monotonic() + _KILL_SECONDS
     with contextlib.suppress(ProcessLookupError):
         while time.monotonic() < end:

@@ -1,9 +1,9 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Build the result of the `cluster` lookup plugin, which injects all access to Ansible and to the file system.
+"""Build the result of the `cluster` lookup plugin. PRIVATE to the collection.
 
-PRIVATE to the collection.
+This module does not access Ansible or the file system itself. The plugin passes in data and callbacks for that.
 """
 
 from __future__ import annotations
@@ -34,7 +34,7 @@ from .model import (
 from .topology import WORDS, Cluster
 from .values import Public
 
-# The settings that derive() passes through unchanged, unless it computes a value of its own for them.
+# The settings that derive() copies into its result. A derived value of the same name takes precedence.
 PASS_THROUGH = [name for name in SETTINGS if name not in HOST_CREATION | PER_HOST]
 MIN_FAULT_CONCURRENCY = 16  # minimum concurrency of creates in a fault run
 OWNER_MARKS = {"lima": "lima_owner", "aws": "warren_load_host_id", "hetzner": "warren_load_host_id"}
@@ -42,7 +42,7 @@ SIMULATED = "Simulated managers have no profiles: to profile a real Warren, give
 
 
 def derive(public: Public, around: Surroundings) -> Settings:
-    """Return all settings that the roles and playbooks read. `errors` has one message per invalid setting."""
+    """Return all settings that the roles and playbooks read. Invalid settings are reported under the `errors` key."""
     cluster = Cluster(public, around)
     # Skip port_base, which Cluster has already parsed because its maximum depends on the cluster.
     declared = t.cast(Declared, {name: public.get(name) for name in PASS_THROUGH if name != "port_base"})
@@ -93,8 +93,8 @@ def _nodes(cluster: Cluster) -> NodeSettings:
 
 def _hosts(cluster: Cluster) -> HostSettings:
     public, around = cluster.public, cluster.around
-    # A cloud host that hosts-up created is recognised by the variable warren_load_host_id, which no other host has.
-    # A Lima VM that hosts-up created is recognised by the variable lima_owner. The inventory also lists other VMs.
+    # Cloud hosts created by the hosts-up playbook are marked with the variable warren_load_host_id.
+    # Lima VMs created by hosts-up are marked with lima_owner, because the Lima inventory also lists other VMs.
     mark = OWNER_MARKS.get(public.get("provider"))
     created_by_us = bool(mark and around.variables_of(around.host).get(mark))
     # The nodes of an externally managed cluster need no root access, because we only read their memory usage.
@@ -104,7 +104,7 @@ def _hosts(cluster: Cluster) -> HostSettings:
         "logins": inventory.hosts_to_check(around, include_root=not public.get("state_dir")),
         "refusals": list(inventory.login_errors(around, need_root)),
         # The run's lock is stored on a manager host, where all controllers can see it even if Warren is down.
-        # lock_host is empty if we do not log in to any manager.
+        # lock_host is empty if the inventory has no manager host that we log in to.
         "lock_host": "" if cluster.sandbox else next(iter(cluster.inventory), ""),
         "manager_hosts": cluster.hosts,
         "worker_hosts": cluster.workers,
@@ -158,7 +158,7 @@ def _folders(cluster: Cluster) -> PathSettings:
 
 def _connection(cluster: Cluster) -> ApiSettings:
     public, managers = cluster.public, cluster.managers
-    # The paths of the TLS files refer to the generator's file system.
+    # Make controller-side TLS paths absolute, because modules do not run in the user's working directory.
     # Make TLS paths on the controller absolute, because modules run in the playbook's folder and not in the user's.
     sender = cluster.around if inventory.is_controller(cluster.around, cluster.generator) else None
     ca_file = path_setting(public, sender, "ca_file")
@@ -217,7 +217,7 @@ def _load(cluster: Cluster, samplers: list[Sampler]) -> LoadSettings:
     clock_factor = float(public.get("clock_factor", cluster.found.get("clock_factor")))
     fault = _fault(cluster, samplers, size["services"])
     rate, concurrency = public.get("create_rate"), public.get("create_concurrency")
-    # In a fault run, pace the creates to span the fault, and send them concurrently because some may hang.
+    # In a run with a fault, spread the creates over the fault's duration, and send them concurrently as some may hang.
     if fault:
         rate, concurrency = fault["create_rate"], max(concurrency, MIN_FAULT_CONCURRENCY)
     return {

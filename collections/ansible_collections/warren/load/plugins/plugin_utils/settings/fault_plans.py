@@ -46,11 +46,15 @@ def fault_plan(
     endpoint: str,
     single_manager: bool = False,
 ) -> FaultPlan:
-    """Return the plan of a run's fault, without its candidate nodes. Invalid settings are added to ``public.errors``.
+    """Return the plan of a run's fault, without the list of nodes that it may hit.
 
-    ``role`` is the target: leader, follower or worker. ``node_count`` is the number of workers for a worker fault, and of
-    managers otherwise. If ``create_rate`` is 0, a rate is chosen so that the creates span the fault.
-    ``single_manager`` means that the Warren version under test supports only one manager.
+    Errors about invalid settings are added to ``public.errors``.
+
+    Args:
+        role: The role of the target node: leader, follower or worker.
+        node_count: The number of workers for a worker fault, or else the number of managers.
+        create_rate: Creates per second. If 0, a rate is chosen so that the creates outlast the fault.
+        single_manager: Whether the Warren version under test supports only one manager.
     """
     kind = public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
@@ -59,7 +63,7 @@ def fault_plan(
         seconds = DEFAULT_OUTAGE / factor
     after = public.get("fault_after") or DEFAULT_DELAYS[role]
     anyway = public.get("fault_anyway")
-    # Repeated faults start at intervals of `seconds`. Each lasts for one interval, but a kill is instantaneous.
+    # Repeated faults start `seconds` apart. Each lasts that long, except for a kill, which is instantaneous.
     last = after + (count - 1 if kind in FATAL else count) * seconds
     span = services / create_rate if create_rate else last + MARGIN
     if endpoint:
@@ -71,7 +75,8 @@ def fault_plan(
         public.errors.extend(_refusals(role, kind, node_count, count, single_manager))
     if seconds > MAX_DURATION:
         public.errors.append(
-            f"warren_load_fault_seconds is {seconds:g}, but a fault can last at most {MAX_DURATION:g} s: use a shorter time."
+            f"warren_load_fault_seconds is {seconds:g}, but a fault can last at most {MAX_DURATION:g} s: "
+            "use a shorter time."
         )
     if role == "leader" and count > 1:
         public.errors.append(

@@ -41,7 +41,7 @@ def cluster_dir_on(public: Public, around: Surroundings, cluster: str, host: str
 
 
 def cluster_dir(public: Public, around: Surroundings, cluster: str) -> str:
-    """Return the cluster's folder on ``around.host``.
+    """Return the path of the cluster's folder on the current host.
 
     A cluster that an earlier release created in the old default location keeps that folder until it is removed.
     """
@@ -86,7 +86,7 @@ def state_dir(public: Public, around: Surroundings) -> str:
 
 
 def path_setting(public: Public, around: Surroundings | None, name: TextName) -> str:
-    """Return a path setting as an absolute path. If ``around`` is None, the path is remote and stays as given."""
+    """Return a path setting as an absolute path. Pass None for ``around`` to leave a remote path unchanged."""
     given = public.get(name)
     return absolute_path(around, given) if given and around else given
 

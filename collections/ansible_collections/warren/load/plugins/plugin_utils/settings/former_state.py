@@ -24,8 +24,9 @@ MARK = "--warren.load.former--"
 def keeps_former_folder(former: str, current: str) -> bool:
     """Return whether a cluster should keep using its old folder, ``former``, instead of ``current``.
 
-    We must own the old folder. In addition, either ``current`` must not exist, or only the old folder may have running
-    nodes.
+    This requires that we own the old folder, and that one of the following is true:
+    - The current folder does not exist.
+    - The old folder has running nodes and the current folder has none.
     """
     try:
         if not (state_folder.check(former) and state_folder.created_by_us(former)):
@@ -53,9 +54,9 @@ def _has_running_nodes(folder: str) -> bool:
 def listing_script(former: str = HOST_STATE_DIR) -> str:
     """Return a shell script that lists the clusters that still use the old state folder, ``former``.
 
-    The script expects the current state folder in $state, and prints each cluster's name after a fixed prefix. It uses
-    the same rule as keeps_former_folder(), except that a node counts as running if its pid file exists. Modules check the folder
-    again before they use it.
+    The script expects the current state folder in $state, and prints each cluster's name after a fixed prefix.
+    It uses the same rule as keeps_former_folder(), except that a node counts as running if its pid file exists.
+    Modules check the folder again before they use it.
     """
     return (
         'has() { for one in "$1"/*/pid.json; do [ -f "$one" ] && return; done; false; }; '

@@ -20,7 +20,7 @@ from .model import DeadlineSettings, HoldSettings, LatencySettings, ServiceKind,
 from .topology import Cluster
 from .values import Public
 
-FEW_CALLS, MANY_CALLS = 1000, 3000  # default latency call counts; larger scales use more for a more precise p99
+FEW_CALLS, MANY_CALLS = 1000, 3000  # default calls per latency test; larger scales use more, for a more precise p99
 MAX_WARM_UP = 2.0  # maximum seconds for a latency test's warm-up, and for its calibration
 ARCHIVE_IMAGE = "127.0.0.1:5000/archived:latest"  # any name works, because our local registry has only one image
 # The settings that size the latency test. Any two of them determine the third.
@@ -70,7 +70,7 @@ def _kinds(cluster: Cluster) -> list[Kind]:
         return services_file.parse(around.services_file(path), path, image, replicas, whole_names=not cluster.sandbox)
     except services_file.ServicesFileError as error:
         public.errors.append(str(error))
-        # Return an empty image name, which modules reject. This fails the run even if validation has already passed.
+        # Modules reject an empty image name, so the run fails even if the settings were validated earlier.
         return [Kind("", replicas)]
 
 

@@ -60,8 +60,8 @@ def missing_prefixes(
 ) -> Iterator[Problem]:
     """Report -e variables that look like a setting without the prefix `warren_load_`.
 
-    Such a variable may be the user's own, so the problem is fatal only for the ``critical`` settings. ``given`` has the
-    current values of the settings.
+    Such a variable may be an unrelated user variable, so the problem is fatal only for the ``critical`` settings.
+    ``typed`` holds the -e variables, and ``given`` holds the current values of the settings.
     """
     # Skip misspelt short names of settings, because the `cluster` lookup already rejects them.
     for variable in sorted(one for one in typed if not (one.startswith(PREFIX) or closest(one, SHORT_NAMES, 0.8))):

@@ -95,7 +95,7 @@ class FaultPlan(t.TypedDict):
     anyway: bool
     ask: dict[str, object]  # extra arguments for the `fault` module, specific to this kind of fault
     last: float  # seconds from the first create to the end of the last fault
-    span: float  # seconds from the first create to the last
+    span: float  # seconds from the first create call to the last create call
     create_rate: float
     probe_rate: float
     candidates: list[FaultTarget]
@@ -189,7 +189,7 @@ class ApiSettings(t.TypedDict):
     tls: str
     port_base: int
     managers: list[Manager]
-    me: Manager  # the current host's addresses; empty if it is not a manager
+    me: Manager  # the current host's manager addresses; empty if the host is not a manager
     raft_map: str
     connection: dict[str, object]  # the connection arguments shared by all modules that call the API
 
@@ -251,7 +251,7 @@ class LoadSettings(WorkloadSettings, DeadlineSettings, HoldSettings, LatencySett
 
     latency_methods: list[str]
     clock_factor: float
-    fault: FaultPlan  # empty without warren_load_fault_target
+    fault: FaultPlan  # empty unless warren_load_fault_target is set
     create_rate: float
     create_concurrency: int
     pull_before: bool

@@ -58,7 +58,7 @@ def samplers(cluster: Cluster) -> list[Sampler]:
             add(name, name, "manager", {"metrics_url": page, **_manager_match(api)})
     for host in cluster.workers:
         pprof = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
-        if host in cluster.hollow_hosts:  # a hollow worker's resource usage must not count as Warren's
+        if host in cluster.hollow_hosts:  # exclude hollow workers from Warren's resource usage
             add_hollow(host, cluster.worker(host))
         else:
             add(host, cluster.worker(host), "worker", {"pprof_url": pprof, **_worker_match(cluster)})
@@ -115,7 +115,10 @@ def _on_controller(cluster: Cluster, host: str) -> bool:
 
 
 def node_processes(cluster: Cluster, host: str) -> list[Process]:
-    """Return the node processes on ``host``, for the `host_info` module. A sandbox runs them all on the generator."""
+    """Return the Warren node processes that run on ``host``, for the `host_info` module.
+
+    In a sandbox, all nodes run on the load generator's host.
+    """
     here = cluster.sandbox or bool(cluster.endpoint)
     rows: list[Process] = [
         {"name": row["name"], "kind": "manager", **_manager_match(row["api_address"])}

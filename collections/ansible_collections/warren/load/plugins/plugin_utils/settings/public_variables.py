@@ -39,7 +39,7 @@ INCOMPATIBLE_OPTIONS = (
 
 @functools.cache
 def known() -> frozenset[str]:
-    """Return the full names of all known settings, which are those that the `cluster` role documents."""
+    """Return the prefixed names of all settings that the `cluster` role documents."""
     return frozenset(PREFIX + name for name in SETTINGS)
 
 

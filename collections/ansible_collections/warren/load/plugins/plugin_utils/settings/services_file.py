@@ -61,10 +61,10 @@ def read(path: str, decrypt: t.Callable[[str], str]) -> str:
 
 
 def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool = True) -> list[Kind]:
-    """Return the kinds of service in the text of a services file. Raises ServicesFileError.
+    """Parse the text of a services file into a list of service kinds. Raises ServicesFileError.
 
-    ``image`` and ``replicas`` are the defaults for entries that omit them. ``whole_names`` requires fully qualified
-    image names, as Warren's workers do.
+    ``image`` and ``replicas`` are the defaults for entries that omit them.
+    If ``whole_names`` is true, image names must be fully qualified, as Warren's workers require.
     """
     kinds = []
     for line, given in _load(text, path)[0]:

@@ -20,7 +20,7 @@ from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
 # The preset cluster sizes from Warren's load testing guide. Each also sets the sandbox's default API dialect.
-# The `containers` API (Warren v1.1 and later) allows just one manager, so only single-manager sizes default to it.
+# The `containers` API (Warren v1.1 and later) supports one manager, so it is the default only for one-manager sizes.
 SCALES: dict[str, Scale] = {
     "small": {"services": 50, "replicas": 3, "managers": 1, "workers": 2, "dialect": "containers"},
     "medium": {"services": 200, "replicas": 3, "managers": 3, "workers": 5, "dialect": "tasks"},
@@ -36,7 +36,7 @@ WORDS = re.compile(r"[^A-Za-z0-9.-]+")
 class Cluster:
     """A cluster as seen from one host.
 
-    Node counts come from the settings, or else from the running sandbox, or else from the scale.
+    Node counts are taken from the first source that has them: the settings, the running sandbox, or the scale preset.
     """
 
     def __init__(self, public: Public, around: Surroundings) -> None:
@@ -84,7 +84,7 @@ class Cluster:
         public.errors += [*self._start_errors(), *self._sandbox_conflicts()]
 
     def worker(self, host: str) -> str:
-        """Return the name of a host's worker and of its folder. The name ends in `-worker` on a manager's host."""
+        """Return the name of a host's worker, which also names its folder. On a manager host it ends in `-worker`."""
         return f"{host}-worker" if host in self.hosts else host
 
     def fleet(self, host: str) -> Fleet:
@@ -255,8 +255,9 @@ class Cluster:
         binary = self.binary
         if binary and not (is_url(binary) or PLACE in binary or self.around.is_file(os.path.expanduser(binary))):
             yield (
-                f"warren_load_binary is {displayable_url(binary)!r}, which is not a file on the controller: give the path of "
-                f"a Warren program, or {'leave it out' if self.sandbox else f'say {SIMULATOR}'} to use the simulator."
+                f"warren_load_binary is {displayable_url(binary)!r}, which is not a file on the controller: "
+                "give the path of a Warren program, or "
+                f"{'leave it out' if self.sandbox else f'say {SIMULATOR}'} to use the simulator."
             )
         if not self.sandbox:
             yield from addresses.raft_hostname_errors(self.around, self.hosts)

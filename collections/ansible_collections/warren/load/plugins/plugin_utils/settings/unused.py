@@ -23,7 +23,7 @@ CLUSTER = (
     | {"scale", "confirm", "follow_unlisted", "ssh_public_key"}
 )
 HOSTS = {"provider", "cluster", "state_dir", "confirm", "netns_name", "netns_directory"}
-# hosts-up reads these settings to check that cloud machines suit the planned cluster and load.
+# The hosts-up playbook reads these settings to check that the cloud machines suit the planned cluster and load.
 SIZING_SETTINGS = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
 # The settings that each playbook reads. The keys are the values of the `settings_playbook` variable.
 USED: dict[str, Collection[str]] = {
@@ -144,9 +144,9 @@ def _plural(reason: str) -> str:
 def misplaced_warnings(
     hosts: Mapping[str, Mapping[str, object]], reader: str, managers: Collection[str], used: Collection[str]
 ) -> Iterator[str]:
-    """Yield a warning for each setting that is set on hosts that do not read it.
+    """Yield a warning for each setting that is set on a host where it has no effect.
 
-    ``hosts`` maps each host to its settings, and ``reader`` is the host whose settings are used.
+    ``hosts`` maps each host to its settings. ``reader`` is the host from which cluster-wide settings are read.
     """
     for name in sorted(used):
         having = [host for host, own in hosts.items() if name in own]
@@ -157,6 +157,6 @@ def misplaced_warnings(
             continue
         elif others := [host for host in having if str(hosts[host][name]) != str(hosts[reader].get(name))]:
             yield (
-                f"{PREFIX}{name} is set for {abbreviate_names(others)}, but only the value of {reader} is used: set it for the "
-                "group all, or with -e."
+                f"{PREFIX}{name} is set for {abbreviate_names(others)}, but only the value of {reader} is used: "
+                "set it for the group all, or with -e."
             )

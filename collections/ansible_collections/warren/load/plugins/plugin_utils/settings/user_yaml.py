@@ -85,7 +85,7 @@ def read(path: str, decrypt: Callable[[str], str]) -> str:
 def parse(text: str, name: str, *, typed: bool = True) -> list[object]:
     """Return the non-empty YAML documents in ``text``. ``name`` is the file name for messages. Raises YamlError.
 
-    Keys are always strings. Unless ``typed`` is true, values also stay strings, exactly as written.
+    Keys are always strings. If ``typed`` is false, values are not converted either, and stay exactly as written.
     """
     content = text.encode("utf-8", "surrogatepass")
     try:

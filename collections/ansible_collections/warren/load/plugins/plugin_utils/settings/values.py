@@ -23,9 +23,9 @@ _Default = t.TypeVar("_Default")
 class Public:
     """Typed access to the public `warren_load_*` settings in a set of variables.
 
-    Methods take setting names without the prefix. An invalid value is recorded in `errors` and treated as unset. If
-    ``known`` is given, a prefixed variable that it does not list is also an error. ``extra_var_names`` lists the variables that
-    were given with -e.
+    Methods take setting names without the prefix. An invalid value is recorded in `errors` and treated as unset.
+    If ``known`` is given, any `warren_load_*` variable that is not in it is also an error.
+    ``extra_var_names`` lists the variables that were given with -e.
     """
 
     def __init__(
