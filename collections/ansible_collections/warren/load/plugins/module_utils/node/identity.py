@@ -68,16 +68,16 @@ def running_record(pid_file: str) -> Record | None:
 
 
 def marker_environment(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
-    """Return an environment variable that lets us recognise a program we started, even if its pid file is lost.
+    """Return the environment variable that identifies a program we start, in case its pid file is lost.
 
     The value includes a hash of the arguments, to distinguish the program from child processes that inherit the
-    variable. The hash omits argv[0], because a script's command line starts with its interpreter.
+    variable. The hash omits argv[0], which is replaced by the interpreter's path if the program is a script.
     """
     return {MARKER_VARIABLE: f"{len(argv) - 1}:{_digest(argv[1:])}:{os.path.realpath(pid_file)}"}
 
 
 def recover_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | None:
-    """Find a running program whose pid file is missing or stale, and return a record for it, or None if not found.
+    """Rebuild the record of a running program whose pid file is missing or stale. Return None if it is not running.
 
     A process matches if its environment variable WARREN_LOAD_PROCESS names this pid file. It also matches if it listens
     on one of ``addresses`` (``host:port``) and its command line contains the pid file's folder.
@@ -97,10 +97,10 @@ def recover_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | Non
 
 
 def running_node_names(folder: str) -> list[str]:
-    """Return the names of the nodes under ``folder`` for which a program that we started is still running.
+    """Return the names of the nodes that have a subfolder in ``folder`` and still run a program that we started.
 
-    A node's name is the name of the subfolder with its pid file. That path is read from the program's environment, so a
-    node is found even if its subfolder was deleted.
+    Each node's pid file is in a subfolder named after the node. The pid file's path is read from the program's
+    environment, so a node is found even if its subfolder was deleted.
     """
     pid_files = filter(None, map(_marked_pid_file, process_table.pids()))
     folders = {os.path.dirname(pid_file) for pid_file in pid_files}

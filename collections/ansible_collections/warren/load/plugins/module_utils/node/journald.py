@@ -20,7 +20,7 @@ from typing import IO, cast
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table
 
 PREFIX = "journal:"
-DEFAULT_LOCATION = f"{PREFIX}warren.service"  # the log location if Warren is installed as its documentation describes
+DEFAULT_LOCATION = f"{PREFIX}warren.service"  # where a standard Warren installation writes its log
 READ = ("journalctl", "--quiet", "--no-pager", "--output=cat")
 CURSOR = re.compile(r"^-- cursor: (\S+)$", re.MULTILINE)
 START = "start"  # a pseudo-cursor for the position before the first journal entry
@@ -52,13 +52,13 @@ def has_entries(location: str) -> bool:
 def last_cursor(location: str) -> str:
     """Return the journal cursor of the unit's last entry.
 
-    Returns START if the unit has no entries, and "" if the query fails or times out. The journal's overall last cursor
-    would not do: given another unit's cursor, journalctl 252 skips this unit's first entry.
+    Returns START if the unit has no entries, and "" if the query fails or times out. The cursor must come from this
+    unit: if it comes from another unit, journalctl version 252 skips an entry when it resumes reading.
     """
     last = [*READ, "--lines=1", "--show-cursor"]
     if found := CURSOR.findall(commands.output([*last, _unit_option(location)], TIMEOUT)):
         return str(found[-1])  # use the last match, because the entry's text could look like a cursor line
-    # journalctl 252 fails with --show-cursor if the unit has no entries, so query again without that option.
+    # journalctl v252 fails with --show-cursor if the unit has no entries, so query again without that option.
     if commands.output_or_none([*READ, _unit_option(location), "--lines=1"], TIMEOUT) != "":
         return ""
     # A journal that we lack permission to read also looks empty, so check that some entry is visible.
@@ -69,9 +69,9 @@ def last_cursor(location: str) -> str:
 def open_log(location: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
     """Yield a binary stream of the unit's log, including entries in rotated journal files.
 
-    ``after`` limits the log to the entries after that cursor, and ``lines`` to that many final lines. The
-    caller must read the stream to its end. Raises OSError if journalctl fails, because the output is then
-    incomplete.
+    If ``after`` is given, the stream starts after that journal cursor. If ``lines`` is given, only that many lines
+    from the end are included. The caller must read the stream to its end. Raises OSError if journalctl fails, because
+    the output is then incomplete.
     """
     words = [*READ, _unit_option(location)]
     words += [f"--after-cursor={after}"] if after not in ("", START) else []

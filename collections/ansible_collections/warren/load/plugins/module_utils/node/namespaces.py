@@ -28,7 +28,7 @@ NEW_NAMESPACES = 0x00020000 | 0x04000000 | 0x08000000 | 0x20000000 | 0x40000000
 NOSUID, NODEV, NOEXEC, BIND, RECURSIVE, SLAVE = 2, 4, 8, 4096, 16384, 1 << 19
 DETACH = 2  # MNT_DETACH, the umount2() flag for a lazy unmount
 
-LABEL_VARIABLE = "WARREN_LOAD_NETNS"  # environment variable that labels each process that keeps our namespaces alive
+LABEL_VARIABLE = "WARREN_LOAD_NETNS"  # environment variable that marks a namespace's keep-alive process
 FOREVER = "2147483647"  # a practically endless sleep, in seconds; not every sleep command accepts "infinity"
 
 
@@ -39,9 +39,9 @@ class NamespaceError(Exception):
 def create_namespaces(hostname: str, binds: Iterable[tuple[str, str]], label: str) -> int:
     """Create namespaces, and a "holder" process that keeps them alive. Return the holder's pid as seen by the caller.
 
-    ``binds`` are the (source, target) pairs to bind-mount inside the namespaces. On return, all mounts are in
-    place, but no network interface is up yet. ``label`` is a label that is put in the holder's environment once
-    the setup is complete, so that holders() can find the process.
+    ``binds`` are the (source, target) pairs to bind-mount inside the namespaces. On return, all mounts are in place,
+    but no network interface is up yet. Once the setup is complete, ``label`` is stored in the holder's environment,
+    so that holders() can find the process.
     """
     read_fd, write_fd = os.pipe()
     child = fork_without_gc()
@@ -105,7 +105,7 @@ def kill_holders(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
 
 
 def _fork_holder(hostname: str, binds: list[tuple[str, str]], mark: str, write_fd: int) -> None:
-    """Unshare the namespaces and fork their holder process. Runs in a forked child, and never returns.
+    """Create new namespaces, and fork the process that keeps them alive. Runs in a forked child, and never returns.
 
     The second fork is needed because only children created after unshare() join the new pid namespace.
     """

@@ -4,12 +4,13 @@
 """Creates and removes hosts that are Linux namespaces on this machine, connected by an isolated bridge.
 
 The bridge lives in separate namespaces, called the switch, so that the machine's firewall and network manager cannot
-interfere. The machine sees only one interface, through which the generator reaches the hosts. A network is recorded in
-``<directory>/<name>/network.json`` before any part of it is created, and existing namespaces are found by an
-environment variable of the processes that keep them alive. So after a crash at any point, `up` can repair the network
-and `down` can remove it.
+interfere. The machine sees only one interface, through which the load generator reaches the hosts.
 
-PRIVATE to the collection. Standard library only, Python 3.9 and newer. Linux, root.
+A network is recorded in ``<directory>/<name>/network.json`` before any part of it is created. The processes that keep
+its namespaces alive are marked with an environment variable, so they can always be found. After a crash at any point,
+up() can therefore repair the network and down() can remove it.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer. Needs Linux and root.
 """
 
 from __future__ import annotations

@@ -15,7 +15,7 @@ import socket
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
-MAX_NAME_LENGTH = 60  # maximum characters of a program name in a message
+MAX_NAME_LENGTH = 60  # maximum length of a program name shown in an error message
 UDP = "udp:"
 
 
@@ -55,6 +55,6 @@ def describe_listener(address: str) -> str:
     """Describe the process that listens on the address: `nginx (process 4711)`, or `another program` if unknown."""
     pid = process_table.listener(int(address.rpartition(":")[2]), datagrams=address.startswith(UDP))
     words = process_table.command_line(pid) if pid is not None else []
-    # Sanitise the name: it is untrusted input.
+    # Sanitise the process name, because it is untrusted input.
     name = untrusted.line(os.path.basename(words[0]))[:MAX_NAME_LENGTH] if words else ""
     return f"{name} (process {pid})" if name else "another program"

@@ -91,15 +91,15 @@ def boot_id() -> str:
 
 
 def machine_id() -> str:
-    """Return an id for the scope in which pids are valid: the current boot and pid namespace.
+    """Return an id for this machine, built from the boot id and the pid namespace.
 
-    Containers on the same machine therefore get different ids.
+    A pid is meaningful only to processes with the same machine id. Containers on one machine get different ids.
     """
     return f"{boot_id()} {_readlink(os.path.join(PROC, 'self/ns/pid'))}".strip()
 
 
 def is_running(pid: int, start: str, boot: str = "") -> bool:
-    """Return whether the process with this pid and start time is running. A ``boot`` id, if given, must be current."""
+    """Return whether the process with this pid and start time (and boot id, if given) is running."""
     return start_time(pid) == start and boot in ("", boot_id())
 
 
@@ -117,14 +117,14 @@ def is_hidden(pid: int) -> bool:
 
 
 def may_be_running(pid: int, start: str) -> bool:
-    """Return whether the process with this pid and start time may be running. A pid hidden by hidepid counts too."""
+    """Return whether the process is running, or might be because /proc's hidepid option hides its pid from us."""
     return is_running(pid, start) or is_hidden(pid)
 
 
 def owner_alive(owner_machine: str, pid: int, start: str) -> bool | None:
     """Return whether the process that owns a lock or a run may still be running.
 
-    ``owner_machine`` is the value that machine_id() returned in that process. The result is None if no pid is given, or if
+    ``owner_machine`` is the value that machine_id() returned in that process. Returns None if no pid is given, or if
     the process belongs to another machine or container and so cannot be checked.
     """
     return may_be_running(pid, start) if pid and owner_machine == machine_id() else None
@@ -200,7 +200,7 @@ def table() -> dict[int, tuple[str, int]]:
 
 
 def children(processes: dict[int, tuple[str, int]] | None = None) -> dict[int, list[int]]:
-    """Return ``{pid: its children's pids}`` from ``processes``, which defaults to the current table()."""
+    """Map each pid to the pids of its children. ``processes`` defaults to the current process table."""
     found: dict[int, list[int]] = {}
     for pid, (_name, parent_pid) in (table() if processes is None else processes).items():
         found.setdefault(parent_pid, []).append(pid)

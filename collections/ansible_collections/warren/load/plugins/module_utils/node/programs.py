@@ -25,7 +25,7 @@ SYSTEMS = {"linux": "Linux", "darwin": "macOS", "windows": "Windows", "freebsd":
 MACH_O = (b"\xcf\xfa\xed\xfe", b"\xce\xfa\xed\xfe", b"\xca\xfe\xba\xbe", b"\xca\xfe\xba\xbf")
 ELF_FREEBSD = b"\x09"
 TIMEOUT = 20.0  # timeout in seconds for the program's --help and --version
-# Warren v1.4 and later exits if it cannot create this socket, and no flag changes the path.
+# From v1.4 on, Warren exits if it cannot create this socket. The path is not configurable.
 SOCKET = "/var/run/warren.sock"
 FLAGS = ("--manager-only", "--external-containerd")
 LIST_RPCS = {"containers": b"WarrenAPI/ListContainers", "tasks": b"WarrenAPI/ListTasks"}
@@ -125,7 +125,7 @@ def features(path: str) -> Features:
         )
     version = commands.output([path, "--version"], TIMEOUT).split("\n")[0].strip()
     return {
-        # Warren v1.1 introduced both the init command and the new RPC names, so the command reveals the dialect.
+        # Warren v1.1 both added the init command and renamed the RPCs, so that command identifies the API dialect.
         "dialect": "containers" if re.search(r"^  init ", root, re.MULTILINE) else "tasks",
         "flags": [flag for flag in FLAGS if flag in root or flag in init],
         "version": version,

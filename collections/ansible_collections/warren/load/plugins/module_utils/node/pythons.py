@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import commands, 
 
 OLDEST = (3, 10)
 NAMES = ("python3", *(f"python3.{minor}" for minor in range(OLDEST[1], 20)))
-FALLBACK_DIRS = ("/usr/local/bin", "/usr/bin")  # also searched for Python, as a task's PATH may lack them
+FALLBACK_DIRS = ("/usr/local/bin", "/usr/bin")  # searched for Python in addition to PATH, which may omit them
 IMPORT_TIMEOUT = 120.0  # timeout in seconds for the first import of the libraries, which compiles them to bytecode
 VERSION = "import sys; print(*sys.version_info[:2])"
 IMPORT = "import importlib, sys; [importlib.import_module(name) for name in sys.argv[1:]]"
@@ -78,7 +78,7 @@ def library_folder(parent: str, libraries_id: str, python: Python) -> str:
 
 
 def launcher(folder: str) -> str:
-    """Return the path of the script that runs Python with the folder's libraries.
+    """Return the path of the launcher script, which runs Python with the libraries in ``folder``.
 
     The script exists only once the installation is complete.
     """

@@ -1,12 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Guards the state folders, whose files decide what is run, killed or deleted, against other users.
+"""Protects the state folders from tampering by other users. Their files control what is run, killed or deleted.
 
 All access to a state folder goes through this module. It walks the path from the root using file descriptors, so that
-no component can be swapped during the check. Once a folder has passed, no other user can redirect its path, and
-ordinary calls with that path are safe. Folders that this module creates get a marker file, and only marked folders are
-ever removed. A folder that predates markers (see unmarked_state.py) is marked before it is first changed.
+no component can be swapped during the check. Once a folder has passed the check, no other user can redirect its path,
+and ordinary calls with that path are safe. Folders that this module creates get a marker file, and only marked
+folders are ever removed. A folder that predates markers (see unmarked_state.py) is marked before it is first changed.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -51,7 +51,10 @@ class StateFolderError(Exception):
 
 
 def is_root() -> bool:
-    """Return whether we are root and can use root's state folder. Root in a user namespace must also own /var."""
+    """Return whether we are root and can use root's state folder. This is false if /var belongs to another user.
+
+    That can happen in a user namespace, where uid 0 is not the real root.
+    """
     return os.geteuid() == 0 and (not os.path.exists("/var") or os.stat("/var").st_uid == 0)
 
 
@@ -63,7 +66,7 @@ def write_error_message(what: str, place: str, error: Exception) -> str:
 
 
 def name_error(variable: str, name: str) -> str:
-    """Return an error message if the Ansible variable's value ``name`` is not a valid folder name, else ""."""
+    """Return an error message if ``name`` is not a valid folder name, else "". ``variable`` is the setting's name."""
     return "" if NAME.fullmatch(name) else f"{variable} is {name!r}, which names a folder: {NAME_RULE}."
 
 
@@ -92,7 +95,7 @@ def make(path: str, marked: bool = True) -> None:
     files that we did not create.
     """
     if marked and os.path.isabs(path):
-        # Add the marker to an old release's state folder first, because a new subfolder could make it unrecognisable.
+        # Mark a legacy state folder as ours first: it is recognised by its layout, which a new subfolder could change.
         _migrate(path)
     os.close(_open_folder(path, make=True))
     if marked and not _is_marked(path) and _holds_only_ours(path):
@@ -130,7 +133,7 @@ def remove(path: str) -> None:
     """Remove a file, a link, or a folder that we created, if it exists. Raises StateFolderError or OSError."""
     check_removal(path)
     if os.path.lexists(path):
-        # Add the marker to an old release's state folder first, because this path may be the only proof of ownership.
+        # Mark a legacy state folder as ours first: the path being removed may be the only proof that we created it.
         _migrate(os.path.dirname(path))
     if os.path.isdir(path) and not os.path.islink(path):
         shutil.rmtree(path, ignore_errors=True)
@@ -340,7 +343,7 @@ def _holds_only_ours(path: str, depth: int = 2) -> bool:
 
 
 def _holds_pins(path: str) -> bool:
-    """Return whether a JSON file only maps addresses to SHA-256 fingerprints. Raises OSError or ValueError."""
+    """Return whether a JSON file contains only SHA-256 certificate fingerprints. Raises OSError or ValueError."""
     with open(path, encoding="utf-8") as stream:
         found = json.load(stream)
     return isinstance(found, dict) and all(re.fullmatch(r"[0-9a-f]{64}", str(each)) for each in found.values())

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Kill the processes of a user's task that timed out. PRIVATE to the collection.
+"""Kill the processes left behind by a user-defined Ansible task that timed out. PRIVATE to the collection.
 
 Ansible stops waiting for such a task, but leaves its processes running. They are found by an environment variable.
 Standard library only, Python 3.9 and newer: this runs on cluster nodes.
@@ -20,7 +20,7 @@ MAX_KILL_ROUNDS = 5  # killing is repeated up to this many times, because a proc
 
 
 def kill(step: str, seconds: float) -> int:
-    """Kill the processes of ``step`` that started in the last ``seconds``, and return how many there were.
+    """Kill the step's processes that are at most ``seconds`` old, and return how many were killed.
 
     Older processes belong to earlier tasks of the step, which may have started a daemon on purpose.
     """

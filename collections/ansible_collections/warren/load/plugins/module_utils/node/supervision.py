@@ -86,7 +86,7 @@ class Program:
     compared_argv: list[str] | None = None
 
     def fingerprint(self) -> str:
-        """Return a hash for comparing two starts of the program without storing its arguments, which may be secret."""
+        """Return a hash that detects changes to the program or its arguments, without revealing any secrets in them."""
         text = json.dumps([self.compared_argv or self.argv, self.identity])
         return hashlib.sha256(text.encode()).hexdigest()
 
@@ -104,7 +104,8 @@ def start(program: Program) -> tuple[Record, float]:
         if ports.is_in_use(port):
             remedy = program.port_remedies.get(port, "choose other ports")
             raise SupervisionError(
-                f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; stop it, or {remedy}."
+                f"{program.name} cannot start: {ports.describe_listener(port)} listens on {port} already; "
+                f"stop it, or {remedy}."
             )
     _make_directories([os.path.dirname(program.pid_file)])
     remove(program.wipe)
@@ -184,10 +185,10 @@ def send_signal(pid_file: str, name: str) -> None:
 
 
 def check_wipe(pid_file: str, paths: Sequence[str], later: Sequence[str] = ()) -> None:
-    """Raise an error unless all ``paths`` are in the pid file's directory and are safe for us to remove.
+    """Raise an error unless all ``paths`` are inside the pid file's directory and are safe to delete.
 
-    This keeps a wrongly set variable from deleting other files. ``later`` lists paths that are removed only if the
-    program creates them, so only their location is checked.
+    This prevents a misconfigured variable from deleting unrelated files. ``later`` lists paths that will be deleted
+    only if the program creates them. These are only checked for being inside the directory.
     """
     home = os.path.realpath(os.path.dirname(pid_file))
     for path in [*paths, *later]:
@@ -214,7 +215,7 @@ def validate_readiness_options(program: Program) -> None:
 def check_permissions(program: Program) -> None:
     """Raise SupervisionError if the current user may not write to the program's files or listen on its ports.
 
-    Without this check, the program would at best log the error.
+    The check is made up front, because the program itself might only log the error, or not report it at all.
     """
     refused = next((f"write to {path}" for path in program.writes if not _writable(path)), "")
     addresses = [*program.ready_ports, *program.free_ports]
@@ -381,7 +382,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
             return
         if time.monotonic() - began > waits * program.ready_timeout:
             # Keep waiting while the program uses CPU: at startup, Warren generates a 4096-bit RSA key.
-            # Generating an RSA key takes a random time, which can be minutes on a slow host.
+            # The time to generate an RSA key varies widely, and can be minutes on a slow host.
             usage = process_table.usage(child.pid)
             before, cpu = cpu, (usage.cpu if usage else None) or 0.0
             computing = cpu - before >= MIN_BUSY_CPU_SHARE * program.ready_timeout

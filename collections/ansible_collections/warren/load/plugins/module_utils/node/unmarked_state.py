@@ -96,7 +96,7 @@ def _proves_node_ownership(path: str, inside: list[os.DirEntry[str]]) -> bool:
     banner = rb"(?m)^(Initializing|Starting|Joining) .*\n  Node ID: %s$|^Starting \d+ hollow workers \(simulator" % node
     if any(re.search(banner, _head(log)) for log in logs):
         return True
-    # A program that failed to start leaves only a log with mode 0600. Such a folder is allowed, but is not proof.
+    # A failed start leaves only a log with mode 0600. Accept such a folder, but not as proof that we created it.
     _require(len(logs) == len(inside) and all(os.lstat(log).st_mode & 0o777 == 0o600 for log in logs))
     return False
 

@@ -35,7 +35,7 @@ _API_DEPENDENT = ("calls", "reads", "creates", "containers", "cleanup", "refusal
 
 
 def family(entry: t.Mapping[str, object]) -> str:
-    """Return the name of an objective's family. An objective that matches no family uses its id as the name."""
+    """Return the name of the family of related objectives that this one belongs to, or its own id if there is none."""
     name = str(entry.get("id"))
     return next((found for found, prefixes in FAMILIES.items() if name.startswith(prefixes)), name)
 
@@ -91,7 +91,7 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
         return "DeleteService" in str(cause["note"]) and (other == "cleanup" or entry["id"] == "leaked-services")
     unanswered = sum(_unanswered_calls(one) for one in missed)
     if kind == "replies":
-        # Up to release 0.2, a wrong reply was also counted as a timeout, so both failures have the same cause.
+        # Releases up to 0.2 also counted each wrong reply as a timeout, so wrong replies can explain timeouts.
         failed_calls = bool(entry.get("at_least") or _unanswered_calls(entry))
         return other in ("calls", "reads") and failed_calls and 2 * (cause["value"] or 0) >= unanswered
     if kind == "calls":

@@ -35,9 +35,12 @@ def conclude(
     ``broken`` maps each failed phase to its error message. ``unjudged`` is the reason to report if there are no
     judgements.
 
-    The order of precedence is ``fail``, ``error``, ``invalid``, ``inconclusive``, ``pass``. ``green`` means that the
-    playbook exits with 0. It is true if no phase or objective failed, no objective is invalid, at least one passed, and
-    the measured value of every inconclusive objective is within its limit.
+    The verdict is the first of these that applies: ``fail``, ``error``, ``invalid``, ``not judged``,
+    ``inconclusive``, ``pass``. A run is ``not judged`` if a required objective, or every objective, could not be
+    judged.
+
+    ``green`` is true if the playbook should exit with 0. For that, the verdict must be ``pass`` or ``inconclusive``,
+    at least one objective must have passed, and no inconclusive objective's measured value may violate its limit.
     """
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
     verdict = next((entry for entry in ("fail", "invalid", "inconclusive", "pass") if counts[entry]), "not judged")

@@ -23,29 +23,31 @@ critical    limits.critical    upper bound <= critical
 If an objective has no critical limit, its worst level is ``missed``, so ``fail_at=critical`` acts like ``missed``.
 
 The verdict is ``pass`` if the whole interval is on the good side of the limit, ``fail`` if it is all on the bad side,
-and otherwise ``inconclusive``. An unknown bound is assumed to be on the bad side. For example, if the run stopped
-waiting, the value is only a lower bound (``at_least``), and its upper bound is unknown.
+and otherwise ``inconclusive``. An unknown bound is assumed to be on the bad side. For example, if the run timed out
+while waiting for an event, the duration is only a lower bound (``at_least``), and its upper bound is unknown.
 
 If a tail percentile has too few samples for an upper bound, the largest sample is judged instead and is labelled
-``max``. If that sample exceeds the limit, the verdict is ``fail`` or ``inconclusive``, depending on the percentile.
+``max``. If that sample exceeds the limit, the objective cannot pass. It is ``inconclusive`` if the estimated
+percentile is within the limit, and can otherwise fail.
 
-Latency is computed from the answered calls only. If the unanswered calls could push it over the limit, it is
-``not judged``, and the run is not green (the playbook fails).
+Latency is computed from the answered calls only. If the unanswered calls could push it over the limit, the objective
+is ``not judged``, and the run is not green (the playbook fails).
 
-The load generator's own delay can only make a value worse. An objective's ``best`` is its value without that delay. If
-``best`` also violates the limit, the objective fails, however busy the generator was. The objective is ``invalid`` only
-if the delay could have changed the verdict, or if it passed under less load than planned.
+The load generator's own delay can only make a value worse. An objective's ``best`` key selects the value without that
+delay. If that value also violates the limit, the objective fails, however busy the generator was. The objective is
+``invalid`` only if the delay could have changed the verdict, or if it passed under less load than planned.
 
 Managers, too, can be delayed: by other programs on their host, and by CPU steal time. A manager that waited for a CPU
-for a third of the time could have answered in two thirds of the time. If the corrected value would not fail, the
-objective is ``invalid``. The correction uses the CPU wait during the measurement (``starved``) if known, else the run's
-average. It does not apply to refused calls or wrong replies. If managers or hollow workers were starved of CPU during a
-phase (``cpu_shortage``), objectives about work that the phase left unfinished are ``invalid``.
+for a third of the time could have answered in two thirds of the time. If a failing objective would not fail after
+this correction, it is ``invalid``. The correction uses the CPU wait during the measurement (``starved``) if known,
+else the run's average. It does not apply to refused calls or wrong replies. If managers or hollow workers were
+starved of CPU during a phase (``cpu_shortage``), objectives about work that the phase left unfinished are
+``invalid``.
 
-A measurement marked ``complete: false`` can fail but not pass; its ``coverage`` says what was measured. An objective is
-``not judged`` if its value is missing or impossible. If it is ``required`` or ``promised``, the run is then not green.
-An objective is also ``not judged`` if its measurement says why no limit applies (``unjudged``). That keeps the run from
-being green only if the objective is ``required``.
+A measurement marked ``complete: false`` can fail but not pass; its ``coverage`` says what was measured. An objective
+is ``not judged`` if its value is missing or impossible. The run is then not green if the objective is mandatory,
+either always (``required``) or for this run (``promised``). An objective is also ``not judged`` if its measurement
+says why no limit applies (``unjudged``). That keeps the run from being green only if the objective is ``required``.
 
 An objective with the key ``each`` is judged separately for each measured RPC, so that a fast read cannot hide a slow
 write.
@@ -240,7 +242,7 @@ def _judge_value(
     audit: object,
     undecided: str,
 ) -> Judgement:
-    """Fill in a judgement's value and verdict. A non-empty ``undecided`` is a reason to make it inconclusive."""
+    """Fill in a judgement's value and verdict. If ``undecided`` gives a reason, the verdict is inconclusive."""
     judgement |= {"value": measured.value, "low": measured.low, "high": measured.high, "at_least": measured.at_least}
     judgement |= {"n": measured.n, "effective": measured.effective}
     judgement["shown"] = format_value(row, measured)
@@ -297,8 +299,8 @@ def _make_advisory(judgement: Judgement) -> None:
 def _judge_size(judgement: Judgement, others: list[Judgement]) -> None:
     """Mark a cluster-size objective as ``not judged`` if the run cannot confirm it.
 
-    The size is confirmed only if it reaches the limit and none of the other objectives (``others``) was missed or
-    undecided. A size below the limit is not a failure, because larger sizes were not tested.
+    The run confirms the objective only if the tested cluster was at least the required size, and no other objective
+    failed or was undecided. Testing a smaller cluster is not a failure, because a larger one might have passed too.
     """
     if judgement["verdict"] not in ("pass", "fail") or judgement["value"] is None:
         return

@@ -130,7 +130,8 @@ def is_sampled(row: Row, measured: Measured) -> bool:
 def format_value(row: Row, measured: Measured) -> str:
     """Format a measured value for reports, followed by its confidence interval and effective sample size.
 
-    An example is ``164 ms (96 to 210, worth 102 calls)``. An unknown bound is shown as a dash.
+    For example, ``164 ms (96 to 210, worth 102 calls)`` has an effective sample size of 102. An unknown bound is shown
+    as a dash.
     """
     text = number(measured.value) if dimension(row.unit) == "count" else quantity(measured.value, row.unit)
     text = f"≥ {text}" if measured.at_least else text

@@ -27,31 +27,31 @@ class Leaf:
 
 @dataclasses.dataclass(frozen=True)
 class Fields:
-    """An object with known keys."""
+    """A schema node for an object with a fixed set of keys."""
 
     of: dict[str, Shape]
 
 
 @dataclasses.dataclass(frozen=True)
 class Each:
-    """An object with arbitrary keys (such as node names or error messages) whose values all have the same shape."""
+    """A schema node for an object with arbitrary keys, such as node names, whose values all have the same shape."""
 
     of: Shape
 
 
 @dataclasses.dataclass(frozen=True)
 class Items:
-    """A list whose items all have the same shape."""
+    """A schema node for a list whose items all have the same shape."""
 
     of: Shape
 
 
 if t.TYPE_CHECKING:
-    Shape: t.TypeAlias = "Leaf | Fields | Each | Items | None"  # None is an unknown shape, such as a function's result
+    Shape: t.TypeAlias = "Leaf | Fields | Each | Items | None"  # None means that the shape is unknown
 
 
 class UnknownPath(Exception):
-    """An expression refers to a path that is not in the schema. Callers embed the message in a longer one."""
+    """An expression refers to a path that is not in the schema. Callers add context to the message."""
 
 
 def _distribution(unit: str) -> Fields:

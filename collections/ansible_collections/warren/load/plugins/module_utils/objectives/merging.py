@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Merge a user's objectives into the built-in ones: change, add or disable rows by id.
+"""Merge a user's objectives into the built-in ones: change, add or disable objectives by id.
 
 The functions are pure and do not need jmespath, so they can run on the controller. load_rows validates the result.
 """
@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import UNITS, co
 
 from .rows import REQUIRED, ObjectiveError
 
-_MERGED_KEYS = ("limits", "not_judged_with")  # merged key by key; all other keys are replaced
+_MERGED_KEYS = ("limits", "not_judged_with")  # these dicts are merged; other values are replaced whole
 _KEYS_WITH_UNIT = ("limits", "scales", "timers")
 
 
@@ -77,7 +77,7 @@ def _check_new(name: str, entry: Tree, built_in: list[str], *, disabled: bool) -
 
 
 def _convert_unit(row: Tree, change: Tree) -> Tree:
-    """Return the row with its limits and timers converted to the unit that ``change`` specifies."""
+    """Return the objective with its limits and timer durations converted to the unit that ``change`` specifies."""
     old, new = str(row.get("unit")), str(change.get("unit", row.get("unit")))
     same_path = change.get("path", row.get("path")) == row.get("path")
     row = {key: value for key, value in row.items() if same_path or key != "measured_in"}
@@ -87,7 +87,7 @@ def _convert_unit(row: Tree, change: Tree) -> Tree:
     if factor is not None:
         numbers = {key: _scaled(row[key], factor) for key in _KEYS_WITH_UNIT if key in row}
         return {**({"measured_in": old} if same_path else {}), **row, **numbers}
-    # An incompatible unit is allowed only if the change replaces the path and all of the old limits.
+    # An incompatible unit is allowed only if the user also overrides the measurement path and all limits.
     if same_path or any(
         (_apply_change(row, change).get(key) or None) != (change.get(key) or None) for key in _KEYS_WITH_UNIT
     ):
@@ -111,7 +111,7 @@ def _scaled(value: object, factor: float) -> object:
 def _apply_change(row: Tree, change: Tree) -> Tree:
     whole = {**row, **change}
     if "advisory" not in change:
-        whole.pop("advisory", None)  # once the user changes a report-only objective, it affects the verdict
+        whole.pop("advisory", None)  # a report-only objective becomes enforced when the user changes it
     if "sentence" in change and "junit_name" not in change:
         # Drop the built-in JUnit name, so that the test case is named after the user's new description.
         whole.pop("junit_name", None)

@@ -37,7 +37,7 @@ class Judgement(t.TypedDict):
     note: str
     advice: list[str]
     required: t.NotRequired[bool]  # whether this objective must be judged for the run to succeed
-    incomplete: t.NotRequired[bool]  # the objective applies, but its data has gaps that keep it from passing
+    incomplete: t.NotRequired[bool]  # whether gaps in the data prevent the objective from passing
     advisory: t.NotRequired[str]  # the verdict that a report-only objective would get if it were enforced
 
 

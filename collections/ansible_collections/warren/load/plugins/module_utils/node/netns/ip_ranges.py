@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from .iproute import Interface, Route
 
 
-# If the IP range is set to "auto", an existing network keeps its range, and a new one gets the first free default.
+# With the IP range "auto", an existing network keeps its range, and a new network gets the first unused default range.
 AUTO = "auto"
 DEFAULT_RANGES = tuple(f"10.{number}.0.0/16" for number in range(213, 229))
 
@@ -52,7 +52,7 @@ def find_conflict(cidr: str, interfaces: Sequence[Interface], routes: Sequence[R
     names = {interface.get("ifname") for interface in interfaces}
     for route in routes:
         device = route.get("dev", "")
-        # ip names a just-removed interface by its index ("if7"). Ignore its routes, which are about to disappear.
+        # Ignore the routes of an interface that was just removed, which `ip` lists by index (such as "if7").
         gone = device not in names and re.fullmatch(r"if\d+", device)
         if route.get("dst", "default") != "default" and device != own_interface and not gone:
             used = route["dst"]

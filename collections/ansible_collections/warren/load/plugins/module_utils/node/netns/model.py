@@ -48,7 +48,7 @@ class Host:
             return False
         if self.boot:
             return self.boot == process_table.boot_id()
-        # Old records have no boot id, so recognise our process by its WARREN_LOAD_NETNS environment variable instead.
+        # Old records have no boot id, so identify the process by its WARREN_LOAD_NETNS environment variable instead.
         # Another user's process cannot pose as ours, because environment() reads only the current user's processes.
         words = map(os.fsdecode, process_table.environment(self.pid))
         return any(
@@ -56,7 +56,7 @@ class Host:
         )
 
     def record_holder(self, pid: int) -> bool:
-        """Record ``pid`` as the process that keeps the host's namespaces alive; 0 means that there is none.
+        """Record the pid of the process that keeps the host's namespaces alive. Pass 0 if there is no such process.
 
         Returns True if the record was already up to date.
         """
@@ -106,13 +106,13 @@ class NetworkSpec:
 
 @dataclass
 class Outcome:
-    """The hosts that were created, repaired, traffic-shaped or removed (or would be, in check mode), by name."""
+    """The names of the hosts that were created, repaired, traffic-shaped or removed, or would be in check mode."""
 
     made: list[str] = field(default_factory=list)
     repaired: list[str] = field(default_factory=list)
     shaped: list[str] = field(default_factory=list)
     removed: list[str] = field(default_factory=list)
-    network: bool = False  # whether the network itself (switch, bridge or shared folders) changes
+    network: bool = False  # whether the network's switch, bridge or shared folders were changed
 
     @property
     def changed(self) -> bool:

@@ -24,7 +24,7 @@ from .model import Host, NetnsError, Network, NetworkSpec, Outcome, check_owner,
 
 # Each simulated host has a private copy of these folders, and shares all other folders with the machine.
 # /tmp is not made private, because programs and Python interpreters that the hosts need may be there.
-# The list includes the folder in which the Ansible roles store a node's files.
+# The private folders include the state folder, in which the Ansible roles store a node's files.
 PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.NAMESPACE_STATE_DIR)
 SWITCH = "switch"
 BRIDGE = "br0"
@@ -147,7 +147,8 @@ class NetworkResources:
     def mountpoints_unused(self) -> bool:
         """Return whether the shared mount points can be removed, because no network uses them any more.
 
-        Networks recorded in other directories count too, because removing a mount point would detach their mounts.
+        All networks on the machine are checked, wherever their records are stored, because removing a mount point
+        would detach their mounts.
         """
         others = [each.path for each in os.scandir(self.directory) if each.is_dir()]
         return os.path.exists(self.mountpoints) and not others and not namespaces.holders("/")
@@ -162,7 +163,7 @@ class NetworkResources:
         return files + [(f"{self._cgroup(mount_point)}/{host.name}", mount_point) for mount_point in cgroup_mounts()]
 
     def _cgroup(self, mount_point: str) -> str:
-        """Return the parent cgroup of this network's hosts and their containers, under a cgroup mount point."""
+        """Return the path of the cgroup under ``mount_point`` for this network's hosts and their containers."""
         return f"{mount_point}/warren-load-{self.name}"
 
     def _write(self, network: Network) -> None:

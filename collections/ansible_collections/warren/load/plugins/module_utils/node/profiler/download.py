@@ -32,7 +32,7 @@ class NotServed(CaptureError):
 
 
 class ServerUnreachable(CaptureError):
-    """The server is unreachable, so requesting its other profiles is pointless."""
+    """The server is unreachable, so its remaining profiles should be skipped."""
 
 
 class ServerTimeout(ServerUnreachable):
@@ -40,7 +40,7 @@ class ServerTimeout(ServerUnreachable):
 
 
 class ConnectionFailed(ServerUnreachable):
-    """Connecting failed for a reason other than a refusal or timeout, such as an invalid address."""
+    """The connection failed, but was neither refused nor timed out. For example, the address may be invalid."""
 
 
 def get(url: str, timeout: float, max_bytes: int = MAX_PROFILE_BYTES) -> bytes:

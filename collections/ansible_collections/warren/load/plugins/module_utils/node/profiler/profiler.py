@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 READY_TIMEOUT = 15.0
-GRACE = 20.0  # seconds that the profiler gets to exit, in addition to the duration of a CPU profile
+GRACE = 20.0  # seconds to wait for the profiler to exit, on top of the time needed to finish a CPU profile
 ARCHIVE = "profiles.tar"
 
 
@@ -99,7 +99,7 @@ def notify_load_start(folder: str) -> bool:
 
 
 def capture_after_removal(folder: str) -> int:
-    """Capture goroutine and heap profiles after a load was removed, and return how many were saved.
+    """Capture goroutine and heap profiles after the test's services are removed, and return how many were saved.
 
     The background profiler keeps running. Raises OSError.
     """
@@ -139,7 +139,7 @@ def collect(folder: str, run_id: str) -> ProfileArchive:
 def _missing_profile_notes(
     folder: str, targets: list[sampling.Target], settings: Settings, *, ran: bool
 ) -> Iterator[str]:
-    """Yield a message for each manager whose CPU profile under load is missing without a recorded error.
+    """Yield a message for each manager that has no CPU profile of the load test and no error that explains why.
 
     If no profile is missing but the profiler exited early, yield one message that says so.
     """

@@ -39,12 +39,12 @@ ROWS = "profiles.jsonl"
 LOAD_STARTED_FILE = "load"  # name of the file that is created to signal the start of the load
 STEADY = "steady"  # name of the file that is created to signal that all containers are running
 METRICS_TIMEOUT = 1.0  # timeout in seconds for fetching the service and container counts from the metrics endpoint
-IDLE_SAMPLE_SECONDS = 0.25  # seconds for which a process's background CPU use is measured before a capture
-POLL_INTERVAL = 0.2  # seconds between checks for a capture that is due
-# Seconds from the start of the load to the first memory profiles; small, because a load may be brief.
+IDLE_SAMPLE_SECONDS = 0.25  # how long to measure a process's baseline CPU use before capturing a profile
+POLL_INTERVAL = 0.2  # seconds between checks of whether a profile capture is due
+# Seconds from the start of the load to the first memory profiles. The delay is short because a load may be brief.
 MEMORY_PROFILE_DELAY = 2.0
 # Seconds until the first periodic capture.
-# The delay between captures doubles for the first few captures, but never exceeds the configured interval.
+# For the first few captures, the delay doubles each time, up to the configured interval.
 FIRST_CAPTURE_DELAY = 4.0
 EARLY = 3
 SERVED = {
@@ -91,7 +91,7 @@ class ProfileRow(TypedDict, total=False):
     cpu: float | None
     cost: float | None
     load: dict[str, float | None]
-    silent: bool  # true if the process is unreachable, so that its other profiles are skipped; not written to disk
+    silent: bool  # true if the process is unreachable, which skips its remaining profiles (field not saved to disk)
 
 
 def base_url(target: sampling.Target) -> str:
@@ -145,7 +145,7 @@ def port_conflict_message(target: sampling.Target, pid: int) -> str:
 
 
 def unreachable_message(target: sampling.Target, error: download.CaptureError, pid: int | None, why: str) -> str:
-    """Return the error message, with a remedy, for a process whose profiles cannot be fetched.
+    """Return an error message that explains why a process's profiles cannot be fetched, and how to fix it.
 
     If ``pid`` is None, ``why`` is the reason that the process was not found.
     """
@@ -166,7 +166,7 @@ def unreachable_message(target: sampling.Target, error: download.CaptureError, p
 
 
 class ProfileCapturer:
-    """Captures profiles of ``targets`` into ``folder``: all processes in parallel, one profile at a time for each."""
+    """Captures profiles into ``folder``. Targets are profiled in parallel, each with one profile at a time."""
 
     def __init__(self, targets: list[sampling.Target], folder: str, seconds: float) -> None:
         self.targets = targets
@@ -276,7 +276,7 @@ class ProfileCapturer:
                 "rss_before": before.rss if before else None,
                 "rss_after": after.rss if after else None,
                 "cpu": None if cpu is None else round(cpu, 6),
-                # The cost of capturing a CPU profile is unknown, because it cannot be separated from the load.
+                # The overhead of CPU profiling is unknown, because it cannot be told apart from the load's CPU use.
                 "cost": None if cpu is None or seconds else round(max(0.0, cpu - idle * spent), 6),
                 "load": load,
             }
@@ -388,7 +388,7 @@ def _try_capture(taker: ProfileCapturer, moment: str, kind: str = "", profiles: 
 
 
 def build_settings(targets: list[sampling.Target], **rest: object) -> dict[str, object]:
-    """Return the content of the settings file that main() reads."""
+    """Return the content of the background profiler's settings file."""
     return {"targets": [dataclasses.asdict(target) for target in targets], **rest}
 
 

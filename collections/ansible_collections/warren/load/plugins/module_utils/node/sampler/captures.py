@@ -29,14 +29,14 @@ from . import metrics_page
 REQUESTS = "capture-requests"  # the file to which the controller appends "<reason> <seconds>" to request profiles
 FOLDER = "captures"
 ERRORS = "errors"
-MEMORY, LEAKS = "memory", "leaks"  # reasons for captures that the controller did not request
-CONTAINERS = "containers"  # a capture with this reason profiles the workers as well as the managers
+MEMORY, LEAKS = "memory", "leaks"  # reason labels for the captures that the sampler starts by itself
+CONTAINERS = "containers"  # the capture reason for which workers are profiled as well as managers
 TIMEOUT = 10.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
 MAX_PROFILE_BYTES = 16 << 20  # maximum size of one profile, in bytes
 MAX_CAPTURE_SECONDS = 30.0  # maximum duration of a requested capture, in seconds
 DUMP_INTERVAL = 0.3  # minimum seconds between goroutine dumps
 DUMP_PAUSE_FACTOR = 5  # after a slow goroutine dump, pause for this multiple of the dump's duration
-HEAP_DUMP_SECONDS = 2.0  # seconds for which goroutine dumps are taken alongside a heap profile
+HEAP_DUMP_SECONDS = 2.0  # how long to keep taking goroutine dumps when a heap profile is captured
 RECAPTURE_GROWTH = 1.5  # capture the heap again when the memory has grown by this factor
 MAX_CAPTURES = 12  # maximum number of captures per process
 MAX_TOTAL_BYTES = 128 << 20  # maximum total size of all saved profiles, in bytes
@@ -52,13 +52,13 @@ class Captures:
     def __init__(self, folder: str, memory_limits: dict[str, float]) -> None:
         self._folder = folder
         self._memory_limits = memory_limits
-        self._served = 0  # the number of requests that have been read
+        self._served = 0  # the number of capture requests read so far
         self._saved_bytes = 0
         self._captured_rss: dict[str, float] = {}
         self._threads: dict[tuple[str, str], threading.Thread] = {}
 
     def new_request(self) -> tuple[str, float] | None:
-        """Merge the new requests for profiles into one ``(reason, seconds)``. Return None if there are none."""
+        """Read the new capture requests, and merge them into one ``(reason, seconds)`` pair; None if there are none."""
         try:
             with open(os.path.join(self._folder, REQUESTS), encoding="ascii", errors="replace") as stream:
                 requests = _REQUEST.findall(stream.read())

@@ -65,7 +65,7 @@ def cpu_wait(
     busy: dict[float, float | None],
     warren_series: list[Series],
 ) -> list[tuple[float, float]]:
-    """Estimate how long other programs and the hypervisor delayed a manager, as ``(Unix time, cumulative seconds)``.
+    """Return a time series of the cumulative seconds for which other programs and the hypervisor delayed a manager.
 
     ``waited`` is the manager's time spent waiting for a CPU, ``stolen`` is the machine's steal time, and
     ``busy`` is the machine's CPU time. Each maps Unix time to cumulative seconds. ``warren_series`` has the samples of
@@ -101,9 +101,9 @@ def contention_wait_rate(
 ) -> float | None:
     """Return how long a manager waited for a CPU because of other programs, in ms per second; None if unknown.
 
-    ``waited`` is the manager's time spent waiting for a CPU, and ``busy`` is the machine's CPU time. Each maps
-    Unix time to cumulative seconds. ``warren_series`` has the samples of Warren's processes. These also compete with each
-    other, so the wait is scaled by the share of CPU time that other programs used.
+    ``waited`` is the manager's time spent waiting for a CPU, and ``busy`` is the machine's CPU time. Each maps Unix
+    time to cumulative seconds. ``warren_series`` has the samples of Warren's processes. Part of the wait is caused by
+    Warren's own processes, so the wait is multiplied by the share of CPU time that non-Warren programs used.
     """
     times = _shared_times(waited, busy, window)
     if len(times) < 2:

@@ -42,7 +42,7 @@ def no_data_message(target: sampling.Target) -> str:
 
 
 def is_hybrid(target: sampling.Target) -> bool:
-    """Return whether a manager also acts as a worker, because it supports --manager-only but was started without it."""
+    """Return whether a manager also acts as a worker: it supports --manager-only, but was started without that flag."""
     pid = sampling.find(target)[0] if target.kind == "manager" else None
     if pid is None or "--manager-only" in process_table.command_line(pid):
         return False

@@ -35,7 +35,7 @@ TIME_LIMIT = 2.0  # maximum seconds to spend on one measurement of disk sync tim
 
 
 def data_files(pid: int) -> dict[str, str]:
-    """Return the paths of the manager's databases by file name. The paths also work from another mount namespace."""
+    """Return ``{file name: path}`` for a manager's database files. The paths are valid from any mount namespace."""
     process = os.path.join(process_table.PROC, str(pid))
     found = {}
     with contextlib.suppress(OSError):

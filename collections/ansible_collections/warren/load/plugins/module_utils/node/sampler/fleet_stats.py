@@ -10,7 +10,7 @@ from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
-# Stats that accumulate over the lifetime of the process.
+# The statistics that are cumulative over the lifetime of the process.
 COUNTERS = ("heartbeats", "polls", "missed_deadlines", "errors", "cpu_seconds", "rpcs")
 
 

@@ -21,9 +21,9 @@ if TYPE_CHECKING:
     from .row_types import Figure, Growth
 
 
-MIN_MEMORY_WINDOW = 300.0  # minimum seconds of data for a memory trend: 2.5 times Go's longest interval between GCs
-MIN_COUNT_WINDOW = 90.0  # minimum seconds of data for a trend in open files or goroutines, which GC does not affect
-# The confidence level of each process's trend. It is high because a run is judged by the worst of several processes.
+MIN_MEMORY_WINDOW = 300.0  # seconds of data needed for a memory trend (2.5 times Go's maximum GC interval)
+MIN_COUNT_WINDOW = 90.0  # seconds of data needed for an open-file or goroutine trend (these have no GC noise)
+# The confidence level for trends. It is high to avoid false alarms, because a run is judged by its worst process.
 CONFIDENCE = 0.99
 # Memory growth limits in MB/min for short and for sustained loads (roles/load/files/objectives.yml).
 LIMITS = (4.0, 1.0)
@@ -36,9 +36,9 @@ def memory_growth(
 ) -> Growth:
     """Estimate how fast a process's anonymous memory grows under steady load.
 
-    In the result, ``rate`` is in MB/min. It is measured in each half of the window, and the slower half is used
-    (see stats/trends.py). If the rate is unknown, ``why`` gives the reason. If the window was too short,
-    ``needs`` is the number of seconds of steady load that a usable estimate would take.
+    The result's ``rate`` is in MB/min. It is computed for each half of the time window, and the lower rate is used
+    (see stats/trends.py). If the rate is unknown, the ``why`` field gives the reason. If the window was too short,
+    the ``needs`` field gives the required duration of steady load in seconds.
     """
     result: Growth = {"rate": None, "window": None, "needs": None, "why": ""}
     begin, end = window

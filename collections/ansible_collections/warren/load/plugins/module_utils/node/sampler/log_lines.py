@@ -35,7 +35,7 @@ from .crashes import CrashParser
 MAX_LINE_CHARS = 240  # maximum characters of a log line to display
 CHUNK = 1 << 20
 FINGERPRINT_BYTES = 1024  # number of leading bytes that identify a log file after rotation
-MIN_LINE_BYTES = 64  # assumed minimum bytes per journal line, for converting a byte limit into a line limit
+MIN_LINE_BYTES = 64  # assumed minimum size of a journal line; used to convert a byte limit into a line limit
 LEVELS = ("error", "warning", "refused")
 COLOURS = re.compile(rb"\x1b\[[0-9;]*m")
 # Matches the text before the log level: a date and time in any format, and a Go source location.
@@ -86,8 +86,8 @@ class FileSnapshot(NamedTuple):
 class Mark:
     """A position in a log, from which new lines are counted later.
 
-    For a log file, ``held`` has a snapshot of each rotated file and then of the current file. For the systemd journal,
-    ``cursor`` is the position.
+    For a log file, the position is the field ``held``: a list of snapshots of the rotated files and the current file.
+    For the systemd journal, the position is the field ``cursor``.
     """
 
     path: str
@@ -99,11 +99,11 @@ class Mark:
 class Counts:
     """The number of log lines at each level, with the first line of each level as an example.
 
-    The examples are truncated, and their secrets are masked. The log's location is stored for display. ``lost`` is true
-    if part of the log was gone before it could be read.
+    The examples (``first``) are truncated, with secrets masked. ``place`` is the log's location, for display.
+    ``lost`` is true if part of the log was deleted before it could be read.
 
-    ``unreadable`` counts the lines whose level cannot be determined, and ``first`` has an example of those too. Plain
-    text without a level is ignored, because Warren prints a lot of it.
+    ``unreadable`` counts the lines whose level cannot be determined. An example of these is kept too. Plain text
+    without a level is ignored, because Warren prints a lot of it.
     """
 
     place: str = ""
@@ -216,7 +216,7 @@ def format_line(line: str) -> str:
 
 
 def tail(path: str, max_bytes: int) -> bytes:
-    """Return the last ``max_bytes`` bytes of a log, or b"" if it is unreadable. ``path`` is a file or ``journal:UNIT``."""
+    """Return up to ``max_bytes`` from the end of a log (a file or ``journal:UNIT``), or b"" if it is unreadable."""
     try:
         if path.startswith(journald.PREFIX):
             with journald.open_log(path, lines=max_bytes // MIN_LINE_BYTES) as lines:
@@ -245,7 +245,7 @@ def _snapshot(path: str) -> FileSnapshot:
 
 
 def _count_new(path: str, snapshots: list[FileSnapshot], counts: Counts) -> None:
-    """Add the log lines written to a file since its snapshot to ``counts``.
+    """Count the log lines that were written to a file after its snapshot was taken, and update ``counts``.
 
     The matching snapshot is removed from ``snapshots``. A file without a snapshot is counted from its start.
     """

@@ -20,7 +20,7 @@ from urllib.parse import urlsplit
 MAX_RESPONSE_BYTES = 4 << 20  # maximum size of an HTTP response, in bytes
 # Matches one Prometheus sample with a finite value, optionally followed by a timestamp and an OpenMetrics exemplar.
 # A sample must end with a newline, because a page may be truncated in the middle of a number.
-# Label values are quoted and may contain any character.
+# Prometheus label values are quoted, and may contain any character.
 # No two parts of the pattern can match the same text, so a hostile page cannot cause runaway backtracking.
 SAMPLE = re.compile(
     r"""^[ \t]*([A-Za-z_:][\w:]*)(?:[ \t]*(\{(?:[^"}\n]|"(?:[^"\\\n]|\\.)*")*\})[ \t]*|[ \t]+)"""
@@ -72,9 +72,8 @@ def get_bytes(url: str, timeout: float, *, first_line: bool = False, max_bytes: 
     if len(words) < 2 or words[1] != b"200":
         raise OSError(f"it answers {head.splitlines()[0].decode('ascii', 'replace') if head else 'nothing'}")
     if re.search(rb"\ntransfer-encoding:[^\n]*chunked", head, re.IGNORECASE):
-        raise ValueError(
-            "its page uses chunked encoding, which HTTP/1.0 does not allow"
-        )  # chunked encoding is rejected, because a chunk boundary could split a number
+        # Reject chunked encoding, because a chunk boundary could split a number.
+        raise ValueError("its page uses chunked encoding, which HTTP/1.0 does not allow")
     return body
 
 

@@ -14,7 +14,7 @@ if TYPE_CHECKING:
     from .row_types import Figure
 
 
-MEGABYTE = 1 << 20  # 1 MB is 1024 KiB, as in the script in Warren's load testing guide
+MEGABYTE = 1 << 20  # binary megabyte (MiB), to match the script in Warren's load testing guide
 
 
 def megabytes(size: float, count: int) -> Figure:

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from .row_types import Containers, ProcessRow, SamplerRow
 
 
-# The CPU seconds that the sampler's benchmark takes on a typical host. Under emulation it takes ten times as long.
+# The CPU seconds that the sampler's benchmark takes on a typical host. An emulated CPU takes ten times as long.
 TYPICAL_BENCHMARK_SECONDS = 0.005
 
 
@@ -80,7 +80,7 @@ def row_from_samples(
         "open_files_growth": None,
         "goroutines_growth": None,
     }
-    # If the system does not report memory-mapped files, the difference is 0 and the field is omitted.
+    # Omit mapped_at_peak if it is 0, as on systems that do not report memory-mapped files separately.
     if mapped := series.rss[largest] - series.private[largest]:
         row["mapped_at_peak"] = megabytes(mapped, 1)
     if target.kind != "other":
@@ -164,7 +164,7 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
             return None, None, None
         now = series.times[index]
         if index and series.identities[index] != series.identities[index - 1]:
-            # The process restarted since the previous sample, so all of its CPU time is new.
+            # The process restarted since the previous sample, so its CPU counter started again from zero.
             total, before = total + spent, (now, spent)
             continue
         if before is not None:

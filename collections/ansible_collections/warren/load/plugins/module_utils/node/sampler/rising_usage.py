@@ -28,7 +28,7 @@ PARTS = 4
 def find_rising(
     series: Series, goroutines: Sequence[float | None], window: tuple[float | None, float | None]
 ) -> dict[str, dict[str, float]]:
-    """Find the resources (goroutines, open files, memory) whose use by a process kept rising.
+    """Find which of a process's resources (goroutines, open files, memory) kept growing.
 
     Return the first and last value of each such resource. ``goroutines`` has a value for each sample of ``series``.
     Goroutines and open files are compared over the whole run. Memory grows with the load, so it is compared only in
@@ -51,7 +51,7 @@ def find_rising(
         if begin is not None and begin <= series.times[index] <= (end or series.times[-1])
     ]
     if len(steady) >= 2 * PARTS:
-        # Compare the minimum memory of each time slice, which is unaffected by the garbage collector's sawtooth.
+        # Use the minimum memory of each time slice, to filter out the sawtooth pattern of garbage collection.
         floors = [min(steady[part * len(steady) // PARTS : (part + 1) * len(steady) // PARTS]) for part in range(PARTS)]
         steps = [later - before for before, later in zip(floors, floors[1:])]
         if min(steps) >= MIN_MEMORY_RISE / (2 * PARTS) and sum(steps) >= MIN_MEMORY_RISE:

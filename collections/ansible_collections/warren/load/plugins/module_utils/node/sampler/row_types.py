@@ -25,7 +25,8 @@ class Figure(TypedDict):
 class Growth(TypedDict):
     """The growth rate of a process's memory.
 
-    If the rate is unknown, ``why`` gives the reason, and ``needs`` is the required measurement duration in seconds.
+    If the rate is unknown, the ``why`` field gives the reason. The ``needs`` field is the number of seconds of steady
+    load required to measure it.
     """
 
     rate: Figure | None

@@ -43,8 +43,8 @@ if TYPE_CHECKING:
 
 
 FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
-LOG_SOURCE = "the log"  # how messages to the user refer to a process's log when one of its lines cannot be parsed
-STALE_SECONDS = 60.0  # if a sample is this many seconds overdue, assume that the sampler can no longer write
+LOG_SOURCE = "the log"  # the source name shown in warnings about log lines that cannot be parsed
+STALE_SECONDS = 60.0  # if a sample is overdue by this long, assume that the sampler cannot write its files
 READY_TIMEOUT = 15.0
 KINDS = ("manager", "worker", "other")
 IN_MANAGER = (
@@ -123,8 +123,9 @@ def collect(
 ) -> SamplerResults:
     """Stop the sampler, and return a summary of its data and the paths of its gzipped data files.
 
-    The size of the summary depends on the number of processes, not on the length of the run. Records that could not be
-    parsed are listed under the key ``unreadable``. The ``containerd`` entry has a separate list of them.
+    The size of the summary depends on the number of processes, not on the length of the run. Records that could not
+    be parsed are listed under the key ``unreadable``, except for containerd's, which are listed in the ``containerd``
+    entry.
 
     ``window`` is the period of steady load, in Unix seconds. Trends are reported only if it lasts at least
     ``min_trend_seconds`` seconds.
@@ -141,7 +142,7 @@ def collect(
         )
     # A process may exit after the last sample, so this function also checks which processes are still running.
     ran = bool(stop(folder))
-    # Note when sampling ended, because any later resource use belongs to the next run.
+    # Record the time at which sampling ended, because any later resource use belongs to the next run.
     now = time.time()
     unreadable = read_unreadable(os.path.join(folder, sampling.UNREADABLE_FILE))
     series = read_series(os.path.join(folder, FILES["resources"]), unreadable.callback_for(FILES["resources"]))
@@ -239,7 +240,7 @@ def images_present(images: Sequence[str]) -> bool | None:
 
 
 def _log_location(target: sampling.Target) -> str | None:
-    """Return the location of the target's log, or None. For a short-lived target, only ``log_file`` is checked."""
+    """Return the location of the target's log, or None. A short-lived target's log is found only if configured."""
     pid = None if target.transient else sampling.find(target)[0]
     return log_lines.find_log(target.log_file, pid, "other" if target.transient else target.kind)
 

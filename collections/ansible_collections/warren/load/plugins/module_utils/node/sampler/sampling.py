@@ -49,27 +49,27 @@ COLUMNS = "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"
 METRIC_COLUMNS = "time,name,metric,value"
 UNREADABLE_FILE = "unreadable.csv"
 UNREADABLE_COLUMNS = "source,name,count,example"
-# The source names shown to the user when a record cannot be parsed.
+# The names of the data sources, as shown in warnings about records that cannot be parsed.
 PAGE, PROCESS_TABLE = "the metrics page", "the process table"
 GOROUTINES = "go_goroutines"
 # The run's objectives depend on these metrics, so the sampler reports when one disappears from a metrics page.
 REQUIRED_METRICS = (GOROUTINES, "process_resident_memory_bytes")
-CPU_IDLE = "cpu_asleep"  # metric: recorded whenever a sample finds that a manager has no runnable thread
-CPU_WAITED = "cpu_waited_s"  # metric: total time that a manager or hollow-worker process has waited for a CPU
-CPU_USED = "cpu_used_s"  # metric: a manager's total CPU time, more precise than the value in resources.csv
+CPU_IDLE = "cpu_asleep"  # name of the metric that marks the samples in which a manager is idle
+CPU_WAITED = "cpu_waited_s"  # name of the metric for the total time that a process has waited for a CPU
+CPU_USED = "cpu_used_s"  # name of the metric for a manager's total CPU time; more precise than resources.csv
 ALLOCATED = "go_memstats_alloc_bytes_total"
 PAGE_CPU = "process_cpu_seconds_total"
-# These counters are written at every scrape with the time of the response, so that they can be matched to API calls.
+# These counters are recorded at every scrape with an exact timestamp, so that they can be correlated with API calls.
 COUNTERS = (ALLOCATED, PAGE_CPU)
-HOST_CPU_BUSY = "cpu_busy_s"  # metric: total CPU time used by all programs on the machine
-HOST_CPU_STOLEN = "cpu_stolen_s"  # metric: total CPU time that the hypervisor has withheld from the machine
-# Worker metrics that the sampler measures itself, and records like scraped metrics.
+HOST_CPU_BUSY = "cpu_busy_s"  # name of the metric for the total CPU time used by all programs on the machine
+HOST_CPU_STOLEN = "cpu_stolen_s"  # name of the metric for the machine's total CPU steal time
+# The names of the worker metrics that the sampler measures directly instead of scraping.
 CONTAINERS = ("containers", "containers_bytes", "shims_bytes")
 SEARCH_INTERVAL = 5.0  # minimum seconds between scans of the whole process table for a missing process
 # Container scans may use at most this fraction of a core, so a more expensive scan runs less often.
 SCAN_CPU_SHARE = 0.005
 FOLDER_CHECK_INTERVAL = 10.0  # seconds between checks that the sampler's folder still exists
-PAGE_TIMEOUT = 1.0  # timeout in seconds for a scrape; short, so that a hung page does not stall other sampling
+PAGE_TIMEOUT = 1.0  # scrape timeout in seconds; kept short so that a hung endpoint does not stall the sampler
 MAX_SCRAPE_BACKOFF = 60.0  # maximum backoff in seconds before a failed scrape is retried
 BENCHMARK_ITERATIONS = 50_000  # the CPU benchmark sums the squares of this many integers
 PROFILE_EVERY = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
@@ -104,11 +104,11 @@ class Settings(TypedDict, total=False):
     seconds: float
     scrape: float  # seconds between scrapes of the metrics pages (sampler only)
     images: list[str]  # the run's container images (sampler only)
-    image_at_hand: bool | None  # whether the run's images were already pulled (sampler only)
+    image_at_hand: bool | None  # whether the container images were pulled before the run (sampler only)
     stats: dict[str, dict[str, object]]  # the initial statistics of the hollow (simulated) workers (sampler only)
-    memory_limits: dict[str, float]  # memory in MB that triggers a heap profile, by process kind (sampler only)
-    syncs: dict[str, list[float]]  # disk sync durations in ms before the load starts, by manager (sampler only)
-    round_trips: dict[str, float]  # round-trip time in ms to each peer before the load starts (sampler only)
+    memory_limits: dict[str, float]  # memory use in MB that triggers a heap profile, per process kind (sampler only)
+    syncs: dict[str, list[float]]  # each manager's disk sync durations in ms, measured before the load (sampler only)
+    round_trips: dict[str, float]  # round-trip time in ms to each peer, measured before the load (sampler only)
     cpu_seconds: float  # the duration of a CPU profile (profiler only)
 
 
@@ -159,12 +159,12 @@ class TargetState:
     contained: bool = False  # whether any container has been seen on this worker so far
     failures: int = 0  # consecutive failed scrapes
     answered: bool = False  # whether any scrape has succeeded
-    # Caches the last check of which process serves the metrics page, as (pid, whether that pid serves it).
+    # The cached result of the last ownership check, as (pid, whether that process serves the metrics page).
     owner: tuple[int, bool] | None = None
     told: dict[str, float] = field(default_factory=dict)
     rss: int = 0
     data_files: dict[str, str] = field(default_factory=dict)  # the paths of a manager's databases
-    # The metrics that objectives depend on and that this target has reported at least once.
+    # The required metrics that this target has reported at least once.
     expected: set[str] = field(default_factory=set)
 
 
@@ -177,7 +177,7 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
 
 
 def owns_page(target: Target, pid: int) -> bool:
-    """Return whether the process ``pid`` serves the target's metrics page. Assume so if this cannot be checked.
+    """Return whether the process ``pid`` serves the target's metrics page. Return True if this cannot be checked.
 
     Only loopback URLs can be checked. Warren's HTTP port is fixed, so only one manager on a host can listen on it.
     """
@@ -209,7 +209,7 @@ class Sampler:
         self.rounds = 0
         self.scrapes = 0
         self.scrape_seconds = 0.0
-        self.scrapes_failed = 0  # a failure counts only if an earlier scrape of the same page succeeded
+        self.scrapes_failed = 0  # counts failed scrapes, but only of pages that were scraped successfully before
         self._next_container_scan = 0.0
         self._containerd: containerd_events.EventRecorder | None = None
         self._resources = open(os.path.join(folder, "resources.csv"), "w", encoding="utf-8")  # noqa: SIM115
@@ -398,7 +398,7 @@ class Sampler:
             else:
                 found = {GOROUTINES: float(metrics_page.parse_goroutine_count(text))}
         except ValueError:
-            if watch.answered:  # a page that never worked is reported as unavailable, not as unreadable
+            if watch.answered:  # report a parse error only if an earlier scrape of this page succeeded
                 self._record_unreadable(PAGE, watch, [text or "an empty page"])
             raise
         watch.expected |= found.keys() & REQUIRED_METRICS
@@ -409,7 +409,7 @@ class Sampler:
 
     @staticmethod
     def _mark_unavailable(watch: TargetState, now: float) -> str:
-        """Return a line that marks the goroutine count as unknown, or "" if it is already unknown.
+        """Return a metrics.csv line that marks the goroutine count as unknown, or "" if it is already marked.
 
         Also clears the cached values, so that the next successful scrape is written in full.
         """

@@ -19,9 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.unreadable import Tall
 
 from . import sampling
 
-JOINED_LINES = re.compile(
-    r"\d{10}\.\d\d,"
-)  # matches a second timestamp in a line, which means that two lines were joined
+# Matches a timestamp. If one appears in the middle of a CSV line, two lines have run together.
+JOINED_LINES = re.compile(r"\d{10}\.\d\d,")
 
 
 @dataclass
@@ -91,7 +90,7 @@ def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[
 
 
 def read_metrics(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, dict[str, float]]]:
-    """Read metrics.csv into ``{process: {metric: {start, end, max}}}``. An unchanged metric has only one line."""
+    """Return each metric's first, last and highest value in metrics.csv: ``{process: {metric: {start, end, max}}}``."""
     found: dict[str, dict[str, dict[str, float]]] = {}
     for _time, name, metric, value in _metric_lines(path, unreadable):
         if value is not None:
