@@ -36,8 +36,9 @@ _MAX_ERROR_LENGTH = 600  # maximum length of a phase's error message, in charact
 class RunSet:
     """A set of runs to compare.
 
-    ``documents`` and ``folders`` describe the completed runs. ``errors`` has a message for each aborted run, and
-    ``broken`` has any results that the aborted runs left. Only the verdicts in ``broken`` are compared, not the values.
+    ``documents`` and ``folders`` hold the results and the folder of each completed run.
+    ``errors`` has an error message for each aborted run.
+    ``broken`` has the partial results of aborted runs. Their verdicts are compared, but their measurements are not.
     """
 
     documents: list[Results] = dataclasses.field(default_factory=list)
@@ -50,7 +51,7 @@ class RunSet:
         return len(self.documents) + len(self.errors)
 
     def values(self) -> dict[Measure, list[float]]:
-        """Return each measure's values in the runs that have it."""
+        """Map each measure to its values across the runs, skipping runs that did not record it."""
         found: dict[Measure, list[float]] = {}
         for document in self.documents:
             for measure, value in readings(document).items():
@@ -59,9 +60,9 @@ class RunSet:
 
 
 def find_set(results_dir: str, wanted: str) -> list[Path]:
-    """Return the results.json of each run in ``wanted``, a comma-separated list of runs and folders of runs.
+    """Return the results.json path of each run in ``wanted``, ignoring duplicate copies of a run.
 
-    Copies of a run count once.
+    ``wanted`` is a comma-separated list, in which each item names a run or a folder of runs.
     """
     exists = os.path.exists(os.path.expanduser(wanted))  # a path may hold a comma
     names = [wanted] if exists else [name.strip() for name in wanted.split(",") if name.strip()]
@@ -101,7 +102,7 @@ def with_aborted_runs(runs: RunSet, folders: Iterable[Path]) -> RunSet:
     """Return a copy of the set that includes the results of the aborted runs in ``folders``."""
     broken: list[Results] = []
     for folder in folders:
-        with contextlib.suppress(ResultsError):  # the run is already listed in ``errors``
+        with contextlib.suppress(ResultsError):  # unreadable runs are already reported in ``errors``
             broken += read_set([folder / "results.json"]).broken
     return dataclasses.replace(runs, broken=broken)
 

@@ -143,7 +143,8 @@ def _value(entry: Judgement | None, unit: str) -> float | None:
 def _figures(base: Results, new: Results) -> Iterator[Row]:
     for label, path in _FIGURES:
         found = [lookup(document["measurements"], path) for document in (base, new)]
-        if any(value_at(entry, "max") is not None for entry in found):  # too few samples for the percentile
+        # If a run had too few samples to estimate the percentile, compare the maximums instead.
+        if any(value_at(entry, "max") is not None for entry in found):
             label, path = f"{label.rpartition(' ')[0]} max", f"{path.rpartition('.')[0]}.max"
             found = [lookup(document["measurements"], path) for document in (base, new)]
         old, now = (value_of(entry) for entry in found)

@@ -43,7 +43,7 @@ PAIRED = (
     "background work, which is given in percent of a core."
 )
 NO_GAIN = "No function gained more CPU or allocations than chance explains."
-# The kind of profile that explains an increase of each measure.
+# Maps a measure to the type of profile that can explain an increase in it.
 _PROFILES = {"api-latency-p50": CPU, "cpu-per-call": CPU, "allocated-per-call": ALLOCATIONS}
 _SPEED_UNITS = ("ms", "s", "1/s", "1/min")
 
@@ -60,9 +60,10 @@ def report(
 ) -> SetReport:
     """Return the report that compares two sets of runs.
 
-    Set ``same_settings`` if a single command made all runs. Differences in test conditions are then attributed to the
-    tested programs, and are not an error. ``series`` is the id under which the comparison can be resumed to add runs.
-    ``method`` describes how and why the programs were run that way, for display in the report.
+    Set ``same_settings`` if one command started all the runs. Differences in test conditions are then attributed to the
+    programs under test, instead of being an error.
+    ``series`` is the id with which the user can resume the comparison to add runs.
+    ``method`` is a phrase for the report that says how the programs were run, and why.
     """
     documents = [*base.documents, *new.documents]
     differing = condition_differences(documents)

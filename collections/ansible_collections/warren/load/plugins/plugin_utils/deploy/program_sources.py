@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import A
 
 ARCHITECTURES = ("amd64", "arm64")
 PLACE = "{arch}"
-MAX_RELEASE_BYTES = 1024 * untrusted.MEGABYTE  # maximum bytes of a release; Warren's is about 100 MB
+MAX_RELEASE_BYTES = 1024 * untrusted.MEGABYTE  # size limit for a release; Warren's is about 100 MB
 DOWNLOAD_TIMEOUT = 60  # seconds
 MAX_ARCHIVE_FILES = 1000  # maximum number of files in a release archive
 RELEASE_URL = re.compile(r"/releases/download/v(\d+)\.(\d+)\.")
@@ -55,7 +55,11 @@ def open_release(url: str) -> t.IO[bytes]:
 def find(
     source: str, digests: object, folder: Path, opener: Opener, only_look: bool = False
 ) -> dict[str, dict[str, str]]:
-    """Return ``{architecture: {path, sha256}}`` for the binaries at ``source``. See the `program_source` module."""
+    """Locate or download the Warren binaries at ``source``, and return ``{architecture: {path, sha256}}``.
+
+    ``source`` is a path or a URL, as documented in the `program_source` module. If ``only_look`` is true, nothing is
+    downloaded.
+    """
     known = _parse_digests(source, digests)
     if is_url(source):
         return _download_all(source, known, folder, opener, only_look)
@@ -73,8 +77,8 @@ def find(
         found[built if name == ANY else name] = {"path": str(path), "sha256": digest}
     if not found:
         raise SourceError(
-            f"warren_load_binary is {untrusted.displayable_url(source)!r}, which is not a file on the controller: give the "
-            "path of a Warren program on this machine, or a URL with warren_load_binary_sha256."
+            f"warren_load_binary is {untrusted.displayable_url(source)!r}, which is not a file on the controller: "
+            "give the path of a Warren program on this machine, or a URL with warren_load_binary_sha256."
         )
     return found
 
@@ -114,7 +118,10 @@ def _download_path(folder: Path, digest: str) -> Path:
 
 
 def _parse_digests(source: str, given: object) -> dict[str, str]:
-    """Validate the expected checksums and return them by architecture. A lone checksum gets the key `any`."""
+    """Validate the expected checksums and return them by architecture.
+
+    A checksum that is given without an architecture is stored under the key "any".
+    """
     raw = given if isinstance(given, dict) else ({ANY: given} if given not in (None, "") else {})
     named = {str(name): str(value).strip().lower().removeprefix("sha256:") for name, value in raw.items()}
     for name, value in named.items():
@@ -216,8 +223,8 @@ def _copy_limited(source: t.IO[bytes], target: t.IO[bytes], what: str) -> None:
         remaining -= len(part)
         if remaining < 0:
             raise SourceError(
-                f"warren_load_binary: {what} has more than {untrusted.megabytes(MAX_RELEASE_BYTES)}, which is too large for "
-                "Warren: check that the setting names the program or its release archive."
+                f"warren_load_binary: {what} has more than {untrusted.megabytes(MAX_RELEASE_BYTES)}, which is too "
+                "large for Warren: check that the setting names the program or its release archive."
             )
         target.write(part)
 
@@ -230,8 +237,8 @@ def _unpack(archive: Path, target: Path, what: str) -> None:
             total += each.size
             if number >= MAX_ARCHIVE_FILES or total > MAX_RELEASE_BYTES:
                 raise SourceError(
-                    f"warren_load_binary: {what} unpacks to more than {untrusted.megabytes(MAX_RELEASE_BYTES)} or {MAX_ARCHIVE_FILES} "
-                    "files: check that it is a Warren release."
+                    f"warren_load_binary: {what} unpacks to more than {untrusted.megabytes(MAX_RELEASE_BYTES)} or "
+                    f"{MAX_ARCHIVE_FILES} files: check that it is a Warren release."
                 )
             if each.isfile() and Path(each.name).name.startswith("warren"):
                 members.append(each)

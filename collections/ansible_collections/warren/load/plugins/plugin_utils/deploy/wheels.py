@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import programs, 
 TARGET = re.compile(r"(3\.\d{1,2}) (\w{1,20}) (glibc|musl|macos) ?(\d{0,3})(?:\.(\d{1,3}))?[\d.]*", re.ASCII)
 GLIBC_MINORS = (28, 17)  # glibc minor versions that wheels target; a host's version is rounded down to one of these
 DOWNLOAD_TIMEOUT = 900  # timeout in seconds for downloading all wheels
-# Overrides the pip settings that conflict with `--target`.
+# Environment variables that turn off the pip settings that conflict with `--target`.
 UNSET = {"PIP_USER": "0", "PIP_REQUIRE_VIRTUALENV": "0"}
 DATE = (2026, 1, 1, 0, 0, 0)
 NO_WHEEL = re.compile(r"No matching distribution found for ([\w.-]+)|Because ([\w.-]+)")
@@ -127,9 +127,10 @@ class Platform:
 
 @dataclass(frozen=True)
 class Source:
-    """A source of libraries: a package index, or the folder ``wheels``. Packed archives are stored in ``cache``.
+    """Where libraries come from: the local folder ``wheels`` if it is set, or else a package index.
 
-    If the index has the versions pinned in ``tested``, their files must match the pinned hashes.
+    ``cache`` is the folder for packed archives. ``tested`` is a requirements file that pins versions and hashes.
+    If the index offers the pinned versions, the downloaded files must match those hashes.
     """
 
     requirements: list[str]
@@ -248,7 +249,7 @@ def _unreachable_message() -> str:
 
 
 def install_command(kind: Platform) -> list[str]:
-    """Return the command that installs wheels for the platform ``kind``: the controller's pip, or else uv."""
+    """Return the command that installs wheels for a platform. It uses the controller's pip if available, or else uv."""
     if importlib.util.find_spec("pip"):
         pip = [sys.executable, "-m", "pip", "install", "--disable-pip-version-check", "--no-compile"]
         # Conflicts with the controller's packages do not affect hosts, so skip that slow check.

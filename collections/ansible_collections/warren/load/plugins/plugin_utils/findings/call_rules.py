@@ -42,7 +42,7 @@ TIMERS = (
     (METRICS_TICK, "the metrics collector"),
     (HEALTH_CHECK, "container health checks"),
 )
-# A read during writes counts as slow if it exceeds both SLOW_READ ms and TIMES_SLOWER times its idle latency.
+# Reads during writes are slow if their median exceeds both SLOW_READ ms and TIMES_SLOWER times the idle median.
 SLOW_READ, TIMES_SLOWER = 50.0, 5.0
 _OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 
@@ -118,7 +118,7 @@ def wrong_replies(evidence: Evidence) -> Iterator[Finding]:
 
 
 def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
-    """Report list calls that failed, or were much slower than when idle, while services were created or deleted."""
+    """Report list calls that failed or slowed down sharply while services were being created or deleted."""
     idle = evidence.value("latency.response_time.p50")
     for phase in (name for name in evidence.measurements if name != "steps" and evidence.get(f"{name}.reads")):
         verb = "deleted" if "services_left" in tree_at(evidence.measurements, phase) else "created"
@@ -172,7 +172,7 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _matching_timers(evidence: Evidence, period: float) -> str:
-    """Return a sentence that names the Warren timers with the given period as possible causes."""
+    """Return a message that names, as possible causes of a periodic stall, the Warren timers with the same period."""
 
     def matches(other: float) -> bool:
         return abs(other - period) < 0.03 * period

@@ -24,11 +24,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from .evidence import Evidence, Finding
 
 SLOW_SYNC = 10.0  # the longest acceptable disk sync in ms; the limit is from etcd, which also uses Raft and bbolt
-SLOW_APPLY = 30.0  # ms; the longest acceptable time to apply a Raft entry, which takes two disk syncs
+SLOW_APPLY = 30.0  # the longest acceptable time in ms to apply a Raft entry, which takes two disk syncs
 # The longest acceptable round trip between managers, in ms; each Raft commit needs one, and commits are serial.
 SLOW_ROUND_TRIP = 10.0
 MIN_FREE_DISK_MB = 64.0  # a disk with fewer free MB than this is reported as nearly full
-MIN_BUSY_CORES = 0.5  # a process that uses less CPU than this, in cores, is not blamed for a missed objective
+MIN_BUSY_CORES = 0.5  # a process must use at least this many CPU cores to be blamed for a failed objective
 OUTLIER_FACTOR = 4  # a wait for the scheduler is an outlier if it is this many times the median
 MAX_CAUSES = 3  # the maximum number of causes to report for each family of related objectives
 MIN_SCORE_FRACTION = 0.4  # omit a possible cause if its score is below this fraction of the best cause's score
@@ -81,9 +81,10 @@ def _commit_time(manager: Measurements) -> str:
 def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
     """Report the functions in Warren's code that explain a failed objective, strongest evidence first.
 
-    A finding's id is ``cause-<families>-<kind>-<state>``, where ``families`` are the affected groups of objectives,
-    joined by ``+``. Only findings from goroutine dumps have a ``state``, which is the goroutines' state. If they were
-    blocked by another goroutine, such as a lock holder, it is the state of the blocking goroutine.
+    A finding's id has the form ``cause-<families>-<kind>-<state>``.
+    ``families`` lists the affected groups of objectives, joined by ``+``.
+    ``state`` is present only for findings from goroutine dumps. It is the state of the goroutines in the function or,
+    if another goroutine (such as a lock holder) was blocking them, the state of that goroutine.
     """
     missed = {causes.family({"id": name}) for name in evidence.missed}
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
@@ -133,11 +134,11 @@ def _amount(site: Measurements) -> float:
 
 
 def _cause_score(site: Measurements, family: str, evidence: Evidence) -> float:
-    """Score how well a function in a profile explains why a family of objectives was missed, from 0 to about 1."""
+    """Score, from 0 to about 1, how well a hot spot in a profile explains the failure of a group of objectives."""
     share, total = (value_at(site, "share") or 0.0) / 100, value_at(site, "total") or 0.0
     kind, state = site["kind"], site.get("state")
     if family == "memory" and (manager := evidence.manager_with_mapped_peak()) and manager["name"] == site["process"]:
-        # Memory-mapped files grow with Raft commits, so blame the heap only if a memory growth objective failed too.
+        # Raft commits grow the mapped files, not the heap. Blame the heap only if a memory growth objective failed too.
         if kind != "heap":
             return share * min(1.0, total) if state == "raft" else 0.0
         if not {"memory-bounded", "memory-plateau"} & set(evidence.missed):
@@ -147,9 +148,10 @@ def _cause_score(site: Measurements, family: str, evidence: Evidence) -> float:
     if kind == "cpu":
         return share * min(1.0, total) if total >= MIN_BUSY_CORES else 0.0
     if kind == "scheduler" and family == "containers":
-        # A mostly idle scheduler can explain only a high scheduling latency, which then comes from its slow timer.
+        # A mostly idle scheduler is blamed only for high scheduling latency, which its long timer period would cause.
         idle = 0.3 * share if "scheduler-latency" in evidence.missed and share > 0.8 else 0.0
-        if len(texts_at(site, "frames")) == 1 and _scheduling_outlier(evidence):  # a slow timer would delay every probe
+        # Do not blame the scheduler's timer for a latency outlier, because a slow timer would delay every probe.
+        if len(texts_at(site, "frames")) == 1 and _scheduling_outlier(evidence):
             idle = 0.0
         return idle if state == "blocked" else share * (0.2 if state == "running" else 1.0)
     if kind == "worker" and family == "containers":

@@ -53,7 +53,7 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
 
 
 def _may_be_pulling(evidence: Evidence) -> bool:
-    """Return whether containers may be waiting for an image pull: real workers are ready, but it was not pre-pulled."""
+    """Return whether containers may be waiting for their image: real workers are ready, but did not pre-pull it."""
     return bool(evidence.get("containers.hosts") and evidence.count("await.nodes_ready")) and not evidence.pulled_before
 
 

@@ -19,10 +19,10 @@ from .diagnosis_input import ClusterInfo, HostEvidence, Process, SymptomMatch
 
 BUSY_CPU_PERCENT = 90.0  # a manager that uses at least this percentage of a core may be the bottleneck
 MIN_FREE_DISK_BYTES = 1 << 30  # bytes below which a disk counts as full
-MEMORY_LIMITS = {"manager": 512 << 20, "worker": 256 << 20}  # the guide's critical memory limits, in bytes
+MEMORY_LIMITS = {"manager": 512 << 20, "worker": 256 << 20}  # critical limits in bytes, from Warren's guide
 HEARTBEAT_TIMEOUT = 30.0  # seconds without a heartbeat after which Warren marks a node down
 MAX_CLOCK_SKEW = 5.0  # seconds that a heartbeat's timestamp may lie in the future
-CRASH_LOOP_AGE = 60.0  # containers that end before this age in seconds count towards a crash loop
+CRASH_LOOP_AGE = 60.0  # a container that exits within this many seconds counts towards a crash loop
 CRASH_LOOP_COUNT = 3
 MANY_STOPPED_CONTAINERS = 10  # report a host with at least this many stopped containers
 MAX_NAMES = 5  # the maximum number of names in a message
@@ -358,7 +358,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         ),
         ("start", "cannot start containers", "Test containerd and runc on the host with ctr run"),
     ):
-        # Ignore log lines that name no container of an existing service: they are from earlier runs.
+        # Ignore log lines about containers that belong to no existing service, because those are from earlier runs.
         lines = [(name, observed["last"], _age(observed["last"], ended)) for name, observed in picture.signs(sign)]
         seen = [each for each in lines if each[2] is not None]
         if seen:
@@ -374,8 +374,8 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     if len(young) >= CRASH_LOOP_COUNT and not explained:
         yield Finding(
             "containers",
-            f"Containers keep ending: {len(young)} containers that were created in the last {CRASH_LOOP_AGE:.0f} s have already "
-            "ended.",
+            f"Containers keep ending: {len(young)} containers that were created in the last {CRASH_LOOP_AGE:.0f} s "
+            "have already ended.",
             f"The latest was created {min(young):.0f} s ago.",
             "Test the image with ctr run: its default command must keep running.",
         )

@@ -25,7 +25,7 @@ class Process(t.TypedDict, total=False):
     why: str  # why the process was not found
     rss: int | None
     cpu_share: float | None
-    page: str  # the error, if a request for the process's metrics or profiles failed
+    page: str  # the error message if the process's metrics or profiling page could not be fetched
     log_file: str | None
     last_words: list[str]  # the last lines of the process's log
     signs: dict[str, SymptomMatch]
@@ -76,4 +76,4 @@ class ClusterInfo(t.TypedDict, total=False):
     workers_ready: list[str]
     services: int
     orphans: int
-    ended: dict[str, float]  # the age in seconds of each container that has ended, by id
+    ended: dict[str, float]  # maps the id of each container that has ended to the seconds since its creation

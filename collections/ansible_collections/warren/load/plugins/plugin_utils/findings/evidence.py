@@ -44,10 +44,10 @@ MAX_HOSTS_NAMED = 5  # the maximum number of hosts that are named in findings of
 
 @dataclasses.dataclass(frozen=True)
 class Finding:
-    """An observation about a run (``sentence``), with an optional possible cause or remedy (``because``).
+    """An observation about a run.
 
-    Both texts must be based on the run's measurements. A finding links to docs/known-defects.md only if the run showed
-    that defect.
+    ``sentence`` states the observation, and ``because`` optionally gives a possible cause or a remedy. Both must be
+    based on the run's measurements. A finding links to docs/known-defects.md only if the run showed that defect.
     """
 
     id: str
@@ -82,7 +82,7 @@ class Evidence:
         return lookup(self.measurements, path)
 
     def read(self, path: str) -> Measurement:
-        """Return the measurement at a path. A missing measurement is formatted as ``?``."""
+        """Return the measurement at a dotted path. If it is missing, return a placeholder that prints as ``?``."""
         return read(self.measurements, path)
 
     def value(self, path: str) -> float | None:
@@ -90,9 +90,9 @@ class Evidence:
         return value_at(self.measurements, path)
 
     def count(self, path: str) -> int:
-        """Return the count at a path, or 0 if it is missing.
+        """Return the count at a dotted path, or 0 if it is missing.
 
-        Use this in conditions. In messages use read(), which shows a missing number as ``?`` rather than 0.
+        Use this method for comparisons. For message text use read(), which shows a missing number as ``?``, not as 0.
         """
         return count_at(self.measurements, path) or 0
 
@@ -112,11 +112,11 @@ class Evidence:
         return self.value("latency.probes.scheduler_period")
 
     def rows(self, path: str) -> list[object]:
-        """Return the list at a path, or an empty one."""
+        """Return the list at a dotted path in the measurements, or [] if there is none."""
         return list_at(self.measurements, path)
 
     def table(self, path: str) -> list[Measurements]:
-        """Return the dictionaries in the list at a path."""
+        """Return the table (a list of dictionaries) at a dotted path in the measurements."""
         return rows_at(self.measurements, path)
 
     def processes(self, *kinds: str) -> list[Measurements]:
@@ -124,7 +124,7 @@ class Evidence:
         return [row for kind in kinds or ("managers", "workers", "others") for row in self.table(f"resources.{kind}")]
 
     def manager_with_mapped_peak(self) -> Measurements | None:
-        """Return the manager that exceeded the memory limit, but only if its peak was mostly memory-mapped files."""
+        """Return the manager whose memory peak exceeded the limit and was mostly memory-mapped files, or None."""
         row = max(self.processes("managers"), key=lambda one: value_at(one, "rss_peak") or 0.0, default={})
         peak, mapped = value_at(row, "rss_peak"), value_at(row, "mapped_at_peak")
         return row if "manager-memory" in self.missed and peak and mapped and mapped > peak / 2 else None

@@ -62,7 +62,7 @@ def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
     was, rows = evidence.get("failover.was"), evidence.table("faults.faults")
     hit = min((require(one, "start") for one in rows if one.get("target") == was), default=0.0)
     before = [term for term in terms if not was or require(term, "start") <= hit]
-    # Look at the leaders before and after the fault separately, so that the expected failover is not reported.
+    # Check for leader changes before and after the failover separately, so that the failover itself is not reported.
     parts = {"before the fault": before, "after the failover": terms[len(before) :]}
     if not before or before[-1]["leader"] != was:
         parts = {"though the fault did not hit the leader": terms}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings about what must hold in every run: stable containers, applied writes, working RPCs, and no leaks."""
+"""Findings about violated invariants: unstable containers, writes that were not applied, failing RPCs, and leaks."""
 
 from __future__ import annotations
 
@@ -49,7 +49,7 @@ def writes(evidence: Evidence) -> Iterator[Finding]:
 def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
     """Report the RPCs that refused calls or were slow, except those that an objective already covers."""
     judged = evidence.timed_methods()
-    overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # slow calls are expected in such runs
+    overloaded = evidence.get("capacity") or evidence.get("faults.faults")  # overload and faults make calls slow
     for row in evidence.table("rpcs.rows"):
         method, own = text_at(row, "method"), row["caller"] == GENERATOR
         caller = "" if own else " from hollow workers"

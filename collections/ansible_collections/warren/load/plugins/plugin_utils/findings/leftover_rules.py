@@ -32,7 +32,7 @@ _WHY_DATABASE = "Leftover container records may explain the growth."
 
 
 def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
-    """Report missing containers and churn problems during the hold phase."""
+    """Report containers that were not running, and problems with service churn, while the load was held steady."""
     if short := evidence.count("hold.short_looks"):
         least = evidence.read("hold.running_least")
         sentence = f"In {short} of {evidence.format_count('hold.looks', 'poll')}, some containers were not running"

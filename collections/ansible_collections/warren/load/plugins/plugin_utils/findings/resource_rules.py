@@ -28,7 +28,7 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
     hit = {one.get("target") for one in evidence.table("faults.faults") if one.get("kind") in FATAL}
     for row in evidence.processes():
         if row.get("name") in hit:
-            continue  # the run's own fault killed this process
+            continue  # the process did not crash: an injected fault killed it
         stack = texts_at(row, "log.crash")
         because = f"{stack[0]}{', in ' if stack[1:] else ''}{', called by '.join(stack[1:])}." if stack else ""
         if row.get("restarts"):
@@ -78,7 +78,7 @@ def memory(evidence: Evidence) -> Iterator[Finding]:
                 "while the load was steady",
                 "File-backed memory is not counted.",
             )
-    # Advise a longer measurement of memory growth only if the run has a steady load (a latency or hold step).
+    # Suggest measuring memory growth for longer only if the run has a steady load (a latency or hold step).
     steady = {"latency", "hold"} & evidence.measurements.keys()
     asked = steady and {"memory-bounded", "memory-plateau"} & set(evidence.objectives)
     if asked and evidence.get("resources.memory_growth") is None:

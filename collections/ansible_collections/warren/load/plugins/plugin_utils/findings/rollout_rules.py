@@ -25,7 +25,10 @@ def unconverged(evidence: Evidence) -> Iterator[Finding]:
             continue
         because = ""
         if one["refused"]:
-            because = f"Warren refused {many(int(require(one, 'refused')), 'request')}{format_counts(counts_at(one, 'causes'))}."
+            because = (
+                f"Warren refused {many(int(require(one, 'refused')), 'request')}"
+                f"{format_counts(counts_at(one, 'causes'))}."
+            )
         elif one.get("same_image") and not one["retired"]:
             because = (
                 "The image was the same as before, and this Warren may ignore such an update: set "

@@ -26,12 +26,12 @@ LEGEND = (
     "line marks a change point, and the shading shows its uncertainty."
 )
 _TICKS = 4
-_MAX_MARKED_BUILDS = 20  # a chart marks changes of the Warren build only up to this many, to stay readable
+_MAX_MARKED_BUILDS = 20  # if the Warren build changed more often than this, a chart omits the change markers
 _LOG_AXIS_RATIO = 20  # use a logarithmic axis if the largest value exceeds the smallest by this factor
 
 
 def charts(group: Group) -> list[Chart]:
-    """Return a chart for each measure of a group."""
+    """Return one chart per measure, showing its values across a group of runs."""
     hover = [f"{label(run.id)}, {label(run.verdict)}<br>{label(run.program, 80)}" for run in group.runs]
     return [
         Chart(f"{group.id}-{index}", measure.label, _summary(measure), _figure(group, measure, hover))
@@ -45,7 +45,10 @@ def _summary(measure: Measure) -> str:
 
 
 def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, object]:
-    """Return Plotly JSON. Runs are evenly spaced, because runs from the same day would overlap on a time axis."""
+    """Return the Plotly figure of one measure across a group of runs.
+
+    The runs are evenly spaced, because runs from the same day would overlap on a time axis.
+    """
     runs = group.runs
     values = {x: run.readings[measure] for x, run in enumerate(runs) if measure in run.readings}
     places = {run.id: x for x, run in enumerate(runs)}

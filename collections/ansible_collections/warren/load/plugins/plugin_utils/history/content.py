@@ -19,15 +19,15 @@ from .folder import Runs
 from .groups import Change, Group, sort_groups
 from .newest import state
 
-MAX_SHORT_REPORT_ITEMS = 5  # limit on the groups, change points per group, and skipped files in the short report
+MAX_SHORT_REPORT_ITEMS = 5  # the maximum length of each list (groups, change points, files) in the short report
 MAX_CHARTED_GROUPS = 8  # the maximum number of groups with charts, so that the page loads quickly
 MAX_LISTED_RUNS = 50  # the maximum number of runs in a group's table
-_MAX_NAMED_BUILDS = 8  # the maximum number of Warren builds to name as possible causes of a change in the results
+_MAX_NAMED_BUILDS = 8  # the maximum number of Warren builds that are listed in the description of a change point
 _EXPORTS = {"CSV": "runs.csv", "Go benchmarks": "benchmarks.txt", "OpenMetrics": "openmetrics.txt"}
 
 
 def full_report(runs: Runs, groups: Sequence[Group]) -> Report:
-    """Return the report with every group, its charts and its runs."""
+    """Return the full history report, with the charts and the table of runs for each group of comparable runs."""
     charted = [group.id for group in sort_groups(groups) if len(group.runs) > 1][:MAX_CHARTED_GROUPS]
     sections = [_full_section(group, groups, runs, charted=group.id in charted) for group in sort_groups(groups)]
     links = [Note(name, link=file) for name, file in _EXPORTS.items()]

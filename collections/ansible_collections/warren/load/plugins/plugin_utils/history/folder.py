@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
-_SIDES = ("base", "new")  # the folders of an A/B test
+_SIDES = ("base", "new")  # the subfolders for the two sides of an A/B test
 
 
 @dataclasses.dataclass
@@ -66,7 +66,7 @@ def read_runs(home: Path) -> Runs:
         try:
             _read(folder, found)
         except ResultsError as error:
-            found.skipped.append(str(error).rpartition(": ")[0])  # cut off the remedy, which assumes a single run
+            found.skipped.append(str(error).rpartition(": ")[0])  # drop the error's advice, which is for single runs
         except RecursionError:
             found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
     found.records = list(merge_equivalent_hosts(sorted(found.records, key=lambda one: (one.started, one.id))))
@@ -107,7 +107,7 @@ def _read(folder: Path, found: Runs) -> None:
         if RUN_ID.fullmatch(folder.name):
             found.unfinished.append(folder.name)
         return
-    if os.path.lexists(path) and not os.path.isfile(path):  # reading a pipe would never end
+    if os.path.lexists(path) and not os.path.isfile(path):  # reading a named pipe would block forever
         raise ResultsError(f"{path} is not a file: remove it.")
     document = load(path, masked=False)
     with reporting_damaged_results(path):

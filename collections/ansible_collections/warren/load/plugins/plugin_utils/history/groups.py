@@ -26,17 +26,17 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Sequence
 
 FALSE_ALARM_RATE = 0.05  # the accepted chance of a false change point in a group of runs, split among its measures
-# The prior for the correlation between consecutive runs is 0.3, with the same weight as 60 observed runs.
+# The correlation between consecutive runs is assumed to be 0.3 a priori. This prior weighs as much as 60 runs.
 _PRIOR_CORRELATION, _PRIOR_WEIGHT = 0.3, 60
 _MAX_CORRELATION = 0.8  # a cap on the estimated correlation between runs; a higher value would hide real drifts
 
 
 @dataclasses.dataclass(frozen=True)
 class Change:
-    """A change point: a lasting shift in the median of a measure, starting at ``run``.
+    """A change point: a lasting shift in the median of a measure.
 
-    ``previous`` is the last run before the shift that has a value for the measure. ``possible`` lists all runs at which
-    the shift may have started.
+    ``run`` is the first run after the shift, and ``previous`` is the last earlier run that recorded the measure.
+    The exact start is uncertain, so ``possible`` lists all runs at which the shift may have started.
     """
 
     measure: Measure
@@ -53,9 +53,9 @@ class Change:
 
     @property
     def style(self) -> str:
-        """The style in which the change is shown: ``fail`` if it is for the worse, ``pass`` if for the better.
+        """The display style of the change: ``fail`` for a regression, ``pass`` for an improvement.
 
-        A change in send lag gets no style (""), because the load generator causes that lag, and not Warren.
+        A change in send lag gets no style (""), because that lag comes from the load generator, not from Warren.
         """
         if self.measure == SEND_LAG:
             return ""
@@ -112,7 +112,7 @@ def program_change_indexes(runs: Sequence[Record]) -> set[int]:
 
 
 def offset(measure: Measure, values: Sequence[float]) -> float:
-    """Return what to add to a measure's values so that they are positive and their ratios are meaningful."""
+    """Return the offset that makes all of a measure's values positive, so that they can be compared as ratios."""
     if is_ratio_comparable(measure, values):
         return 0.0
     return (max(max(values) - min(values), measure.limit * (1 if measure.signed else 0.05)) or 1.0) - min(values)
@@ -132,7 +132,7 @@ def _changes(series: dict[Measure, list[Record]], alpha: float) -> t.Iterator[Ch
         one: found for one in series if (found := serial_correlation(values[one], candidates[one])) is not None
     }
     # One measure has too few values to estimate the correlation between runs, so average over all measures.
-    # The measures can share an estimate because they were all taken on the same hosts.
+    # All measures were taken on the same hosts, so they can share one estimate of the correlation between runs.
     # A measure uses its own estimate of the correlation only if that is clearly higher than the pooled mean.
     weighted = sum(found * len(values[one]) for one, found in estimates.items()) + _PRIOR_CORRELATION * _PRIOR_WEIGHT
     shared = weighted / (sum(len(values[one]) for one in estimates) + _PRIOR_WEIGHT)

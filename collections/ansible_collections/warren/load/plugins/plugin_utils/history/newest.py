@@ -28,11 +28,11 @@ if t.TYPE_CHECKING:
 
 CURRENT_WINDOW = datetime.timedelta(hours=12)  # only runs that started this close to the newest run count as current
 ACCEPTED_AFTER = 30  # a regression that has lasted for more than this many runs is no longer reported
-MIN_EARLIER_RUNS, MAX_EARLIER_RUNS = 5, 20  # the number of earlier runs that the newest runs are compared with
+MIN_EARLIER_RUNS, MAX_EARLIER_RUNS = 5, 20  # limits on how many earlier runs are used as the baseline
 # An outlier must be 5 standard deviations from the earlier median, and 1.25 times as bad as the worst earlier value.
 # If several runs in a row are outliers, they need to be only 1.25 times as bad as the second-worst earlier value.
 _FAR_DEVIATIONS, _FAR_FACTOR = 5, 1.25
-# A value 3 times as bad as the earlier median counts as unusual, even if some earlier runs were just as bad.
+# A value that is 3 times worse than the median of earlier runs is always unusual, even if some of them were as bad.
 _ALWAYS_UNUSUAL = 3
 
 
@@ -49,7 +49,7 @@ class State:
 
 
 def state(runs: Runs, groups: Sequence[Group]) -> State:
-    """Return the state of the newest runs. There must be at least one finished run."""
+    """Judge whether the newest runs failed or regressed. There must be at least one finished run."""
     newest = max((*runs.records, *runs.broken), key=lambda one: (one.started, one.id))
     current = [group for group in groups if newest.started - group.runs[-1].started < CURRENT_WINDOW]
     problems = list(_unfinished_run_messages(runs, newest))
@@ -66,7 +66,7 @@ def state(runs: Runs, groups: Sequence[Group]) -> State:
 
 
 def _unfinished_run_messages(runs: Runs, newest: Record) -> Iterator[str]:
-    """Yield a message for each recent run that did not finish, unless a later run of the same load test did."""
+    """Yield a message for each recent unfinished run, unless a later run of the same scenario and scale finished."""
     finished = {(one.scenario, one.scale): one.started for one in runs.records}
     for one in sorted(runs.broken, key=lambda run: run.started, reverse=True):
         last = finished.get((one.scenario, one.scale))
@@ -93,7 +93,10 @@ def _regressions(group: Group) -> Iterator[str]:
         runs = [run for run in group.runs if measure in run.readings]
         changes = (one for one in group.changes if one.measure == measure and _persists(one, runs))
         if change := next(changes, None):
-            yield f"{measure.label} since run {change.run.id}: {wording.format_medians(change)}, {wording.format_change_size(change)}."
+            yield (
+                f"{measure.label} since run {change.run.id}: {wording.format_medians(change)}, "
+                f"{wording.format_change_size(change)}."
+            )
         elif text := _describe_outliers(measure, [run.readings[measure] for run in runs]):
             yield text
     if lacking:
@@ -122,7 +125,10 @@ def _vanished(measure: Measure, runs: Sequence[Record]) -> bool:
 
 
 def _persists(change: Change, runs: Sequence[Record]) -> bool:
-    """Return whether a change point is a recent regression, at least half of which remains in the last 3 runs."""
+    """Return whether a change point is a recent regression that still persists.
+
+    It persists if the median of the last 3 runs still shows at least half of the shift.
+    """
     recent = runs[-ACCEPTED_AFTER:]
     if not change.worse or all(run is not change.run for run in recent):
         return False

@@ -56,7 +56,7 @@ def no_change_message(group: Group) -> str:
 
 
 def differences(group: Group, groups: Sequence[Group]) -> list[str]:
-    """Return the test conditions in which a group of runs differs from the newest group of its scenario and scale."""
+    """Describe how a group's test conditions differ from those of the newest group with the same scenario and scale."""
     own = group.runs[0]
     newest = next(
         one.runs[0] for one in groups if (one.runs[0].scenario, one.runs[0].scale) == (own.scenario, own.scale)
@@ -86,7 +86,7 @@ def format_change_size(change: Change) -> str:
 
 
 def describe_uncertainty(change: Change) -> str:
-    """Describe a change point's uncertainty, such as ``up to 1 run earlier or 2 runs later``. Empty if it is exact."""
+    """Describe how far a change point may be off, such as ``up to 1 run earlier or 2 runs later``, or "" if exact."""
     earlier = next(index for index, run in enumerate(change.possible) if run is change.run)
     sides = {"earlier": earlier, "later": len(change.possible) - 1 - earlier}
     text = " or ".join(f"{many(count, 'run')} {side}" for side, count in sides.items() if count)

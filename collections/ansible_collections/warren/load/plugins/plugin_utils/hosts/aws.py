@@ -180,7 +180,7 @@ def _typed(limits: t.Mapping[str, object]) -> _Limits:
 def _choose_images(
     facts: Facts, types: t.Mapping[str, str], known: t.Mapping[str, MachineType], found: Findings
 ) -> None:
-    """Choose for each role in ``types`` the newest image that has the architecture of the role's machine type."""
+    """Choose a machine image for each host role: the newest one that matches the machine type's architecture."""
     oldest_first = sorted(_typed(facts["capacity"])["images"], key=lambda image: image["creation_date"])
     newest = {image["architecture"].replace("x86_64", "amd64"): image for image in oldest_first}
     if unfit := sorted({name for name in types.values() if known[name].architecture not in newest}):
@@ -239,7 +239,10 @@ def _choose_zone(facts: Facts, mine: t.Sequence[Row], types: t.Collection[str], 
 
 
 def _choose_subnet(facts: Facts, zone: str, hosts: int, found: Findings) -> None:
-    """Choose the zone's existing subnet, or else the first free range of the VPC, and check that the hosts fit."""
+    """Choose a subnet, and check that it has enough free addresses for the hosts.
+
+    Use the zone's existing subnet if there is one, or else the first free address range of the VPC.
+    """
     subnets, network = _typed(facts["capacity"])["subnets"], ipaddress.ip_network(facts["network"])
     subnet = next((each for each in subnets if each["zone"] == zone), None)
     if subnet is None:

@@ -71,10 +71,10 @@ class ExternalInputs:
 
 
 def derive(public: Public, inputs: ExternalInputs) -> Facts:
-    """Derive the values that the cloud roles use from the user's settings.
+    """Compute the variables for the cloud providers' Ansible roles from the user's settings.
 
-    In the result, `errors` has one message per invalid setting, and `access_errors` has the errors that also prevent
-    listing and removing hosts.
+    In the result, `errors` has one message per invalid setting. `access_errors` has only the errors that would also
+    prevent listing or removing hosts.
     """
     hosts = host_facts.derive(public, inputs.sources)
     cloud = CLOUDS.get(hosts["provider"], CLOUDS["aws"])
@@ -118,7 +118,7 @@ def derive(public: Public, inputs: ExternalInputs) -> Facts:
         "use": use,
         "network": NETWORK,
         "capacity": {},
-        "elsewhere": [],  # rows of the hosts in other AWS regions
+        "elsewhere": [],  # the hosts that were found in other AWS regions
         "unsearched": {},  # the error code of each AWS region that could not be searched
         "access_errors": access_errors,
         "errors": [*missing, *dict.fromkeys(errors)],

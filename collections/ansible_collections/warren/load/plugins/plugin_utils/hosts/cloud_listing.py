@@ -15,7 +15,7 @@ from .provider import ROLES, Row, parse_expiry
 
 
 def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
-    """Convert the machines from the cloud's info module to rows of strings, sorted by cluster, role and id."""
+    """Convert the machines that a cloud's Ansible module listed to table rows, sorted by cluster, role and id."""
     found = [CLOUDS[provider].row(machine) for machine in machines]
     return sorted(
         found, key=lambda row: (row["run"], ROLES.index(row["role"]) if row["role"] in ROLES else 9, row["id"])

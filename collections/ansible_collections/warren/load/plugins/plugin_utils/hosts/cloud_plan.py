@@ -23,7 +23,7 @@ CREATION_ORDER = ("manager", "generator", "worker")
 
 
 def plan(facts: Facts, existing: t.Sequence[Row], now: dt.datetime) -> Plan:
-    """Plan which cloud hosts the hosts-up playbook must create, given the existing hosts (``existing``).
+    """Plan which cloud hosts the hosts-up playbook must create in addition to the existing ones.
 
     ``facts`` is the result of cloud_hosts.derive(), plus the prices, image, network and limits read from the cloud.
     """
@@ -52,7 +52,7 @@ def plan(facts: Facts, existing: t.Sequence[Row], now: dt.datetime) -> Plan:
         "warnings": [f"Warning: {warning}" for warning in warnings],
         "missing": missing,
         "total": sum(missing.values()),
-        "before_login": before_login,  # hosts to create before the login is tested: one manager, unless one exists
+        "before_login": before_login,  # hosts to create before testing SSH login: 1 if no manager exists, else 0
         "batches": [{"role": "manager", "count": 1}] * before_login
         + [
             {"role": role, "count": min(BATCH_SIZE, after_login[role] - done)}

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 
 from .provider import ROLES, TAG, parse_expiry
 
-# Seconds that a host must outlive the run, to collect results. Logins are blocked in the 5 minutes before a shutdown.
+# Seconds that a host must stay up after a run, for collecting results. Logins are blocked 5 minutes before shutdown.
 MARGIN = 900
 
 

@@ -117,7 +117,7 @@ def _typed(limits: t.Mapping[str, object]) -> _Limits:
 
 
 def _check_location(facts: Facts, mine: t.Sequence[Row], found: Findings) -> None:
-    """Refuse a location that would split the cluster: the inventory hides the servers of all other locations."""
+    """Reject a location that differs from the existing servers', because the inventory shows only one location."""
     place, limits = facts["place"], _typed(facts["capacity"])
     zones = {subnet["network_zone"] for network in limits.get("networks", []) for subnet in network["subnetworks"]}
     if hidden := [row["place"] for row in mine if row["place"] != place]:
@@ -142,7 +142,7 @@ def _check_availability(facts: Facts, types: t.Collection[str], has_servers: boo
     if not any(each.get("locations") for each in listed):
         found.lines.append(("stock", "not checked: Hetzner did not list its machine types"))
         return
-    # hetzner.hcloud returns `available` from version 6.9.0.
+    # The `available` field is returned only by hetzner.hcloud 6.9.0 and later.
     places = {
         each["name"]: {entry["name"] for entry in each["locations"] if entry.get("available") is not False}
         for each in listed
@@ -160,7 +160,10 @@ def _check_availability(facts: Facts, types: t.Collection[str], has_servers: boo
 
 
 def prices(pricing: t.Mapping[str, list[_Product]], location: str) -> dict[str, float]:
-    """Return each server type's hourly price with an IPv4 address, in EUR including tax, from the API's /pricing."""
+    """Return each server type's hourly price in EUR, including tax and an IPv4 address.
+
+    ``pricing`` is the response of the API's /pricing endpoint.
+    """
 
     def here(entry: _Product) -> float | None:
         price = next((each for each in entry.get("prices") or [] if each.get("location") == location), None)

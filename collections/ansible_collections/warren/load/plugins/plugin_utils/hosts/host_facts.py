@@ -65,7 +65,7 @@ def derive(public: Public, sources: t.Sequence[str]) -> HostFacts:
         "provider": provider,
         "managers": [f"manager-{number}" for number in range(1, managers + 1)],
         "workers": [f"worker-{number}" for number in range(1, public.get("worker_hosts") + 1)],
-        # A single generator runs on the controller, so generator hosts (network namespaces) are for two or more.
+        # A single load generator runs on the controller. Only two or more get their own hosts (network namespaces).
         "generators": [f"generator-{number}" for number in range(1, generators + 1)] if generators > 1 else [],
         # "mark" identifies the hosts' owner: the cluster's name if set, or else the inventory's path.
         "mark": public.get("cluster") or (sources[0] if sources else ""),

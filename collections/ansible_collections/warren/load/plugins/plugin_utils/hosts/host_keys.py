@@ -21,7 +21,7 @@ def known_hosts_file(state_dir: str, mark: str) -> str:
 
 
 def logins_file(known_hosts: str) -> str:
-    """Return the path of the file that lists the public keys that hosts-up installed on the hosts, one per line."""
+    """Return the path of the file that records which public keys the hosts-up playbook installed, one per line."""
     return f"{known_hosts}.logins"
 
 
@@ -32,7 +32,10 @@ def private_key(public_key: str) -> str:
 
 
 def login_keys(known_hosts: str, public_key: str) -> list[str]:
-    """Return the private keys to log in with: the one for ``public_key``, then the ones that hosts-up recorded."""
+    """Return the paths of the private keys to try for SSH login.
+
+    The key that matches ``public_key`` comes first, then the keys that the hosts-up playbook used earlier.
+    """
     paths = [os.path.abspath(os.path.expanduser(public_key))] if public_key else []
     with contextlib.suppress(FileNotFoundError), open(logins_file(known_hosts), "rb") as stream:
         paths += os.fsdecode(stream.read()).splitlines()

@@ -21,7 +21,7 @@ OWNER = records.OWNER
 
 @dataclasses.dataclass(frozen=True)
 class Wanted:
-    """The specification of a VM that should exist. ``definition`` is its lima.yaml, before owner and role are added."""
+    """The specification of a requested VM. ``definition`` is its lima.yaml content, without the owner and role."""
 
     name: str
     role: str
@@ -37,7 +37,7 @@ class Wanted:
 
 
 class Machine(t.NamedTuple):
-    """This machine's capabilities for running VMs. ``memory`` and ``disk`` are free bytes, or None if unknown."""
+    """The local machine's capabilities for running VMs. ``memory`` and ``disk`` are free bytes, or None if unknown."""
 
     system: str
     arch: str

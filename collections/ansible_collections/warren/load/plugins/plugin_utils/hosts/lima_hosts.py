@@ -9,8 +9,8 @@ the networks that it considers unused, including the network of a VM that is sti
 beyond its --timeout. So commands run one at a time, each with a timeout that we enforce, and wait for any limactl
 command that another process is running.
 
-WARREN_LOAD_INVENTORY in the `env` of a VM's lima.yaml names the VM's owner. A marker file (see Notes) exists while a VM
-is being created. A VM whose marker was left behind is incomplete, and is recreated.
+WARREN_LOAD_INVENTORY in the `env` of a VM's lima.yaml names the VM's owner. A marker file (see CreationMarkers) exists
+while a VM is being created. A VM whose marker was left behind is incomplete, and is recreated.
 """
 
 from __future__ import annotations
@@ -66,7 +66,7 @@ __all__ = [
 
 ROLE = "WARREN_LOAD_ROLE"
 MIN_CLONE_VERSION = (1, 2)  # the first Lima version with `limactl clone`
-GRACE = 60.0  # seconds to wait beyond --timeout, which limactl does not always honour
+GRACE = 60.0  # extra seconds to wait before killing limactl, which does not always honour its --timeout
 CREATE_LIMIT = 1800.0  # timeout in seconds for `create`, which may download an image
 OTHERS_LIMIT = 900.0  # seconds to wait for another process's limactl command to finish
 SHORT_LIMIT = 180.0  # timeout in seconds for stop, delete and clone
@@ -77,7 +77,7 @@ _MUTATING_COMMAND = re.compile(
 
 @dataclasses.dataclass
 class Change:
-    """The outcome of creating or removing VMs: messages for the changes made or planned, warnings and failures."""
+    """The outcome of creating or removing VMs, as messages. ``done`` describes the changes made or planned."""
 
     done: list[str] = dataclasses.field(default_factory=list)
     warnings: list[str] = dataclasses.field(default_factory=list)
@@ -302,7 +302,7 @@ class VmManager:
         change.done.append(f"{each.name} was created")
 
     def _prepare_golden(self, template: Wanted, existing: t.Mapping[str, records.Instance], change: Change) -> None:
-        """Ensure that the golden VM, the template for clones, exists, has booted once and is stopped."""
+        """Ensure that the template ("golden") VM for cloning exists, has booted once and is stopped."""
         golden = Wanted(self.golden, "", template.definition)
         refused = foreign([golden], existing, self.mark, self.notes.names())
         if refused:
@@ -346,7 +346,10 @@ class VmManager:
         self.say(f"{each.name} is started {position}, {time.monotonic() - started:.0f} s")
 
     def _repair(self, each: Wanted, change: Change, *, fresh: bool) -> str:
-        """Recreate a new VM, or force-stop an existing one, and start it again. Return the error, or "" on success."""
+        """Retry a VM that failed to start. Return the error, or "" on success.
+
+        A newly created VM is first recreated. An older VM, or the template for clones, is first force-stopped.
+        """
         try:
             if fresh and each.name != self.golden:
                 self._run_mutating("delete", "-f", each.name)

@@ -20,7 +20,7 @@ import typing as t
 STATUSES = ("Running", "Stopped", "Broken", "Installing", "Uninitialized")
 ROLES = {"manager": "managers", "worker": "workers", "generator": "generators"}
 """Maps each Warren role to the inventory group of its hosts."""
-OWNER = "WARREN_LOAD_INVENTORY"  # the `env` variable that names the owner of a VM that hosts-up created
+OWNER = "WARREN_LOAD_INVENTORY"  # the lima.yaml `env` variable that records which inventory owns the VM
 ROLE_VARIABLES = ("WARREN_LOAD_ROLE", "WARREN_ROLE")
 NOT_KNOWN = "unreadable"
 """The status that replaces Lima's empty status for an instance whose lima.yaml cannot be loaded."""
@@ -163,9 +163,9 @@ def role_of(instance: Instance) -> str:
 
 
 def reachable(instance: Instance) -> bool:
-    """Return whether the instance may accept SSH connections.
+    """Return whether the instance can be expected to accept SSH connections.
 
-    A Broken instance counts if its driver is running, because then only Lima's host agent has died.
+    An instance with the status Broken qualifies if its VM driver is running, because only Lima's host agent has died.
     """
     runs = instance["status"] == "Running" or (instance["status"] == "Broken" and instance["driver_runs"])
     return runs and instance["ssh_port"] is not None and bool(instance["user"])
@@ -223,7 +223,7 @@ def host_variables(instance: Instance, prefix: str) -> dict[str, object]:
 
 
 def expression_variables(instance: Instance, prefix: str) -> dict[str, object]:
-    """Return the variables for env, param and config, which inventory expressions may use besides host variables."""
+    """Return the instance's env, param and config as extra variables for use in inventory expressions."""
     return {f"{prefix}{name}": instance[name] for name in ("env", "param", "config")}
 
 
@@ -256,7 +256,7 @@ def _is_address(text: str) -> bool:
 
 
 def port_in(ssh_config: str) -> int | None:
-    """Return the port in the text of Lima's ssh.config, or None if there is none."""
+    """Return the SSH port from the content of Lima's ssh.config file, or None if there is none."""
     found = re.search(r"^\s*Port\s+(\d{1,5})\s*$", ssh_config, re.MULTILINE)
     return int(found[1]) if found else None
 

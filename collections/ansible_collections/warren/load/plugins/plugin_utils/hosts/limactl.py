@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler import lo
 from . import lima_records as records
 
 OLDEST = (1, 0)
-TIMEOUT = 30.0  # seconds; each hung host agent delays `limactl list` by 3 s
+TIMEOUT = 30.0  # default timeout in seconds; it allows for hung host agents, which each delay `limactl list` by 3 s
 PROGRESS_INTERVAL = 30.0  # seconds between "still running" progress lines
 _LEASES_TIMEOUT = 2.0
 # Lima logs QEMU's own errors only as debug messages, not as errors.
@@ -38,7 +38,7 @@ _LOG_TAIL_BYTES = 1 << 20  # bytes to read from the end of a host agent's log to
 
 
 class LimactlError(Exception):
-    """A limactl error with a message for the user. ``everywhere`` is true if the error is independent of LIMA_HOME."""
+    """A limactl error with a message for the user. ``everywhere`` is true if every LIMA_HOME would give this error."""
 
     def __init__(self, message: str, everywhere: bool = False) -> None:
         super().__init__(message)
@@ -78,7 +78,7 @@ class Limactl:
     def run(self, *arguments: str, timeout: float | None = None) -> CommandResult:
         """Run limactl without a terminal and capture its output. Raises LimactlError if it cannot be started."""
         limit = timeout or self.timeout
-        # Lima kills a VM that has no IP address after 2 minutes, despite --timeout. Raise that limit to our timeout.
+        # Lima has a separate 2-minute timeout for a VM to get an IP address. Extend it to match the command's timeout.
         ip_timeout = {"LIMA_USERNET_RESOLVE_IP_ADDRESS_TIMEOUT": str(max(2, round(limit / 60)))}
         argv = [self.program, *arguments]
         try:
@@ -120,7 +120,7 @@ class Limactl:
             return "", ""
 
     def check(self, done: CommandResult) -> CommandResult:
-        """Return ``done`` if the command succeeded, or else raise LimactlError with a one-sentence explanation."""
+        """Return the command's result if it succeeded, or else raise LimactlError with a one-sentence explanation."""
         if done.code == 0:
             return done
         command = " ".join(["limactl", *done.argv[1:]])
@@ -138,7 +138,7 @@ class Limactl:
         raise LimactlError(f"`{command}` (LIMA_HOME {self.home}) failed with exit code {done.code}: {reason}.")
 
     def check_version(self, failed: CommandResult | None = None) -> str:
-        """Return limactl's version string. Raises LimactlError if it is too old; an unnumbered version is accepted."""
+        """Return limactl's version string. Raises LimactlError if it is too old. An unparsable version is accepted."""
         done = self.run("--version")
         if done.code != 0 and failed is None:
             self.check(dataclasses.replace(done, argv=done.argv))
@@ -270,7 +270,7 @@ def machine_id() -> str:
 
 
 def shortened(text: str) -> str:
-    """Return ``text`` on one line, truncated to fit the screen. Deprecated."""
+    """Deprecated. Return ``text`` on one line, truncated to fit the screen."""
     return log_lines.format_line(text)
 
 

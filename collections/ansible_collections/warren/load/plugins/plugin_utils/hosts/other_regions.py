@@ -31,9 +31,9 @@ def duplicate_cluster_errors(facts: Facts) -> list[str]:
 
 
 def notes(facts: Facts) -> list[str]:
-    """Return notes on the hosts in other regions that have this cluster's name, one line per owner.
+    """Return notes about hosts that carry this cluster's name but are in other AWS regions, one line per owner.
 
-    A last line names the regions that could not be searched, if there are any.
+    If some regions could not be searched, a final line lists them.
     """
     same_name = [row for row in facts["elsewhere"] if row["run"] == facts["name"]]
     lines = []
@@ -47,7 +47,7 @@ def notes(facts: Facts) -> list[str]:
 
 
 def unsearched_regions_note(facts: Facts) -> list[str]:
-    """Return a one-line list that names the regions that could not be searched, or [] if all were searched."""
+    """Return a list with one message naming the regions that could not be searched, or [] if all were searched."""
     errors = facts["unsearched"]
     groups = [
         f"{', '.join(region for region in errors if errors[region] == code)} ({clean(code)})"

@@ -112,7 +112,10 @@ class MachineType(t.NamedTuple):
 
 @dataclass
 class Findings:
-    """The outcome of validating a plan: errors, warnings, (label, text) lines, and values for creating hosts."""
+    """The outcome of validating a plan for creating hosts.
+
+    ``lines`` has (label, text) pairs to display. ``values`` has the choices made, such as the zone and the image.
+    """
 
     errors: list[str] = field(default_factory=list)
     lines: list[tuple[str, str]] = field(default_factory=list)
@@ -129,11 +132,11 @@ class Provider(abc.ABC):
 
     title: str
     file: str  # suffix of the inventory file
-    place: str  # the key of the inventory file that names the region
+    place: str  # the name of the inventory file's option that sets the region
     collection: str
     minimum_version: str
     needs: t.Mapping[str, str]  # Python packages: import name to PyPI name
-    secrets: tuple[str, ...] = ()  # one of these environment variables must be set
+    secrets: tuple[str, ...] = ()  # the environment variables for credentials; at least one must be set
     types: t.Mapping[str, str]
     image = "debian-12"
     currency: str
@@ -174,7 +177,7 @@ class Provider(abc.ABC):
 
 
 def fields_from_tags(tags: t.Mapping[str, object]) -> dict[str, str]:
-    """Extract a host's run, role, owner and expiry time from the tags that hosts-up put on it."""
+    """Extract a host's cluster name (``run``), role, owner and expiry time from its cloud tags."""
     return {key: str(tags.get(f"{TAG}-{key}", "")) for key in ("run", "role", "owner", "expires")}
 
 

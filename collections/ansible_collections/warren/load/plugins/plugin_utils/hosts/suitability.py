@@ -68,7 +68,10 @@ def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
 
 
 def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
-    """Check the binary, the manager count, the size of the load, the workers' memory and the hosts' lifetime."""
+    """Check that the planned hosts suit the intended load test.
+
+    This covers the Warren binary, the manager count, the size of the load, the workers' memory and the hosts' lifetime.
+    """
     found = Findings()
     known = provider.machine_types(facts["capacity"])
     types = {

@@ -26,7 +26,7 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Profile
 
-# Matches the functions that time and memory are attributed to: all of Warren's, except plain storage accessors.
+# Matches the functions that CPU time and memory can be attributed to: all Warren functions except storage accessors.
 WARREN = r"^(github\.com/cuemby/warren/(cmd|pkg/(?!storage\.|manager\.\(\*Manager\)\.(List|Get|Apply)))|main\.)"
 KNOWN: remarks.Known = (
     (r"\(\*WarrenFSM\)", "This is the cost of applying committed Raft writes."),
@@ -86,13 +86,17 @@ def study(
 ) -> Found:
     """Analyse the profiles of all processes, and return findings and flame graphs.
 
-    Growth is measured across the rounds of a load, across the period of steady load ``held``, between the ``baseline``
-    and ``after`` captures, or from an ``earlier`` capture of the same process to the ``now`` capture.
+    Heap and goroutine growth is measured in one of these ways:
 
-    ``services`` is the number of services created and removed between ``baseline`` and ``after``. Pass 0 if those
-    captures had different loads and must not be compared.
+    - across the rounds of a load;
+    - across ``held``, a period of steady load;
+    - between the "baseline" and "after" captures;
+    - between ``earlier``, a previous capture of the same process, and the "now" capture.
 
-    Profiles captured before the time ``first_create`` are not treated as profiles under load.
+    ``services`` is the number of services created and removed between the "baseline" and "after" captures. Pass 0 if
+    those captures had different loads and must not be compared.
+
+    ``first_create`` is the time of the first create call. Earlier profiles are not treated as profiles under load.
     """
     growth: list[Measurements] = []
     stacks: list[Measurements] = []
@@ -146,13 +150,13 @@ class _Process:
         self.hours = 0.0
 
     def read(self) -> None:
-        """Load the CPU and heap profiles that are analysed individually, not as a series. Raises ProfileError."""
+        """Load the process's individual CPU and heap profiles. Raises ProfileError."""
         self.cpu = _read(self.own, self.folder, "cpu", "load", "now")
         self.steady_cpu = _read(self.own, self.folder, "cpu", "steady")
         self.heap = _read(self.own, self.folder, "heap", "load", "now")
 
     def compare(self, rows: list[Row], services: int, before: dict[str, Path], held: Held | None) -> None:
-        """Load the series of heap and goroutine profiles to compare. Raises ProfileError."""
+        """Load the series of heap and goroutine profiles from which growth is measured. Raises ProfileError."""
         for profile, into in (("heap", self.heaps), ("goroutine", self.goroutines)):
             if profile == "heap" and held and len(during := _steady_load_rows(rows, self, held)) > 2:
                 span = during[-1]["began"] - during[0]["began"]
@@ -192,7 +196,7 @@ def _steady_load_rows(rows: list[Row], process: _Process, held: Held) -> list[Ro
 
 
 def _settled_rows(rows: list[Row], process: _Process, profile: str) -> list[Row]:
-    """Return the index entries of a process's baseline profile and of its profile after each round.
+    """Return the index entries of a process's profiles taken at the baseline and after each round of load.
 
     Return [] if the load did not run in rounds.
     """
@@ -251,8 +255,9 @@ def _earlier_profiles(process: _Process, earlier: Earlier | None) -> dict[str, P
 def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple[Row, dict[tuple[str, str], Row]]]:
     """Group the entries of a profile index by process, managers first.
 
-    Return one pair per process: its first entry, and a mapping from (capture moment, profile type) to its latest entry.
-    For the moment ``load``, the mapping holds the entry captured when the cluster had the most services.
+    Return one pair per process. The first item is the process's first entry. The second maps (capture moment, profile
+    type) to the latest matching entry. Among profiles captured under load, the one taken with the most services in the
+    cluster is kept instead of the latest.
     """
     processes: dict[tuple[str, str], tuple[Row, dict[tuple[str, str], Row]]] = {}
     for row in rows:
@@ -266,7 +271,7 @@ def by_process(rows: list[Row], first_create: float | None = None) -> list[tuple
 
 
 def _read(own: dict[tuple[str, str], Row], folder: Path, profile: str, *moments: str) -> Profile | None:
-    """Load a profile of the given type from the first capture moment in ``moments`` that has one, or return None."""
+    """Load a profile of the given type, trying the capture ``moments`` in order. Return None if none is found."""
     for moment in moments:
         if (moment, profile) in own:
             return reading.read(folder / own[moment, profile]["file"])

@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
 Row = Capture
 EARLIER = 50  # maximum number of earlier profile folders to search for the same process
 FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._-]*\.pb\.gz")
-# A heap profile captured at one of these moments follows a garbage collection, so such profiles can be compared.
+# The capture moments at which heap profiles are taken after a garbage collection, which makes them comparable.
 COMPARABLE = ("baseline", "settled", "after", "now")
 
 
@@ -63,9 +63,9 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | 
 
 
 def comparison_message(rows: list[Row], earlier: Earlier) -> str:
-    """Return a message that identifies the earlier heap profiles used for comparison, and the load then and now.
+    """Return a message that says which earlier heap profiles the new ones are compared with.
 
-    Return "" if ``rows``, the new profiles, include no heap profile.
+    It also gives the cluster's load at both times. Return "" if the new profiles (``rows``) include no heap profile.
     """
     now = [row for row in rows if row["profile"] == "heap"]
     old = [row for row in earlier.rows if row["profile"] == "heap"]

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The types of captured profiles and of their index, ``measurements.profiles``. PRIVATE to the collection."""
+"""Type definitions for the metadata of captured profiles and for their index. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ class Capture(t.TypedDict, total=False):
     kind: str  # manager or worker
     host: str
     pid: int | None
-    moment: str  # when the profile was captured: baseline, load, during, settled, after or now
+    moment: str  # the stage of the run at capture time: baseline, load, during, steady, settled, after or now
     profile: str  # heap, allocs, goroutine, cpu, mutex or block
     file: str
     began: float  # Unix time

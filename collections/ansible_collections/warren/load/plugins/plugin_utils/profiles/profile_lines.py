@@ -26,7 +26,7 @@ Row = Capture
 
 SUMMARIZED = 5  # maximum number of processes that get a summary line
 LOAD_MOMENTS = ("load", "during")  # the capture moments at which the cluster may be under load
-# A process's summary uses the first of these capture moments that has a profile.
+# The capture moments in order of preference, for choosing which profile of a process to summarise.
 # Among several profiles taken under load, the one with the most services in the cluster is used.
 ORDER = ("load", "during", "steady", "now", "settled", "after", "baseline")
 

@@ -46,7 +46,8 @@ INTERVAL = 22  # width of the confidence interval column, in characters
 class Question:
     """A request to show a view of a profile file. ``rows`` limits the number of rows; 0 means no limit.
 
-    ``base`` or ``diff_base`` names a profile to subtract. With ``diff_base``, percentages are relative to that profile.
+    ``base`` and ``diff_base`` both name a profile to subtract, as in pprof. With ``diff_base``, percentages are
+    relative to the subtracted profile's total.
     """
 
     file: str
@@ -122,7 +123,7 @@ class _ErrorBars:
         except sampling.DeltaError as error:
             self.available, self.why = False, str(error)
         except ProfileError:
-            self.available = False  # the profile is not a heap profile, or the two sampling rates differ
+            self.available = False  # no intervals: not a heap profile, or the sampling rates differ
 
     def of(self, places: sampling.Places, *, tested: bool = False) -> dict[Hashable, Measurements]:
         """Return each code location's value and confidence interval.
@@ -150,8 +151,8 @@ class _Intervals:
     def of(self, place: Hashable, value: int) -> Measurements:
         """Return the confidence interval of the code location ``place``, or {} if it has none.
 
-        The interval is returned only if it was computed for ``value``, the number shown in the table. A recursive
-        function has no interval, because its value is not the sum of its lines' values.
+        ``value`` is the number shown in the table. If the interval was computed for a different number, {} is returned.
+        That happens for a recursive function, whose value is not the sum of its lines' values.
         """
         one = self.found.get(place)
         if one is None or one["value"] != value:

@@ -23,7 +23,7 @@ APPLIER = re.compile(r"raft\.\(\*Raft\)\.runFSM")  # the goroutine that applies 
 FORWARDING = ("storage", "manager")  # Warren packages that mostly forward calls, so their callers are shown too
 CLOSURE = re.compile(r"(\.(func|gowrap|deferwrap)?\d+|-range\d+)+$")
 RUNNING, SLEEPING, LOCK, RAFT, DISK, IDLE = "running", "sleeping", "lock", "raft", "disk", "blocked"
-# A goroutine's state is determined by matching these patterns, in order, against the calls below its last Warren frame.
+# Patterns that classify a goroutine's state by the calls that its innermost Warren function made. First match wins.
 STATES = (
     (SLEEPING, re.compile(r"time\.Sleep$")),
     (LOCK, re.compile(r"(internal/)?sync\.\(\*(RW)?Mutex\)\.R?Lock$")),
@@ -33,7 +33,7 @@ STATES = (
 )
 MIN_SITE_SHARE = 0.15
 MIN_CPU_SAMPLES = 30
-MIN_GOROUTINES = 3  # minimum number of matching goroutines, over all dumps, needed to report a function
+MIN_GOROUTINES = 3  # a function is reported only if at least this many goroutines were in it, summed over all dumps
 MIN_UNCONTENDED_DUMPS = 3
 LEAKED_GOROUTINES = 15
 MAX_SITES = 2  # the maximum number of functions to report from one CPU or heap profile
@@ -49,7 +49,7 @@ class Holder(t.TypedDict):
 
 
 class Site(t.TypedDict):
-    """A hot spot: a function that accounts for a large share of a profile, or of an RPC's calls in progress."""
+    """A hot spot: a function with a large share of a profile, or one where many in-flight calls of an RPC were."""
 
     kind: str  # cpu, heap, goroutines, calls, scheduler, worker or disk
     function: str
@@ -63,7 +63,7 @@ class Site(t.TypedDict):
 
 
 class _Stack(t.NamedTuple):
-    own: tuple[Frame, ...]  # Warren's frames, innermost first, up to the RPC's handler
+    own: tuple[Frame, ...]  # the frames in Warren's code, from the innermost one to the RPC handler
     rpc: str
     state: str
     applies: bool
@@ -97,10 +97,10 @@ def goroutine_leak_sites(dump: Profile) -> list[Site]:
 
 
 def goroutine_dump_sites(profiles: Sequence[Profile]) -> Iterator[Site]:
-    """Analyse a series of goroutine dumps, and yield the function where each kind of goroutine was most often found.
+    """Yield the function in which each kind of goroutine was most often found, over a series of goroutine dumps.
 
-    The kinds are the handlers of each RPC, the scheduler, and the worker. A final item gives the percentage of dumps in
-    which some goroutine was syncing to disk.
+    The kinds are the handlers of each RPC, the scheduler, and the worker. The last item yielded gives the percentage of
+    dumps in which some goroutine was syncing to disk.
     """
     dumps = [_stacks(profile) for profile in profiles]
     calls = Counter[str]()
@@ -129,7 +129,7 @@ def _most_common_site(
     groups = _group_stacks(stacks, lambda stack: stack.key)
     if stacks.total() < MIN_GOROUTINES:
         return
-    # For the scheduler, prefer a stalled state to the most common one, because it is mostly idle even if it stalls.
+    # The scheduler is idle most of the time even when it stalls, so report its stalled state if it has one.
     top = (kind == "scheduler" and _largest_stalled_group(groups, stacks.total())) or groups[0]
     counts = [sum(dump[stack] for stack in top) for dump in dumps]
     site = _site(kind, top, stacks.total(), stacks.total() / len(dumps))
@@ -172,7 +172,7 @@ def _guess_lock_holder(
     def presence(key: tuple[str, str], among: Sequence[Counter[_Stack]]) -> float:
         return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
 
-    # Skip idle goroutines unless there are enough dumps without contention to distinguish them from a lock holder.
+    # An idle goroutine can be identified as the lock holder only if enough dumps show no contention, for comparison.
     passive = (LOCK,) if len(free) >= MIN_UNCONTENDED_DUMPS else (LOCK, IDLE)
     candidates = Counter[_Stack]()
     for dump in locked:

@@ -70,7 +70,7 @@ __all__ = [
 ]
 
 
-LARGEST = untrusted.MAX_PROFILE_BYTES  # deprecated
+LARGEST = untrusted.MAX_PROFILE_BYTES  # deprecated alias for the profile size limit
 
 
 TOLD = (
@@ -80,7 +80,10 @@ TOLD = (
 
 
 def index(rows: list[Row], notes: list[str], found: Found, first_create: float | None) -> Index:
-    """Build ``measurements.profiles``: the captures, their overhead, the findings, and notes on missing profiles."""
+    """Build the index of a run's profiles: the captures, their overhead, the findings, and notes on missing ones.
+
+    The index is stored in the results as ``measurements.profiles``.
+    """
     captures = [
         {
             **{name: row.get(name) for name in TOLD},
@@ -99,7 +102,11 @@ def index(rows: list[Row], notes: list[str], found: Found, first_create: float |
 
 
 def _overhead(process: Row, rows: list[Row]) -> Overhead:
-    """Return a process's profiling overhead: CPU seconds if known, the longest capture, and the CPU profiling time."""
+    """Return a process's profiling overhead.
+
+    It consists of the CPU seconds spent on captures (if known), the duration of the longest capture, and the total time
+    for which the CPU profiler was running.
+    """
     own = [row for row in rows if (row["kind"], row["process"]) == (process["kind"], process["process"])]
     costs = [row["cost"] for row in own if row["cost"] is not None]
     return {

@@ -40,7 +40,7 @@ MOST_TICKS = await_containers.MAX_TICKS_SHOWN
 MAX_TABLE_WIDTH = 80  # maximum width of a table, in columns
 
 STYLES = {
-    # The colors follow Warren's load testing guide. The level "missed" is not in the guide and has its own color.
+    # The colors follow Warren's load testing guide, except for the level "missed", which the guide does not have.
     "target": "green",
     "acceptable": "yellow",
     "missed": "magenta",
@@ -68,7 +68,7 @@ def banner(document: Results, folder: str = "") -> list[Line]:
 
 
 def report_lines(report: Report, path: str = "", label: str = "Report:") -> list[Line]:
-    """Return any report as styled lines. If ``path`` is given, the last line shows it after ``label``."""
+    """Format a report as styled lines. If ``path`` is given, the report ends with ``label`` followed by the path."""
     rule: Line = [("━" * WIDTH, "title")]
     blocks = [
         _caveats(report),
@@ -207,7 +207,7 @@ def _objectives(report: Report) -> Iterator[Line]:
         if row.detail:
             yield from wrapped(f"{row.detail}: {row.decided}", "    ", style="dim")
         if row.verdict != "pass" and (row.verdict != "fail" or row.note):
-            # One cause often invalidates several rows with the same note, so print each note only once.
+            # Several rows often have the same note, so print it only the first time.
             note = "as above" if row.note and row.note in notes else row.note
             notes.add(row.note)
             yield from wrapped(f"{row.verdict}: {note}", "    ", style=row.verdict)

@@ -36,7 +36,7 @@ def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
 
 
 def command(run: RunInfo) -> str:
-    """Return the shell command that repeats a run. If the run recorded none, derive it from the run's fields."""
+    """Return the shell command that repeats a run. If none was recorded, reconstruct it from the run's metadata."""
     recorded = run.get("command") or _derive_command(run)
     words = ["ansible-playbook"]
     for inventory in recorded["inventory"]:

@@ -106,7 +106,7 @@ def _objective(entry: Judgement) -> Objective:
         sign=wording.SIGNS.get(verdict, "–"),
         level=entry["level"] or "",
         value=wording.value_text(entry),
-        # Hide the interval of an objective that requires an exact value, because its verdict ignores the interval.
+        # Omit the confidence interval if the objective requires an exact value, because the verdict does not use it.
         interval=interval if f"({interval}" in wording.uncertainty_text(entry) else "",
         limit=deciding_limit(entry),
         target=wording.limit_text(entry, "target"),
@@ -121,7 +121,7 @@ def _objective(entry: Judgement) -> Objective:
 
 
 def _anatomy(steps: t.Sequence[AnatomyRow]) -> Table | None:
-    """Return a table that splits the mean time from a create call to running containers into stages."""
+    """Return a table of the mean duration of each stage between a create call and its containers running."""
     rows = tuple(
         (
             row["step"],

@@ -7,8 +7,9 @@
 A run's junit.xml is written by the junit callback if that is enabled, and by the ``report`` module otherwise. Neither
 reads what the other wrote.
 
-A ``failure`` is a missed objective. An ``error`` is something that could not be measured or done. A ``skipped`` case
-was not judged or was inconclusive. Case names contain no values and no run id, so they are stable across runs.
+A ``failure`` is an objective that was not met. An ``error`` is a measurement or step that could not be completed.
+A ``skipped`` case was not judged or was inconclusive. Case names contain no values and no run id, so they are stable
+across runs.
 """
 
 from __future__ import annotations
@@ -163,7 +164,7 @@ def current_suite(cases: t.Sequence[Case], **properties: str) -> Suite:
 
 
 def suite_name(run: t.Mapping[str, object]) -> str:
-    """Return a run's JUnit suite name. It is based on the scenario, or on the scale if the default scenario was run."""
+    """Return a run's JUnit suite name, which contains the scenario's name, or the scale for the default scenario."""
     scenario = str(run.get("scenario") or "load")
     return f"warren.load.{run.get('scale') or 'custom'}" if scenario == "load" else f"warren.load.{scenario}"
 
@@ -220,7 +221,7 @@ def document_cases(document: Results, folder: str = "") -> list[Case]:
 
 
 def report_output(document: Results, folder: str) -> str:
-    """Return the output of the "report" case: the verdict, the findings, and the report files as attachments."""
+    """Return the output text of the JUnit test case "report": the verdict, findings and attached report files."""
     lines = [str(document["judgement"]["summary"]), f"Generator: {audit_text(document)}"]
     lines += [str(finding["sentence"]) for finding in document["findings"]]
     if folder:
@@ -293,7 +294,7 @@ def objective_case(judgement: Judgement) -> Case:
 
 
 def foreign_cases(content: bytes) -> list[Case]:
-    """Deprecated. Return the test cases in a junit.xml that only the callback writes: playbook, task and host cases."""
+    """Deprecated. Parse a junit.xml and return the playbook, task and host cases, which only the callback writes."""
     try:
         elements = list(ET.fromstring(content).iter("testcase"))
     except ET.ParseError:

@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
 LIMIT = 60_000  # maximum report length in characters; GitHub allows 65536 in a comment
 MOST_FINDINGS = 15
 MOST_PROBLEMS = 5
-_MAX_TEXT = 600  # maximum characters in one escaped text
+_MAX_TEXT = 600  # the default length, in characters, to which escaped() truncates text
 _MAX_FIGURES_TEXT = 10_000
 _MAX_COMMAND = 4000
 _SPECIAL = re.compile(r"([\\`*_\[\]|~$])")
@@ -63,7 +63,7 @@ def report_markdown(report: Report) -> str:
 
 
 def escaped(text: object, longest: int = _MAX_TEXT) -> str:
-    """Escape text for Markdown, and truncate it to one line of at most ``longest`` characters."""
+    """Escape text for Markdown, after joining it into one line and truncating it to ``longest`` characters."""
     bare = " ".join(clean(text).split())
     if len(bare) > longest:
         bare = bare[: longest - 1] + "…"

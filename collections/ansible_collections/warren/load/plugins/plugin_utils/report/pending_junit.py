@@ -31,17 +31,17 @@ def write_placeholder(path: Path) -> None:
 
 
 def record_refusal(path: Path, reason: str) -> None:
-    """Record in the placeholder junit.xml why the run was refused. A junit.xml with real results is not changed."""
+    """Record in the placeholder junit.xml why the run could not start. A junit.xml with real results is left alone."""
     with contextlib.suppress(OSError):
         if f'<error type="{PENDING}"'.encode() in path.read_bytes():
             _write(path, "refused", reason)
 
 
 def placeholder_path(task_vars: Variables) -> Path | None:
-    """Return the path of this playbook's placeholder junit.xml, or None if there is none.
+    """Return the path of the placeholder junit.xml that this playbook wrote, or None if there is none.
 
-    The path is normally a variable of the current host. Hosts that were added to the inventory later lack it, so
-    localhost's variable is the fallback.
+    The path is read from the current host's variables. Hosts that were added to the inventory later do not have it, so
+    localhost's variables are the fallback.
     """
     begun = task_vars.get(REGISTERED)
     if begun is None:
@@ -56,7 +56,7 @@ def _write(path: Path, kind: str, text: str) -> None:
     playbook = Path(next(iter(context.CLIARGS.get("args") or ()), "playbook")).name
     name = playbook.removesuffix(".yml").removesuffix(".yaml").removeprefix("warren.load.").replace("_", "-")
     case = Case(PLAYBOOK, f"{name} runs to its end", "error", kind=kind, message=" ".join(text.split()), text=text)
-    # Ignore write errors here, because the `beforehand` module reports an unwritable results folder with advice.
+    # Ignore write errors here, because the preflight module `beforehand` reports an unwritable results folder.
     with contextlib.suppress(OSError):
         path.parent.mkdir(parents=True, exist_ok=True)
         write_whole(path, render(current_suite([case])))

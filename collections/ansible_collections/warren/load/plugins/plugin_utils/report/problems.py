@@ -45,21 +45,22 @@ _EVIDENCE = {
     "leaks": ("leak",),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
-# Maps an objective to the id of the "phase failed" finding that usually appears when that objective fails.
+# Maps an objective to the id of the finding for the phase that usually fails along with it.
 _FAILS_PHASE = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
 DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
 MAX_NEXT_STEPS = 3  # the maximum number of recommended next steps, over all problems in the report
-_BACKGROUND_FINDINGS = ("memory-mapped",)  # ids of findings that are listed first, as context for the causes
+_BACKGROUND_FINDINGS = ("memory-mapped",)  # ids of findings that give context and are listed before the causes
 SLOW_HARDWARE = ("slow-disk", "slow-network")
+# The groups of objectives that depend on Raft commits, and therefore on disk and network speed.
 _WAIT_FOR_COMMITS = {
     "creates",
     "containers",
     "failover",
     "rollout",
     "cleanup",
-}  # the families of objectives that depend on Raft commits, and so on the speed of disks and the network
-# _WAITS_FOR_HARDWARE has the id suffixes of findings about waits that slow hardware can explain.
-# _WAITS_IN_CODE has the id suffixes of findings about sleeps in Warren's code, which a busy host cannot explain.
+}
+# _WAITS_FOR_HARDWARE: a finding whose id ends in one of these is about a wait that slow hardware can explain.
+# _WAITS_IN_CODE: a finding whose id ends in one of these is about a sleep in Warren's code, not about a busy host.
 _WAITS_FOR_HARDWARE, _WAITS_IN_CODE = ("-raft", "-disk"), ("-sleeping",)
 _CLEANUP = "ansible-playbook warren.load.cleanup"
 _NEXT_STEPS = {
@@ -74,7 +75,7 @@ _NEXT_STEPS = {
 def problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem, ...]:
     """Return the problems of a run, most important first. A run that passed has none."""
     found = _problems(document, findings)
-    # Only a few next steps fit, so keep every problem's first recommendation before any problem's second.
+    # The number of recommendations is limited, so give each problem one before any problem gets a second.
     steps = sorted((place, index) for index, one in enumerate(found) for place in range(len(one.next_steps)))
     kept = Counter(index for _place, index in steps[:MAX_NEXT_STEPS])
     inventories = document["run"]["command"]["inventory"] if "command" in document["run"] else ()
@@ -110,7 +111,7 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         undecided = [one for verdict in ("invalid", "inconclusive") for one in found.get(verdict, ())]
         covered = (*first.objectives, *(name for one in undecided for name in one.objectives))
         return (dataclasses.replace(first, objectives=covered, findings=(*first.findings, *failed)), *others)
-    # If any objective failed, drop the advice to rerun for invalid and inconclusive ones, because it is pointless.
+    # If any objective failed, a rerun is pointless, so do not recommend one for invalid or inconclusive objectives.
     for verdict in ("invalid", "inconclusive") if found.get("fail") else ():
         found[verdict] = [dataclasses.replace(one, next_steps=()) for one in found.get(verdict, ())]
     found["fail"] = [_with_failed_phase(problem, findings) for problem in found.get("fail", ())]
@@ -136,7 +137,7 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
 
 
 def _with_failed_phase(problem: Problem, findings: t.Sequence[Finding]) -> Problem:
-    """Return a copy of the problem whose evidence includes the errors of the phases that it caused to fail."""
+    """Return a copy of the problem, with the errors of the phases that failed because of it added as evidence."""
     names = {_FAILS_PHASE.get(name) for name in problem.objectives}
     failed = [finding for finding in findings if finding.id in names]
     evidence = (*problem.evidence, *(finding.sentence for finding in failed))
@@ -157,7 +158,8 @@ def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> l
     commits = families & _WAIT_FOR_COMMITS or any(entry["id"].startswith("write-latency") for entry in group)
     hardware = [one for one in findings if one.id in SLOW_HARDWARE and commits]
     sites = [one for one in findings if families & _explained_families(one)]
-    sites.sort(key=lambda one: causes.family(group[0]) not in _explained_families(one))  # main objective's causes first
+    # List the causes of the group's first objective before the causes of its other objectives.
+    sites.sort(key=lambda one: causes.family(group[0]) not in _explained_families(one))
     return hardware + sites if all(one.id.endswith(_WAITS_FOR_HARDWARE) for one in sites[:1]) else sites + hardware
 
 
@@ -166,7 +168,10 @@ def _explained_families(finding: Finding) -> set[str]:
 
 
 def _merge_by_cause(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Finding]) -> list[list[Judgement]]:
-    """Merge groups of objectives that have the same most likely cause. Groups are merged only into a failed group."""
+    """Merge groups of objectives that have the same most likely cause.
+
+    A group is merged into an earlier one only if the earlier group's verdict is "fail".
+    """
     merged: dict[object, list[Judgement]] = {}
     for place, group in enumerate(groups):
         cause = next(iter(_causes_of(group, findings)), place)
@@ -191,7 +196,7 @@ def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) 
         evidence.insert(0, note)
     named = _causes_of(group, findings)
     sentences = [one.sentence for one in named]
-    # List evidence of a busy host before causes in Warren's code only if the busy host invalidated the objective.
+    # Causes in Warren's code are listed first, unless a busy host is what invalidated the objective.
     in_code = bool(named) and named[0].id.endswith(_WAITS_IN_CODE)
     evidence = [*evidence, *sentences] if verdict == "invalid" and not in_code else [*sentences, *evidence]
     evidence.sort(key=lambda text: text not in premises)

@@ -40,14 +40,14 @@ from .wording import audit_text, objective_caveats, seconds_text
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
 
-# The metrics shown for a built-in step. For a step that runs the user's own tasks, all metrics are shown.
+# The metrics that are shown for a built-in step. A custom step shows all of its metrics.
 STEP_FIGURES = ("created", "running", "deleted", "duration")
 
 
 def sections(document: Results) -> tuple[Section, ...]:
     """Return the report sections for which the run has data."""
     sources: dict[str, Callable[[Results], Iterator[Entry]]]
-    if standalone := standalone_phase(document):  # a standalone phase varies the load and has its own sections
+    if standalone := standalone_phase(document):  # a phase that varies the load itself supplies its own sections
         sources = {**standalone.sections, "steps": _steps, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
     else:
         sources = {"configuration": _configuration, "results": _results, "steps": _steps}
@@ -101,7 +101,7 @@ def _results(document: Results) -> Iterator[Entry]:
     expected, running = count_at(measured, "await.expected"), count_at(measured, "await.running")
     if expected is not None and running is not None:
         first, last = value_at(measured, "create.first_sent"), value_at(measured, "await.last_running")
-        if running < expected:  # some containers never started, so report the time waited instead of the last start
+        if running < expected:  # some containers never started, so report how long the run waited for them
             waited = value_at(measured, "await.duration")
             text = f" in the end, after {number(waited)}s of waiting" if waited else ""
         else:
@@ -207,7 +207,7 @@ def _latency(measured: Measurements) -> Iterator[Entry]:
 def _steps(document: Results) -> Iterator[Entry]:
     """Yield the main metrics of each step of the scenario.
 
-    They supplement the report's Results section, which sums all create steps and shows only the last step's latency.
+    The report's Results section lacks this detail: it sums all create steps and shows only the last step's latency.
     """
     shown_apart = rollouts.rollouts(document["measurements"])
     recorded = tree_at(document["measurements"], "steps")

@@ -35,7 +35,7 @@ SCREEN = 40  # the number of lines on one screen
 MAX_EVIDENCE_LINES = 4
 MAX_FINDINGS_ON_FAILURE = 3  # maximum findings shown for a failed run; most of them are just symptoms of the failure
 CELL = (WIDTH - 2) // 2  # width in characters of one objective when two share a line
-# The facts that the summary always shows, as in the sample output in Warren's guide. Maps a section to name prefixes.
+# The lines that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
@@ -133,7 +133,10 @@ def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> 
 
 
 def _objectives(report: Report, columns: int) -> list[Line]:
-    """Format the judged objectives, one per line. Those that met their target and have no interval go two to a line."""
+    """Format the judged objectives, one per line.
+
+    Objectives that met their target and have no confidence interval are shown in two columns, to save space.
+    """
     rows = [row for row in report.objectives if row.kind == "judged"]
     if not rows:
         return []

@@ -65,16 +65,17 @@ def value_text(entry: Judgement) -> str:
 
 
 def uncertainty_text(entry: Judgement) -> str:
-    """Return a value as text with its confidence interval and effective sample size, or "" if it has neither.
+    """Format a value with its confidence interval and effective sample size. Return "" if it has neither.
 
-    For example, ``164 ms (96 to –, worth 102 calls)`` has no upper bound and an effective sample size of 102.
+    For example, ``164 ms (96 to –, worth 102 calls)`` means a lower bound of 96 ms, no upper bound, and an effective
+    sample size of 102.
     """
     text = str(entry.get("shown") or "")
     return text if "(" in text else ""
 
 
 def decided_text(entry: Judgement) -> str:
-    """Format an objective's verdict and how it was reached, such as ``pass, judged by the whole interval``.
+    """Format an objective's verdict and its basis, such as ``pass, judged by the whole interval``.
 
     If the value has no confidence interval, return only the verdict.
     """

@@ -31,7 +31,7 @@ Row = Measurements
 Span = tuple[float, float]
 
 STEPS = ("commit", "scheduler tick", "assignment", "worker poll", "start", "heartbeat", "look")
-WORST_RESOLUTION = "create_to_running_resolution_max"  # this key is absent in results from older releases
+WORST_RESOLUTION = "create_to_running_resolution_max"  # the key of the coarsest timing resolution; older runs lack it
 MEANING = {
     "commit": "the create is sent, committed and acknowledged",
     "scheduler tick": "the service waits for the scheduler's next pass",
@@ -46,7 +46,7 @@ MEANING = {
 def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> list[AnatomyRow]:
     """Return the mean duration in seconds of each stage between a create call and a running container.
 
-    Return [] unless the run waited for its containers exactly once.
+    Return [] if the run never waited for its containers, or did so in several rounds.
 
     In each row, ``low`` and ``high`` are bounds on the mean, or None if it is unknown. ``timer`` is the period of the
     Warren timer that the stage waits for, if any. The scheduler's period is measured. The workers' periods are assumed
@@ -72,7 +72,7 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     found: dict[str, Span] = {"commit": (commit, commit)}
     placed = not (waited.get("unscheduled") or waited.get("impossible"))
     if placed:
-        # The leader timestamps a service at an unknown point during the create call.
+        # The leader sets a service's creation time at some point during the create call, so only bounds are known.
         between = (scheduling - commit, scheduling)
         placing = value_at(waited, "scheduler.placing")
         if placing is None:
@@ -91,7 +91,7 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
             found |= _split_bounds(begun, {"worker poll": timers["worker poll"], "start": math.inf})
             found |= _split_bounds(reported, {name: timers[name] for name in ("heartbeat", "look")})
         else:
-            hollow = "hollow" in texts_at(run, "marks")  # hollow containers have no process to start
+            hollow = "hollow" in texts_at(run, "marks")  # simulated (hollow) workers start no process
             others = [name for name in STEPS[3:] if not (hollow and name == "start")]
             found |= _split_bounds(left, {name: timers.get(name, math.inf) for name in others})
     rows: list[AnatomyRow] = []

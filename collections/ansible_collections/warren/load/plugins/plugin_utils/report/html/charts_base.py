@@ -44,14 +44,14 @@ def _cell(cell: object) -> str:
 
 
 def title_with_caveats(run: Run, title: str, *marks: str) -> str:
-    """Append the run's caveats, such as "(simulated)", to a chart's title. Only those in ``marks`` are considered."""
+    """Append caveats such as "(simulated)" to a chart's title: those in ``marks`` that apply to the run."""
     words = {"simulator": "simulated", "hollow": "hollow workers"}
     own = [words[mark] for mark in marks if mark in (run.get("run.marks") or [])]
     return f"{title} ({', '.join(own)})" if own else title
 
 
 def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: object) -> Row:
-    """Return a line trace with a gap at each None. ``style`` is added to Plotly's ``line`` attribute."""
+    """Return a Plotly line trace, with a gap wherever ``y`` is None. ``style`` sets extra line attributes."""
     shown = [None if value is None else round(value, 3) for value in y]
     trace: Row = {"type": "scatter", "mode": "lines", "name": label(name), "x": list(x), "y": shown}
     trace["line"] = {"color": color, "width": 1.8, **style}

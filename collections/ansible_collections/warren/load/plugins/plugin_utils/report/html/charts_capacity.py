@@ -81,9 +81,9 @@ def _points(label: str, rows: list[Row], figure: str, color: str) -> Row:
 
 
 def _fit(curve: Growth, first: int, last: int, predict: int | None) -> list[Row]:
-    """Return the Plotly traces of a curve that was fitted to the passing load sizes of a capacity search.
+    """Return the Plotly traces of a curve fitted to the load sizes that passed in a capacity search.
 
-    If ``predict`` exceeds the last of those sizes, the curve is extrapolated to it, with a confidence band.
+    If the size ``predict`` is larger than ``last``, the curve is extrapolated to it, with a confidence band.
     """
 
     def along(start: int, end: int) -> tuple[list[float], list[tuple[float, float, float]]]:

@@ -98,7 +98,7 @@ class _Service:
 
 
 def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
-    """Return (created services, end time by container id). Probe services are excluded."""
+    """Return the services that the run created, excluding probes, and each container's end time by id."""
     named: dict[str, _Service] = {}
     by_id: dict[str, _Service] = {}
     ended: dict[str, float] = {}
@@ -150,7 +150,7 @@ def _add_sampled_start_times(run: Run, named: dict[str, _Service]) -> None:
 
 
 def _running_total(run: Run, changes: Points) -> Points:
-    """Return the running sum of ``changes`` over the whole time axis."""
+    """Return the cumulative sum of the (time, change) points, as a curve that spans the whole run."""
     tick = max(0.01, run.end / POINTS)
     last: dict[int, tuple[float, float]] = {}
     total = 0.0
@@ -217,7 +217,7 @@ def containers(run: Run) -> Iterator[Chart]:
 
 
 def workers(run: Run) -> Iterator[Chart]:
-    """Chart the ready and down workers, if a worker was ever missing."""
+    """Chart the number of ready and down workers over time. There is no chart if no worker was ever missing."""
     curves: dict[str, Points] = {}
     first = run.get("environment.workers_ready")
     polled = [(event["t"], finite_float(event["ready"])) for event in run.journal if event["event"] == "workers"]
@@ -231,7 +231,7 @@ def workers(run: Run) -> Iterator[Chart]:
             polled.append((event["t"], finite_float(ready)))
     if polled:
         curves["ready"] = ([(0.0, finite_float(first))] if first else []) + sorted(polled, key=lambda point: point[0])
-    # Plot Warren's node gauge only for down workers, because it keeps a stale value when a count drops to 0.
+    # Plot only the "down" series of Warren's node gauge, because the gauge goes stale when a count drops to 0.
     for process, metrics in run.metrics.items():
         if points := [one for one in metrics.get(NODES + 'role="worker",status="down"}', []) if one[1] > 0]:
             curves[f"down, per {process.name}'s metrics"] = points

@@ -67,7 +67,7 @@ def _rates(points: Points) -> Points:
 
 
 def _fill_gauge(run: Run, process: Process, points: Points) -> Points:
-    """Expand a gauge that was recorded only when it changed, to one point per time bin while the process ran."""
+    """Resample a gauge to one point per time bin while the process ran. The input has points only at changes."""
     alive = run.usage.get(process, {}).get("rss_bytes")
     last = alive[-1][0] if alive else max(own[-1][0] for own in run.metrics[process].values())
     filled = []

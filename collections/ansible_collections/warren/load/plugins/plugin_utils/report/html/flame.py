@@ -36,7 +36,10 @@ COLORS = {"warren": "#ee8a5f", "own": "#f6c68a", "library": "#f3dc8c", "runtime"
 
 
 def flame_graphs(run: Run) -> Iterator[Chart]:
-    """Chart the CPU and heap profiles of the busiest manager and worker. profiles/ has pages for all processes."""
+    """Yield CPU and heap flame graphs for the busiest manager and the busiest worker.
+
+    The flame graphs of the other processes are separate pages in the run's profiles/ folder.
+    """
     captures = run.get("measurements.profiles.captures") or []
     for kind, profile in itertools.product(("manager", "worker"), ("cpu", "heap")):
         own = [row for row in captures if row["kind"] == kind and row["moment"] in ("load", "during", "now")]

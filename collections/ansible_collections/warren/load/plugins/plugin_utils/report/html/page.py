@@ -44,13 +44,13 @@ _JSON_ESCAPES = str.maketrans({"<": "\\u003c"})  # only "<" can end a script ele
 
 
 def render(document: Results, folder: Path) -> bytes:
-    """Return the page of the run whose samples are in ``folder``."""
+    """Render a run's HTML report, with charts drawn from the sample files in ``folder``."""
     return report_page(dataclasses.replace(content(document), charts=charts.charts(document, folder)), folder)
 
 
 def report_page(report: Report, folder: Path) -> bytes:
-    """Return any report as a page that will be stored in ``folder``."""
-    # Chart text also comes from sample files, which an older release may have stored unmasked.
+    """Render a report as an HTML page. Its links are relative to ``folder``, where it will be stored."""
+    # Mask secrets in chart text, because it comes from sample files that an older release may not have masked.
     mask = functools.cache(Secrets().out_of)
     figures = {chart.id: _map_strings(chart.figure, mask) for chart in report.charts}
     figures |= {chart.id: chart.figure for section in report.sections for chart in section.charts}
@@ -104,8 +104,7 @@ def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
 def _headline(report: Report) -> list[Objective]:
     """Return the objectives to show as tiles at the top of the page.
 
-    A fixed list of key objectives comes first. Any remaining tiles are filled with objectives that have an "acceptable"
-    limit.
+    The key objectives come first. Any remaining tiles show objectives that define a limit for the "acceptable" level.
     """
     judged = {row.id: row for row in report.objectives if row.kind == "judged"}
     names = dict.fromkeys([*_HEADLINE, *(row.id for row in judged.values() if row.acceptable)])

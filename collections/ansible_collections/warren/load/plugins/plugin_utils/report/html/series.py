@@ -35,7 +35,7 @@ Points = list[tuple[float, float]]
 
 MALFORMED = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)  # errors caused by malformed data
 BINS = 300  # maximum number of bins on the time axis
-LONGEST_RUN = 90 * 86400.0  # seconds; a later time means that the data is damaged
+LONGEST_RUN = 90 * 86400.0  # in seconds; timestamps further than this into a run are treated as corrupt
 GAUGES = ("go_goroutines", "cpu_busy_s", "process_resident_memory_bytes", "process_cpu_seconds_total")
 RAFT = "warren_raft_commit_duration_seconds"
 NODES = "warren_nodes_total{"
@@ -80,7 +80,7 @@ def without_round(step: str) -> str:
 
 
 def _lines(path: Path) -> Iterator[str]:
-    """Yield the complete lines of a file, stopping at the first damage."""
+    """Yield the complete lines of a plain or gzipped file. Stop silently at a read or decompression error."""
     opener = gzip.open if path.suffix == ".gz" else open
     with (
         contextlib.suppress(OSError, EOFError, zlib.error),
@@ -113,7 +113,10 @@ class Run:
         return lookup(self.document, path)
 
     def files(self, pattern: str) -> list[tuple[str, Path]]:
-        """Return (name without extension, path) of the matching sample files. A killed step leaves a plain .csv."""
+        """Return (name without extension, path) for each sample file that matches the pattern.
+
+        Files are normally gzipped, but a step that was killed leaves an uncompressed .csv.
+        """
         found = {
             path.name.removesuffix(suffix): path
             for suffix in (".csv.gz", ".csv")
@@ -205,7 +208,10 @@ class Run:
 
     @functools.cached_property
     def metrics(self) -> dict[Process, dict[str, Points]]:
-        """The charted metrics of each process. A value is stored only when it changes; NaN ends a series."""
+        """Each process's time series of the metrics that are charted.
+
+        A series has a point only where its value changed. A NaN value marks the end of a series.
+        """
         found: dict[Process, dict[str, Points]] = defaultdict(lambda: defaultdict(list))
         wanted = (*GAUGES, f"{RAFT}_sum", f"{RAFT}_count", NODES)
         for host, zero, path in self._sampler_files("metrics"):
