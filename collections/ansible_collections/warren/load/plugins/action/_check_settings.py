@@ -32,13 +32,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import EMPTY, Public
 
-WORKER_STARTING_PLAYBOOKS = ("run", "repeat", "ab", "cluster-up")  # playbooks that start hollow workers
-READ_ONLY_PLAYBOOKS = (
-    "report",
-    "compare",
-    "history",
-    "profile-view",
-)  # these playbooks only warn about invalid settings
+WORKER_STARTING_PLAYBOOKS = ("run", "repeat", "ab", "cluster-up")  # playbooks that start simulated workers
+# In these playbooks, an invalid setting causes a warning instead of an error.
+READ_ONLY_PLAYBOOKS = ("report", "compare", "history", "profile-view")
 
 
 class ActionModule(_fail.ActionModule):
@@ -75,8 +71,8 @@ class _Check:
     def problems(self, valid: bool) -> list[Problem]:
         """Return all errors and warnings about the settings.
 
-        Unused settings are reported only if there are no errors. Pass ``valid=False`` if the caller has already found
-        one.
+        Warnings about unused settings are included only if there are no errors. Pass ``valid=False`` if the caller
+        has already found an error.
         """
         found = [*self._mistyped(), *self._invalid_host_settings(), *self._conflicting_totals()]
         if self.playbook in READ_ONLY_PLAYBOOKS:
@@ -87,7 +83,7 @@ class _Check:
 
     def _mistyped(self) -> Iterator[Problem]:
         scopes = [self.variables, *(raw for raw, _template in self.raw.values())]
-        # Do not report a variable that a setting refers to, such as `binary` in `warren_load_binary: "{{ binary }}"`.
+        # A variable used in a setting's value is not a typo, such as `binary` in `warren_load_binary: "{{ binary }}"`.
         values = (scope[name] for scope in scopes for name in scope if name.startswith(PREFIX))
         templates = {value for value in values if isinstance(value, str) and "{{" in value}
         referenced = {word for template in templates for word in re.findall(r"\w+", template)}
@@ -123,15 +119,15 @@ class _Check:
                 )
 
     def _conflicting_totals(self) -> Iterator[Problem]:
-        """Report hosts that disagree on the total number of hollow (simulated) workers to divide among the hosts."""
+        """Report hosts whose `warren_load_workers`, the total number of simulated workers, differs from this host's."""
         if self.playbook not in WORKER_STARTING_PLAYBOOKS or f"{PREFIX}workers" in self.typed:
             return
         total = str(self.hosts[self.reader].get("workers"))
         fleets = magic(self.variables)["groups"].get(HOLLOW_GROUP, [])
         if others := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
             yield Problem(
-                f"{PREFIX}workers is the total for the group {HOLLOW_GROUP}, but its value on {self.reader} differs from "
-                f"its value on {abbreviate_names(others)}: set it for the group `all`, or with -e.",
+                f"{PREFIX}workers is the total for the group {HOLLOW_GROUP}, but its value on {self.reader} differs "
+                f"from its value on {abbreviate_names(others)}: set it for the group `all`, or with -e.",
                 True,
             )
 

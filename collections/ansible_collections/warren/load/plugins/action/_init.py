@@ -83,7 +83,7 @@ def _create(path: Path, content: str) -> None:
         with file:
             file.write(content)
     except OSError:
-        path.unlink()  # otherwise the next init would keep the truncated file
+        path.unlink()  # delete the partly written file, because init never overwrites an existing file
         raise
 
 

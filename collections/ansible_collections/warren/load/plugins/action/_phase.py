@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run a load test phase's module and show its progress live. Documented in plugins/modules/_phase.py.
+"""Run the module for one phase of a load test, with live progress. Documented in plugins/modules/_phase.py.
 
 meta/runtime.yml routes every phase module to this action plugin.
 """

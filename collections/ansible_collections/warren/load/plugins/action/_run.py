@@ -49,7 +49,7 @@ class ActionModule(ProgressAction):
             result = stages.run_stage(options["stage"], self._run, self, options["host"] or "")
         except StageError as error:
             result = {**error.result, "failed": True, "msg": str(error), "phase": error.phase}
-            result.pop("unreachable", None)  # report a plain failure: `rescue` does not catch an unreachable host
+            result.pop("unreachable", None)  # Ansible's `rescue` blocks handle failed hosts, not unreachable ones
         return {"changed": False, **result, **self._for_ansible}
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:

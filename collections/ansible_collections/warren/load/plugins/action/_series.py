@@ -189,7 +189,7 @@ def _plan(series: Series, load: str) -> str:
 
 @contextlib.contextmanager
 def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
-    """Hold the lock on a run series' folder during the ``with`` block, and reload the series' attempts from disk.
+    """Lock the folder of a series of runs during the ``with`` block, and reload the series' run history from disk.
 
     If an interrupted run is still cleaning up, wait for it to release the lock.
     """

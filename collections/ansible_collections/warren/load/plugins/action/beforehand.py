@@ -21,14 +21,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import object
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
 
 MEGABYTE = 1 << 20
-MAX_RUN_FILES = 200  # maximum files that a run creates, not counting profiles and the managers' own data
+MAX_RUN_FILES = 200  # upper bound on the number of files that a run creates, excluding profiles and manager data
 
 
 def check_disk_space(option: str, path: str, needed_mb: int, hold_seconds: float = 0.0) -> tuple[int, str]:
-    """Check that ``needed_mb`` MB can be written at ``path``, which need not exist yet.
+    """Check that ``path``, which need not exist yet, is writable and has ``needed_mb`` MB of free space.
 
-    Return (free MB, error message). The message is empty if the check passes. ``hold_seconds`` is how many seconds the run
-    sustains its load; the message mentions it because long runs need the most space.
+    Return (free MB, error message). The message is empty if the check passes. ``hold_seconds`` is the duration of the
+    load; the error message mentions it because longer runs need more space.
     """
     folder = os.path.abspath(path)
     while not os.path.lexists(folder) and os.path.dirname(folder) != folder:
@@ -45,15 +45,16 @@ def check_disk_space(option: str, path: str, needed_mb: int, hold_seconds: float
             f"{option} is {path}, but nothing can be written to {folder} ({reason}): choose another folder, or make "
             "that one writable."
         )
-    if left.f_files and left.f_favail < MAX_RUN_FILES:  # a file system without an inode limit reports 0 of 0
+    if left.f_files and left.f_favail < MAX_RUN_FILES:  # f_files is 0 if the file system has no inode limit
         return free, (
             f"{option} is {path}, whose disk has inodes for only {left.f_favail} more files (df -i), and a run may "
             f"write {MAX_RUN_FILES} files: delete some files, or choose a folder on another disk."
         )
     if free < needed_mb and hold_seconds:
         return free, (
-            f"{option} is {path}, whose disk has {free} MB left, and a load that is held for {clock(hold_seconds)} may need "
-            f"{needed_mb} MB there: shorten warren_load_hold, free some space, or choose a folder on another disk."
+            f"{option} is {path}, whose disk has {free} MB left, and a load that is held for {clock(hold_seconds)} "
+            f"may need {needed_mb} MB there: shorten warren_load_hold, free some space, or choose a folder on another "
+            "disk."
         )
     if free < needed_mb:
         return free, (
@@ -67,7 +68,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Check the controller's files, and report all problems at once."""
+        """Check the controller's free disk space and the objectives file, and report all problems at once."""
         needed = run_space_mb(options["services"], options["replicas"], options["calls"])
         hold = options["hold"]
         churned = replaced(options["services"], options["churn"], hold, options["churn_interval"])

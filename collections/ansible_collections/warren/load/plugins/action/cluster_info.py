@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_ho
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Run the module. In each claim (a run's reservation of the cluster), note whether that run is still active."""
+        """Run the module, and add to each cluster reservation whether the run that made it is still active."""
         patient = boolean(self._task.args.get("watch_claims", False))
         result, ended = find_ended(functools.partial(super().act, task_vars), patient=patient)
         for claim in result.get("claims", []):

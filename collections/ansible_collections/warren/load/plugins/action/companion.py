@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Add an inventory alias of the task's host. Documented in plugins/modules/companion.py."""
+"""Add the task's host to the inventory under a second name. Documented in plugins/modules/companion.py."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from ansible.plugins.action import add_host
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 
 SPEC = documented_spec(__name__)
-# An alias copies these variables from its host, as well as all connection, shell and become variables.
+# These variables are copied from the original host to its alias, along with connection, shell and become variables.
 NAMES = (
     "ansible_connection",
     "ansible_host",
@@ -29,7 +29,7 @@ PREFIXES = ("ansible_become", "ansible_shell_", "ansible_ssh_", "warren_load_")
 
 class ActionModule(add_host.ActionModule):
     def run(self, tmp: str | None = None, task_vars: dict[str, t.Any] | None = None) -> dict[str, t.Any]:
-        """Run add_host with the variables of the task's host."""
+        """Add an inventory alias for the task's host by running add_host with a copy of that host's variables."""
         task_vars = task_vars or {}
         options = self.validate_argument_spec(argument_spec=SPEC)[1]
         host = task_vars["inventory_hostname"]

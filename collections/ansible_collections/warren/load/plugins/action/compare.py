@@ -40,7 +40,7 @@ class ActionModule(ControllerAction):
         """Compare the runs, then print the report and save it to disk."""
         home = str(options["results_dir"] or results_home())
         base, new = (find_set(home, str(options[name])) for name in ("base", "new"))
-        # With a threshold, treat two single runs as two sets, because only set comparisons give a pass/fail verdict.
+        # If a threshold is given, always compare the runs as sets, because only that comparison can pass or fail.
         if len(base) == len(new) == 1 and options["threshold"] in (None, ""):
             return self._two_runs([*base, *new])
         return self._two_sets(base, new, parse_threshold(options["threshold"]))

@@ -20,9 +20,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching impor
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
 
-MAX_UNPACKED_BYTES = (
-    256 * untrusted.MEGABYTE
-)  # maximum unpacked archive size; each log contributes at most its last 8 MB
+# Maximum size of an unpacked archive. An archive holds only the last 8 MB of each log.
+MAX_UNPACKED_BYTES = 256 * untrusted.MEGABYTE
 MAX_FILES = 2000  # maximum files in an archive
 
 
@@ -49,7 +48,7 @@ class ActionModule(ReachingAction):
 
 
 def _mask_archive(path: Path, secrets: Secrets) -> None:
-    """Repack the archive with regular files only, masking the secrets that only the controller knows."""
+    """Rewrite the archive to mask the secrets that only the controller knows. Only regular files are kept."""
     plain, packed = untrusted.unpack(path.read_bytes(), path.name, MAX_UNPACKED_BYTES), io.BytesIO()
     with (
         tarfile.open(fileobj=io.BytesIO(plain), mode="r:") as source,

@@ -15,8 +15,8 @@ from ansible.plugins.action import ActionBase
 def estimate_clock_offset(started_at: float, finished_at: float, host_times: t.Sequence[float]) -> dict[str, object]:
     """Estimate how many seconds the host's clock is ahead of the controller's, with lower and upper bounds.
 
-    ``started_at`` and ``finished_at`` are read from the controller's clock before and after the module runs. ``host_times`` holds
-    the module's start and end times according to the host's clock.
+    ``started_at`` and ``finished_at`` are read from the controller's clock before and after the module runs.
+    ``host_times`` holds the module's start and end times according to the host's clock.
     """
     low, high = host_times[1] - finished_at, host_times[0] - started_at
     return {

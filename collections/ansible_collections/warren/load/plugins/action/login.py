@@ -64,7 +64,7 @@ class ActionModule(ControllerAction):
 
     def _run_command(self) -> dict[str, object]:
         """Run the command that finds the host's folders. Retry if sudo times out, as it may on a slow host."""
-        # Use pipelining only if modules use it too, because it provides no terminal and sudo may require one.
+        # Follow Ansible's pipelining setting, because a pipelined command has no terminal and sudo may require one.
         piped = ansible_compat.is_pipelining_enabled(self)
         command, data = ("/bin/sh", COMMAND.encode()) if piped else (COMMAND, None)
         tries = 0

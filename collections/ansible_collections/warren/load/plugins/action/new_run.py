@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 
 def skipped_load_error(variables: t.Mapping[str, t.Any], tag: str) -> str:
-    """Return an error message if --tags, --skip-tags or --limit would skip the load, or else an empty string."""
+    """Return an error message if --tags, --skip-tags or --limit would skip the tasks that generate load, or ""."""
     wanted, unwanted = set(variables.get("ansible_run_tags") or ["all"]), set(variables.get("ansible_skip_tags") or [])
     if not wanted & {"all", "tagged", tag}:
         return (
@@ -45,7 +45,7 @@ class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Remove the previous run's `latest` link and junit.xml, and fail if no load would be sent."""
+        """Remove the previous run's `latest` link and junit.xml. Fail if the load-generating tasks would be skipped."""
         removed: list[str] = []
         if not self._task.check_mode:
             home = Path(options["results_dir"] or results_home())

@@ -41,7 +41,7 @@ class ActionModule(ControllerAction):
     sentences = (ResultsError, StageError)
 
     def act(self, options: dict[str, t.Any], task_vars: dict[str, t.Any]) -> dict[str, t.Any]:
-        """Print the run's plan, and save it to a file that is kept until the run has results."""
+        """Print the run's plan, and save it to a file that remains until the run writes its results."""
         # Mask secrets in all options except the steps and the paths, which would break if they were altered.
         options = plain(options) | {name: options[name] for name in ("steps", "results_dir", "work_dir")}
         options["containers"] = options["containers"] or options["services"] * options["replicas"]

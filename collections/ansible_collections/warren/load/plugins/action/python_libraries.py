@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory imp
 
 SPEC: dict[str, dict[str, object]] = {
     "requirements": {"type": "list", "elements": "str", "required": True},
-    "dest": {"type": "str", "required": True},  # a str, not a path, so that it is expanded on the target host
+    "dest": {"type": "str", "required": True},  # type "path" would expand it on the controller, not on the host
     "cache": {"type": "path", "required": True},
     "wheels": {"type": "path"},
     "python": {"type": "str"},

@@ -57,7 +57,7 @@ class ActionModule(ReportAction):
         }
 
     def _report_killed_run(self, folder: Path, task_vars: dict[str, object]) -> dict[str, object]:
-        """Fetch a killed run's journal and samples from the generator, and write its results and reports."""
+        """Fetch a killed run's journal and samples from the load generator, and write its results and reports."""
         missing = []
         if not self._task.check_mode:
             work_dir = unfinished.read_begun(folder)["work_dir"]

@@ -47,11 +47,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     write,
 )
 
-FETCHED_SUFFIXES = (
-    "journal.jsonl",
-    "-samples.csv",
-    "-samples.csv.gz",
-)  # suffixes of the files to fetch from the generator
+# Files whose names end with these suffixes are fetched from the load generator.
+FETCHED_SUFFIXES = ("journal.jsonl", "-samples.csv", "-samples.csv.gz")
 
 
 class ActionModule(ControllerAction):
@@ -68,7 +65,7 @@ class ActionModule(ControllerAction):
         environment = {"program": None, "hosts": [], **options["environment"]}
         options["environment"] = {**environment, "controller": _describe_controller()}
         secrets = known_to(task_vars, self._templar.template)
-        # Record no command line for a run in a side-by-side comparison, because that run cannot be repeated alone.
+        # Omit the command line if the run is part of a side-by-side comparison, because it cannot be rerun on its own.
         if not (self.of_killed or "load_turns" in task_vars) and (command := self._command_line()):
             options["run"] = {"command": command, **options["run"]}
         problem = ""
@@ -130,7 +127,7 @@ class ActionModule(ControllerAction):
         }
 
     def _fetch(self, work_dir: str | None, folder: Path, wanted: tuple[str, ...] = FETCHED_SUFFIXES) -> list[str]:
-        """Copy the samples and the journal from the generator. Return a message if that failed."""
+        """Copy the sample files and the journal from the load generator. Return an error message on failure."""
         if not work_dir:
             return []
         shell = self._connection._shell
@@ -172,7 +169,7 @@ def _write_reports(document: Results, folder: Path, *, junit: bool) -> tuple[lis
 
 
 def _write_records(records: Mapping[str, Record], folder: Path, secrets: Secrets) -> list[str]:
-    """Write each step's record to its own file. Return a message if that failed."""
+    """Write each step's results to a separate JSON file. Return a list with the error message, or [] on success."""
     try:
         for key in filter(state_folder.NAME.fullmatch, records):
             prepare(folder)

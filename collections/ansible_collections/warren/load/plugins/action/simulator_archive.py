@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.simulator_archi
 
 class ActionModule(ReachingAction):
     def act(self, task_vars: dict[str, object]) -> dict[str, object]:
-        """Build the simulator's archive, and run the module with the archive in its arguments.
+        """Build the simulator's archive, and pass it to the module as an argument.
 
         Copying the archive as a file would be slower, because that starts two more Python processes on the host.
         """

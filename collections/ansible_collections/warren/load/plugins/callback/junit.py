@@ -261,7 +261,7 @@ class CallbackModule(CallbackBase):
         if phase is not None:
             self._record_phase(result, phase, "error", message)
             if action == "report":
-                # Use the task's arguments only if their results folder exists, because templating may have failed.
+                # The task's arguments may contain unrendered templates, so use them only if the results folder exists.
                 run = _run_from_arguments(result)
                 self._record_run(action, {**data, **run} if os.path.isdir(run.get("results_path", "")) else data)
                 self._write()
@@ -343,7 +343,10 @@ class CallbackModule(CallbackBase):
     def _record_phase(
         self, result: t.Any, phase: str, state: str, message: str = "", seconds: float | None = None
     ) -> None:
-        """Update the test case of a phase. All tasks and hosts of the phase share it, and the first failure is kept."""
+        """Create or update the test case for a phase.
+
+        All of the phase's tasks and hosts share this one test case, which keeps the first failure.
+        """
         before, seconds = self._cases.get((PHASES, phase)), self._seconds(result) if seconds is None else seconds
         if before is not None:
             before.seconds = max(before.seconds, seconds)
@@ -383,7 +386,7 @@ class CallbackModule(CallbackBase):
         for case in cases:
             existing = self._cases.get((case.classname, case.name))
             if existing is None:
-                # Add the test case without masking secrets again, which could corrupt the paths of its attachments.
+                # This test case is already masked. Masking secrets twice could corrupt the paths of its attachments.
                 self._cases[case.classname, case.name] = case
             elif existing.state not in RED:
                 # A phase can stop early without failing its task, so take the failure from results.json.
@@ -398,7 +401,7 @@ class CallbackModule(CallbackBase):
     def _add_case(self, case: Case, *, write: bool = True) -> None:
         for name in ("message", "text", "output"):
             setattr(case, name, self._secrets.out_of(getattr(case, name)))
-        # Only test cases named after tasks need masking; the others have fixed names or host names.
+        # Mask secrets in a test case's name only if it is a task name; other names are constants or host names.
         if case.classname == TASKS:
             case.name = self._secrets.out_of(case.name)
         self._cases[(case.classname, case.name)] = case
@@ -426,7 +429,7 @@ class CallbackModule(CallbackBase):
 
 
 def _no_verdict_message() -> str:
-    """Return the message for a load test that ended without a failure or a verdict."""
+    """Return the message for a load test that ended without generating any load, although no task failed."""
     options = {"subset": "--limit", "tags": "--tags", "skip_tags": "--skip-tags", "start_at_task": "--start-at-task"}
     given = [
         option for name, option in options.items() if context.CLIARGS.get(name) not in (None, [], (), ["all"], ("all",))

@@ -87,7 +87,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.redaction impo
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their own final progress line, so the callback prints no "changed" line for them.
 STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
-# These actions need no "still running" line, because they or a concurrent action already print progress.
+# No "still running" line is printed for these actions, because progress is already displayed while they run.
 ACTIONS_WITH_PROGRESS = (
     *STEPS,
     *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
@@ -97,7 +97,8 @@ SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "pre
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Matches the warning that Ansible prints for every host unless `interpreter_python = auto_silent` is set.
 DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
-STILL_RUNNING_TIMES = (3.0, 10.0, 30.0)  # seconds into a task at which "still running" is printed; then every minute
+# A "still running" line is printed this many seconds after a task starts, and once a minute after that.
+STILL_RUNNING_TIMES = (3.0, 10.0, 30.0)
 MAX_LISTED_HOSTS = 3  # maximum hosts to list by name; beyond this, only the count is shown
 # Result keys to hide when a task fails: Ansible's bookkeeping, and data that our tasks pass to each other.
 HIDDEN_RESULT_KEYS = (
@@ -107,7 +108,7 @@ HIDDEN_RESULT_KEYS = (
 
 
 def next_reminder_time(age: float) -> float:
-    """Return how many seconds into a task the next "still running" line is due, given the task's current ``age``."""
+    """Return the task age, in seconds, at which the next "still running" line is due."""
     return next((sign for sign in STILL_RUNNING_TIMES if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
 
 
@@ -150,13 +151,13 @@ class CallbackModule(Default):
         self._play: Any = None
         self._already_shown: set[str] = set()
         # _running_tasks maps (host, task id) to the start time and task object of each running task.
-        # A SIGALRM handler reports slow tasks, because a thread is unsafe in the process that forks Ansible's workers.
+        # Report slow tasks from a SIGALRM handler. A thread would be unsafe, because this process forks workers.
         self._running_tasks: dict[tuple[str, str], tuple[float, Any]] = {}
         self._last_alarm = 0.0  # when the SIGALRM handler last ran
         signal.signal(signal.SIGALRM, self._on_alarm)
         # Ansible's forked workers use SIGALRM for task timeouts, so restore the default handler in them.
         os.register_at_fork(after_in_child=partial(signal.signal, signal.SIGALRM, signal.SIG_DFL))
-        # Python restores the default signal handlers at exit, so a pending alarm would kill the process.
+        # Cancel the alarm at exit, where Python restores the default SIGALRM handler, which kills the process.
         atexit.register(signal.setitimer, signal.ITIMER_REAL, 0)
 
     def _filter(self, text: str) -> str:
@@ -202,7 +203,7 @@ class CallbackModule(Default):
         try:
             self._secrets.learn(self._play, result)
         except AnsibleError:
-            # An undefined variable prevents collecting the secrets. Text that looks like a secret is still masked.
+            # Secrets cannot be collected if a variable is undefined, but text that looks like a secret is still masked.
             pass
 
     @staticmethod

@@ -83,7 +83,7 @@ class InventoryModule(BaseInventoryPlugin, Constructable):
         try:
             network = netns_hosts.read(directory, name)
         except netns_hosts.NetnsError as error:
-            self.display.warning(str(error))  # only warn, so that hosts-down can still run
+            self.display.warning(str(error))  # do not fail, so that the hosts-down playbook can still run
             network = None
         hosts = list(network.hosts.values()) if network else []
         if not any(host.group == "generators" for host in hosts):

@@ -47,7 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources, magic
 
 DEFAULT = "/etc/ansible/hosts"
-# An empty inventory is not reported if one of these variables is set, because each provides another source of hosts.
+# If any of these variables is set, the hosts come from elsewhere, so an empty inventory is not an error.
 TARGETS = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox")
 
 

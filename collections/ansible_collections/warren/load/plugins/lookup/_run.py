@@ -49,7 +49,7 @@ def _free_port_base(run: Run) -> int:
 
 
 VALUES: dict[str, Callable[[Run], object]] = {
-    # These values list the hosts that the `load` role's plays and loops run on.
+    # Lookups that return the hosts for the `load` role's plays and loops.
     "generators_to_prepare": lambda run: run.state.generators_to_prepare,
     "hosts_to_watch": lambda run: run.state.hosts_to_watch,
     "profilers_to_signal": watch.profilers_to_signal,
@@ -58,12 +58,12 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "fault_host": lambda run: faults.current_target(run)["host"],
     "collectors": lambda run: sorted(set(watch.uncollected_hosts(run).values())),
     "hosts_to_collect": lambda run: [name for name, by in watch.uncollected_hosts(run).items() if by == run.host],
-    # These values are for the tasks that start and stop nodes.
+    # Lookups used by the tasks that start and stop nodes.
     "free_port_base": _free_port_base,
     "restores": lambda run: run.state.restores,
     "claimed_by_another": lambda run: "claims" in run.state.preflight,
     "planned": lambda run: run.state.plan is not None,
-    # These values are for the load test itself: the steps that this host runs, and the verdict.
+    # Lookups that return the load test steps for this host, and the test's verdict.
     "lane": steps.steps_for_host,
     "verdict": conclude.verdict,
 }

@@ -42,7 +42,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.variables impo
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-# Caching the settings by host is safe: Ansible forks a worker for each task, and settings do not change within one.
+# Settings cached by host. The cache cannot go stale, because Ansible forks a new worker process for each task.
 _cache: dict[str, Settings] = {}
 
 
@@ -50,7 +50,7 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[Settings]:
         """Return the settings of the current host."""
         variables = variables or {}
-        host = magic(variables).get("inventory_hostname", "localhost")  # undefined while a play's `hosts` is templated
+        host = magic(variables).get("inventory_hostname", "localhost")  # not set when Ansible evaluates `hosts:`
         # Do not cache in the main process, where facts change between tasks.
         if multiprocessing.parent_process() is None:
             return [cluster_lookup.derive(variables, self._templar, self._loader)]

@@ -59,7 +59,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[str]:
-        """Return one value per term: the SSH arguments for "arguments", or the known_hosts path for "file"."""
+        """Return one value for each lookup term.
+
+        The term "arguments" gives the SSH command-line arguments, and the term "file" gives the known_hosts path.
+        """
         variables = variables or {}
         public = public_variables(self._templar, self._loader, variables)
         sources = inventory_sources(variables)

@@ -45,7 +45,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[host_facts.HostFacts]:
-        """Return the provider and the names of the hosts that hosts-up creates."""
+        """Return the host provider and the names of the hosts that the hosts-up playbook creates."""
         variables = variables or {}
         sources = inventory_sources(variables)
         return [host_facts.derive(public_variables(self._templar, self._loader, variables), sources)]

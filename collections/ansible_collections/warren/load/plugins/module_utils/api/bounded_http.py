@@ -16,7 +16,8 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 MAX_REQUEST_BYTES = 16 << 10  # maximum bytes of request line plus headers; the body is never read
 IDLE_TIMEOUT = 30.0  # socket timeout for an idle client, in seconds
-MAX_CONNECTIONS = 64  # maximum open connections; at the limit, the oldest one that has sent no request is closed
+# At this many open connections, the server closes the oldest connection that has not yet sent a request.
+MAX_CONNECTIONS = 64
 
 
 class _LimitedReader:
@@ -54,7 +55,7 @@ class BoundedHandler(BaseHTTPRequestHandler):
         super().handle_one_request()
 
     def parse_request(self) -> bool:
-        """Parse the request. If it is valid, mark the connection so that it is not evicted at the connection limit."""
+        """Parse the request. If it is valid, mark the connection as active, which protects it from eviction."""
         good = super().parse_request()
         if good:
             self.server.mark_active(self.connection)

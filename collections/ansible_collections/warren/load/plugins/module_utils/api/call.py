@@ -22,8 +22,7 @@ class Request:
     """An encoded request that identical calls can share. Built by http2.request().
 
     ``fields`` is the header block without grpc-timeout. ``message`` is the payload with its gRPC length prefix.
-    ``frames`` holds the HEADERS and DATA frames in three pieces; joining them with the stream id gives the bytes to
-    send.
+    ``frames`` holds the HEADERS and DATA frames, split at the two places where the stream id must be inserted.
     """
 
     method: str
@@ -46,7 +45,7 @@ class Call:
         self.request = request
         self.deadline = deadline
         self.left = 0  # bytes of the message that are still to be sent
-        self.granted = 0  # stream flow-control credit from the server beyond the initial window, in bytes
+        self.granted = 0  # bytes that the server has added to this stream's initial flow-control window
         self.refusals = 0  # how many times the server refused the call without processing it
         self.reply: bytes | bytearray = b""  # reply bytes so far; the gRPC length prefix is removed on completion
         self.error: BaseException | None = None

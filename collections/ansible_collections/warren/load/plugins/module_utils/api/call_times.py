@@ -28,9 +28,10 @@ MAX_ERROR_MESSAGES = 10  # maximum number of distinct error messages per RPC
 class Counts(t.TypedDict):
     """The latencies and error counts of one RPC's calls.
 
-    ``answered`` is a latency histogram, and ``failed`` counts the failed calls by error message. ``refused`` counts the
-    failures that are blamed on Warren: permanent errors, and calls that hung on every retry. It omits errors that a
-    phase reports separately. ``wrong`` counts the incorrect replies by defect.
+    ``answered`` is the latency histogram of the successful calls. ``failed`` counts the failed calls by error
+    message. ``refused`` counts only the failures that are Warren's fault: permanent errors, and calls that hung on
+    every retry. Errors that a test phase reports itself are not included in ``refused``. ``wrong`` counts the
+    incorrect replies, keyed by a description of what was wrong.
     """
 
     answered: dict[str, int]
@@ -63,9 +64,9 @@ class CallTimes:
     def add_many(self, method: str, times: Iterable[float], errors: Mapping[str, int], *, judged: bool = True) -> None:
         """Record a batch of calls that were timed elsewhere.
 
-        ``times`` holds the latency of each successful call in ms, and ``errors`` maps error messages to counts.
-        Permanent errors are also counted as refusals by Warren, unless ``judged`` says that another objective already
-        covers them.
+        ``times`` holds the latency of each successful call in ms, and ``errors`` maps error messages to counts. Pass
+        ``judged=False`` if no test objective checks these calls for errors. Permanent errors are then also counted as
+        Warren's fault.
         """
         self._answered[method].update(map(_bucket, times))
         for text, count in errors.items():
@@ -75,7 +76,7 @@ class CallTimes:
                 _count(self._refused[method], text, count)
 
     def add_hung(self, method: str, errors: Mapping[str, int]) -> None:
-        """Record the errors of a call that timed out or lost its connection on every retry. They count as refusals."""
+        """Count the errors of a call that timed out or lost its connection on every retry as Warren's fault."""
         for text, count in errors.items():
             _count(self._refused[method], text, count)
 

@@ -23,7 +23,7 @@ from .errors import SecurityError, Unreachable
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-# Use the system's DNS resolver, like the rest of the collection. gRPC's built-in resolver finds fewer names.
+# Use the system's DNS resolver, like the rest of the collection, because gRPC's own cannot resolve some host names.
 os.environ.setdefault("GRPC_DNS_RESOLVER", "native")
 
 try:
@@ -158,10 +158,10 @@ def _fetch_certificate(address: str, name: str, timeout: float) -> tuple[bytes, 
 
 
 def _speaks_http2(address: str, timeout: float) -> bool:
-    """Return whether a plaintext port answers the HTTP/2 preface with a SETTINGS frame (type 4), as gRPC servers do.
+    """Return whether the port speaks plaintext HTTP/2, that is, answers the HTTP/2 preface with a SETTINGS frame.
 
-    Raises Unreachable if the port is silent, or if it answers with a TLS alert although our TLS handshake has just
-    failed. An overloaded server can cause either.
+    Called after a failed TLS handshake. Raises Unreachable if the port sends nothing or sends a TLS alert; an
+    overloaded server can do either.
     """
     with _connect(address, timeout) as plain:
         try:
@@ -359,8 +359,8 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
 def open_channel(address: str, resolved: Resolved, *, own_connection: bool = False) -> t.Any:
     """Open a ``grpc.aio.Channel`` to ``address``. Must be called inside a running event loop.
 
-    Replies are limited to untrusted.MAX_REPLY_BYTES bytes, and proxy environment variables are ignored. gRPC retries only calls
-    that the server has not started to process. Channels with equal options share one TCP connection unless
+    Replies are limited to untrusted.MAX_REPLY_BYTES, and proxy environment variables are ignored. gRPC retries only
+    calls that the server has not started to process. Channels with equal options share one TCP connection unless
     ``own_connection`` is set.
     """
     if GRPC_IMPORT_ERROR is not None:

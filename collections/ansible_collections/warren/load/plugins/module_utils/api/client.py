@@ -100,7 +100,7 @@ class Client:
         return self.channel.unary_unary(self.dialect.path(method))
 
     def lean(self) -> LeanClient:
-        """Return a LeanClient, which has less overhead, on a new connection to this manager. Use ``async with``."""
+        """Return a low-overhead LeanClient with its own connection to this manager, for use in ``async with``."""
         return LeanClient(self.address, self._resolved, self.dialect)
 
     def stream(self, method: str, request: t.Any) -> t.Any:

@@ -141,7 +141,7 @@ class Cluster:
         return self.clients[name]
 
     async def info(self, manager: str | None = None, timeout: float = CALL_TIMEOUT) -> t.Any:
-        """Return GetClusterInfo (leader id, leader Raft address, servers) from ``manager``, or from any manager."""
+        """Return the leader's id and Raft address and the server list, as reported by ``manager`` or any manager."""
         return await self.read("GetClusterInfo", manager=manager, timeout=timeout)
 
     async def read(

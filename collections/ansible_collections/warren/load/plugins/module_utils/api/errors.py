@@ -79,7 +79,7 @@ class ReplyTooLarge(WarrenError):
 
 
 def too_large(method: str) -> ReplyTooLarge:
-    """Return the error for a reply that exceeds our size limit."""
+    """Build the ReplyTooLarge error for a reply that exceeds this client's size limit."""
     limit = untrusted.megabytes(untrusted.MAX_REPLY_BYTES)
     return ReplyTooLarge(
         f"the reply exceeds the limit of {limit}: check which program listens on that address, or remove old "
@@ -123,9 +123,9 @@ class SecurityError(WarrenError):
 
 
 _NOT_LEADER = re.compile(r"not the leader, current leader is at: (\S*)")
-# Errors that mean a write was in flight when leadership was lost, the enqueue timed out, or Raft shut down.
+# Error texts after which a write's outcome is unknown: lost leadership, an enqueue timeout, or a Raft shutdown.
 _UNKNOWN_OUTCOME = ("leadership lost while committing log", "timed out enqueuing operation", "raft is already shutdown")
-# gRPC's error texts for a stream that was lost with its connection, or for a proxy that lost its backend.
+# gRPC error texts that mean the connection broke during a call, or a proxy could not reach its backend.
 _RESET = "rst_stream"
 _STREAM_LOST = ("stream removed", _RESET, "no status received", "http2 header with status: 5")
 _NO_LEADER = ("no leader elected yet",)
@@ -209,7 +209,7 @@ def from_message(text: str) -> WarrenError | None:
 def is_from_handler(text: str) -> bool:
     """Return whether ``text`` is an INTERNAL or UNAVAILABLE error that Warren's RPC handler itself returned.
 
-    A broken connection produces the same two statuses, and gives False. So does any other status.
+    Return False if the error was caused by a broken connection, which produces the same two status codes.
     """
     error = from_message(text)
     return error is not None and error.code in ("INTERNAL", "UNAVAILABLE") and not _TRANSPORT.search(error.details)

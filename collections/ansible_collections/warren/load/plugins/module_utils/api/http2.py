@@ -44,7 +44,7 @@ _ERROR_NAMES = (
 ERRORS = _ERROR_NAMES.split()  # HTTP/2 error names, indexed by error code
 PROTOCOL_ERROR, REFUSED_STREAM, CANCEL = 1, 7, 8
 WINDOW_MAX = STREAM_MAX = 2**31 - 1
-# Stop sending new calls on a connection after this stream id, which leaves a margin below the HTTP/2 maximum.
+# A connection takes no new calls after this stream id, which is safely below the highest id that HTTP/2 allows.
 STREAM_LAST = STREAM_MAX - (1 << 21)
 WINDOW_DEFAULT = 65535
 WINDOW_GIVEN = WINDOW_MAX  # our receive window: bytes that a server may send before it needs a WINDOW_UPDATE
@@ -57,7 +57,7 @@ _CODE_NAMES = (
     "UNAUTHENTICATED"
 )
 CODES = _CODE_NAMES.split()  # gRPC status names, indexed by status code
-# The next two tables map RST_STREAM errors and the HTTP statuses of proxies to gRPC status codes.
+# The next two tables give the gRPC status for each RST_STREAM error and for each HTTP status that a proxy may send.
 # An unlisted RST_STREAM error becomes INTERNAL, and an unlisted HTTP status becomes UNKNOWN.
 OF_RESET = {
     "REFUSED_STREAM": "UNAVAILABLE",
@@ -89,7 +89,8 @@ def frame(kind: int, flags: int, stream: int, payload: bytes = b"") -> bytes:
 def request(method: str, fields: bytes, timeout: bytes, message: bytes) -> Request:
     """Build a Request from its encoded parts: the headers, the grpc-timeout header and the length-prefixed message."""
     headers = fields + timeout
-    data = frame(DATA, END_STREAM, 0, message[:FRAME_MAX])[:5]  # frame header only; longer messages are sent in parts
+    # A message that does not fit into one frame is sent in parts, without using these prebuilt frames.
+    data = frame(DATA, END_STREAM, 0, message[:FRAME_MAX])[:5]  # the DATA frame's header up to the stream id
     frames = (frame(HEADERS, END_HEADERS, 0, headers)[:5], headers + data, message)
     return Request(method, fields, headers, message, frames)
 
@@ -271,9 +272,10 @@ class Connection(asyncio.Protocol):
         self._leftover = data[position:]
 
     def _read_fast_path(self, data: bytes, position: int) -> int:
-        """Complete calls without parsing frames, as long as their replies have the layout of the last successful one.
+        """Decode consecutive replies that match the byte layout of the last successful reply, and complete their calls.
 
-        Return the offset just past the last reply handled. This is purely an optimization of the normal frame parser.
+        Return the offset just past the last reply handled. This is purely an optimization that bypasses the frame
+        parser.
         """
         if self._reply_template is None or self._block_stream or self._waiting or self.why:
             return position
@@ -296,7 +298,7 @@ class Connection(asyncio.Protocol):
             self._on_streams_freed()
         return position + count * size
 
-    # --- calls
+    # --- sending, cancelling and completing calls
 
     def send(self, call: Call) -> bool:
         """Send a call, or return False if the server's limit on concurrent streams is reached.
@@ -414,7 +416,7 @@ class Connection(asyncio.Protocol):
             code = CODES[int(status)] if status.isdecimal() and int(status) < len(CODES) else known
             call.end(classify(code, urllib.parse.unquote(trailers.get("grpc-message", "")), call.method))
 
-    # --- frames
+    # --- handling received frames
 
     def _acknowledge(self, received: int) -> None:
         self._unacknowledged += received
@@ -487,7 +489,7 @@ class Connection(asyncio.Protocol):
         if name == "REFUSED_STREAM":  # the server did not process the call (RFC 9113, 8.7)
             self._owner.again(call, why, refused=True)
             if call.refusals > 1:
-                # Do not retry a refused call immediately: the server may still count a finished call against its limit.
+                # Delay this retry, because the server may still count a finished call against its stream limit.
                 # The refused call is retried when another call ends, or at the next deadline check.
                 return
         elif name == "CANCEL" and call.deadline <= self.loop.time():  # the server also enforces the deadline

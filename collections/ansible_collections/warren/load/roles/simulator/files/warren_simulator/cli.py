@@ -18,9 +18,10 @@ VERSION = f"Warren simulator version {__version__} (warren.load; this is not War
 
 
 class Command(t.NamedTuple):
-    """A CLI command, implemented by the functions named ``add_flags`` and ``run`` in ``module`` of this package.
+    """A CLI command, implemented by two functions in the module named ``module``.
 
-    The ``run`` function takes the parsed flags and returns the exit code.
+    ``add_flags`` is the name of the function that defines the command's flags. ``run`` is the name of the function
+    that takes the parsed flags, runs the command and returns the exit code.
     """
 
     module: str

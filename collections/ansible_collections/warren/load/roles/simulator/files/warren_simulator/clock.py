@@ -26,7 +26,8 @@ class Clock:
     async def every(self, period: float, work: Callable[[], Awaitable[None]]) -> None:
         """Call ``work`` every ``period`` simulated seconds until cancelled, starting after one period.
 
-        As with Go's Ticker, one tick that arrives while ``work`` is running is kept, and any further ticks are dropped.
+        As with Go's Ticker, if ``work`` overruns the period, it runs again at once, and other missed ticks are
+        dropped.
         """
         loop = asyncio.get_running_loop()
         step = self.real(period)

@@ -12,7 +12,7 @@ The worker behaves like Warren's:
 - Its containers keep running when it exits.
 - It checks for exited containers every 5 s and, like v1.6.0, reports them as complete whatever their exit code.
 
-Two bugs of Warren's worker are optional defects: ``left-tasks`` leaks the task and shim of an exited container, and
+Two of Warren's bugs can be switched on: ``left-tasks`` leaks the containerd task and shim of an exited container, and
 ``unnoticed-death`` keeps reporting an exited container as running.
 """
 
@@ -44,7 +44,7 @@ class Containerd:
 
     def __init__(self, socket: str = SOCKET) -> None:
         self.socket = socket
-        # Spawning a process blocks the event loop. Spawn one at a time, so that heartbeats go out in between.
+        # Spawning a process blocks the event loop, so spawn one at a time to let heartbeats be sent in between.
         self._spawning = asyncio.Lock()
 
     async def run_ctr(self, *words: str) -> str:
@@ -88,7 +88,7 @@ class Containerd:
 
 
 class ContainerWorker(HollowWorker):
-    """A worker that really runs its containers in containerd. ``clock_factor`` divides the stop grace period."""
+    """A worker that runs real containers in containerd. The stop grace period is divided by ``clock_factor``."""
 
     check_every = STATUS_CHECK_INTERVAL
 
@@ -153,7 +153,7 @@ class ContainerWorker(HollowWorker):
         """Detect containers that have exited on their own, mark them complete and delete them."""
         if "unnoticed-death" in self.behaviour.defects:
             return
-        # Note the running containers before querying containerd, whose reply omits any that start in the meantime.
+        # List the running containers first, so that one that starts during the query is not mistaken for exited.
         running = [container_id for container_id, held in self.held.items() if held.state == RUNNING]
         try:
             states = await self._containerd.states()

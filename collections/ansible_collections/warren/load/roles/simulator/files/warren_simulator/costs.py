@@ -2,7 +2,10 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Cost models for commits and table scans: `ideal` adds no delay, and `measured` adds the delays of real Warren."""
+"""Models of how long commits and table scans take.
+
+The `ideal` model adds no delay. The `measured` model adds the delays that were measured on a real Warren cluster.
+"""
 
 from __future__ import annotations
 
@@ -21,9 +24,9 @@ COST_MODELS = ("ideal", "measured")
 MAX_BATCH = 64  # maximum entries that hashicorp/raft appends in one round
 # In real Warren, the control loops' table scans slow down commits, because both compete for the same cores.
 # When table scans use all of the machine's time, commits take (1 + CONTENTION) times as long.
-# The slowdown grows with the square of the scan load, so it barely affects medium-sized clusters.
+# The slowdown is quadratic in the fraction of time spent on table scans, so it barely affects medium-sized clusters.
 CONTENTION = 5.0
-LOAD_TIME_CONSTANT = 5.0  # time constant of the scan load's moving average, in seconds
+LOAD_TIME_CONSTANT = 5.0  # time constant, in seconds, for the moving average of the time spent on table scans
 
 
 @dataclasses.dataclass(frozen=True)
@@ -77,7 +80,7 @@ class MeasuredCosts:
         self._scanned_at = 0.0
 
     def slowdown_factor(self) -> float:
-        """Return the current slowdown factor relative to an idle machine, based on the recent scan load."""
+        """Return how many times slower commits and table scans currently are, due to CPU use by recent table scans."""
         now = asyncio.get_running_loop().time()
         memory = self._clock.real(LOAD_TIME_CONSTANT)
         self._scanned *= math.exp((self._scanned_at - now) / memory)
@@ -106,13 +109,13 @@ class MeasuredCosts:
                     turn.set_result(None)
 
     async def _delay(self, milliseconds: float) -> None:
-        # Sleeps overshoot by up to 1 ms, so measure from when the previous delay should have ended.
+        # Start this delay from the scheduled end of the previous one, because a sleep can overshoot by up to 1 ms.
         now = asyncio.get_running_loop().time()
         self._free_at = max(self._free_at, now - 0.005) + self._clock.real(milliseconds / 1000) * self.slowdown_factor()
         await asyncio.sleep(max(0.0, self._free_at - now))
 
     async def scan(self, records: int, *, loop: bool = False) -> None:
-        """Sleep for as long as decoding ``records`` records takes.
+        """Simulate a table scan by sleeping for the time needed to decode the given number of records.
 
         If ``loop`` is true, the scan belongs to a control loop, and also slows down later commits and scans.
         """

@@ -83,7 +83,10 @@ REPAIRS: dict[str, str] = {
 
 @dataclasses.dataclass(frozen=True)
 class Defects:
-    """The enabled defects and repairs. ``switches`` maps each enabled defect to its numeric parameter."""
+    """The simulated bugs (defects) and bug fixes (repairs) that are enabled.
+
+    ``switches`` maps the name of each enabled defect to its numeric parameter.
+    """
 
     switches: dict[str, float] = dataclasses.field(default_factory=dict)
     repairs: frozenset[str] = frozenset()
@@ -96,7 +99,7 @@ class Defects:
         return self.switches[name]
 
     def timer(self, name: str, default: float) -> float:
-        """Return a timer's period in seconds: the parameter of the defect ``name`` if enabled, or else ``default``."""
+        """Return the timer period in seconds that the defect ``name`` sets, or ``default`` if it is not enabled."""
         return self.switches.get(name, default)
 
     def hits(self, name: str, count: int) -> bool:

@@ -6,16 +6,16 @@
 
 One process can host many hollow workers. They differ from real workers as follows:
 
-- A real worker reports `complete` only if it sends a heartbeat in the 2 s before it forgets a stopped container, so six
-  in ten stopped records are never deleted. A hollow worker reports `complete` until the manager acknowledges it, even
-  for containers from before a restart, so that Warren can delete the records. The ``leaked-shutdown`` defect restores
-  the real behaviour.
+- A real worker forgets a stopped container after 2 s, often before a heartbeat has reported it as `complete`. As a
+  result, 60 % of the records of stopped containers are never deleted. A hollow worker reports `complete` until the
+  manager acknowledges it, even for containers from before a restart, so that Warren can delete the records. The
+  simulated bug ``leaked-shutdown`` restores the real behaviour.
 - A hollow worker forgets a container once its record is deleted. A real worker keeps reporting the container, and the
   manager ignores the reports.
-- If the record of a running container says `failed`, which only a cleanup writes, a hollow worker adopts that state. A
-  real worker reports `running` again, which undoes the cleanup's write until the cleanup happens to win the race.
-- A hollow worker retries a rejected registration, with the leader if ``managers`` has the leader's API address. A real
-  worker exits.
+- When the load test's cleanup marks a running container as `failed`, a hollow worker adopts that state. A real worker
+  reports `running` again, so it races with the cleanup and may overwrite the change.
+- If its registration is rejected, a real worker exits. A hollow worker retries, and switches to the leader if it knows
+  the leader's API address.
 
 Like a real worker, a hollow worker never fails over: it sends all heartbeats to the manager it registered with.
 """
@@ -56,7 +56,7 @@ REGISTER_DEADLINE = 10.0
 STOPPED_KEPT = 2.0
 
 MIN_CALL_TIMEOUT = 1.0  # minimum call timeout in real seconds, because the network is not sped up like the timers
-MAX_STATUSES = 800  # maximum container statuses per heartbeat in `changes` mode
+MAX_STATUSES = 800  # maximum container statuses per heartbeat when only changed statuses are sent
 LATE_FRACTION = 0.1  # a timer counts as late if it is delayed by more than this fraction of its interval
 QUIET_TIMEOUT = 60.0  # real seconds after which quiet mode (heartbeats without container states) expires
 STATS_INTERVAL = 1.0  # real seconds between writes of the stats file
@@ -73,8 +73,8 @@ _SHORT_LIVED_IMAGES = frozenset(("alpine", "busybox", "hello-world"))
 class Behaviour:
     """The settings that control how a worker's simulated containers behave and are reported.
 
-    ``start_delay`` is in simulated seconds, ``fail_fraction`` is between 0 and 1, and ``heartbeats`` is `full` or
-    `changes`.
+    ``start_delay`` is in simulated seconds, and ``fail_fraction`` is between 0 and 1. ``heartbeats`` is `full` to
+    report every container's state in each heartbeat, or `changes` to report only the changed states.
     """
 
     start_delay: float = 0.0
@@ -90,7 +90,7 @@ def has_registry(image: str) -> bool:
 
 
 class Beat(t.NamedTuple):
-    """A heartbeat to send: the encoded request, and the states that it reports by container id."""
+    """A heartbeat to send: the encoded request, and the container states in it, keyed by container id."""
 
     request: bytes
     states: dict[str, str]
@@ -121,14 +121,14 @@ class HollowWorker:
         self.node_id = node_id
         self.behaviour = behaviour
         self.held: dict[str, LocalContainer] = {}
-        self.states: Counter[str] = Counter()  # the number of held containers in each state
+        self.states: Counter[str] = Counter()  # the number of this worker's containers in each state
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
         self._leaks_shutdowns = "leaked-shutdown" in behaviour.defects
         self._due: list[tuple[float, str]] = []  # heap of (due time, container id) for delayed starts and removals
         self._last_reply: bytes | None = None
         self._empty_beat = Beat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
-        self._full_beat: Beat | None = None  # cached, because encoding thousands of states costs more than sending them
+        self._full_beat: Beat | None = None  # cached heartbeat with all container states, which is slow to encode
         self._acknowledged: Beat | None = None
 
     def observe(self, reply: bytes, now: float) -> None:
@@ -223,7 +223,7 @@ class HollowWorker:
         states = {container_id: self.held[container_id].state for container_id in container_ids}
         request = message("HeartbeatRequest")(node_id=self.node_id)
         for container_id, state in states.items():
-            # As in a real worker, the runtime id is empty while the container is pending, and then equals its id.
+            # As in a real worker, the runtime id is empty for a pending container, and otherwise the container id.
             runtime_id = "" if state == PENDING else container_id
             request.container_statuses.add(
                 container_id=container_id, actual_state=state, runtime_container_id=runtime_id
@@ -311,7 +311,7 @@ class Fleet:
         self._stop = asyncio.Event()
         self._switch_lock = asyncio.Lock()
         self._client: Client
-        # After a switch to the leader, the previous clients stay open, because registrations may be in flight on them.
+        # Keep old clients open after switching to the leader, because they may still have registrations in flight.
         self._old_clients: list[Client] = []
         self._raw_calls: dict[str, t.Any] = {}
 
@@ -350,7 +350,7 @@ class Fleet:
                 tasks += self._start_timers()
                 self.say(f"Hollow workers are running: {len(self.registered)} registered with {self._address}.")
             tasks.append(asyncio.create_task(self._wait_for_stop()))
-            # The background tasks loop forever, so if one ends (on a full disk, say), raise its error.
+            # Wait for stop(), or for a background task to fail (on a full disk, for example) and raise its error.
             ended, _running = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
             for task in ended:
                 task.result()
@@ -463,7 +463,7 @@ class Fleet:
             pause = due - time.monotonic()
             if pause > 0:
                 await asyncio.sleep(pause)
-                # A tick is late only if our own timer overran. Delays from slow calls are the manager's fault.
+                # Count a tick as late only if our sleep overran, not if a slow reply from the manager delayed it.
                 if time.monotonic() - due > LATE_FRACTION * interval:
                     counts.late += 1
             await tick(worker)

@@ -24,7 +24,7 @@ class Leaks:
 
     @property
     def leaks_over_time(self) -> bool:
-        """Whether any per-second leak is enabled, so that leak_one_second() must be called."""
+        """Whether a time-based leak is enabled, in which case leak_one_second() must be called every second."""
         return not self._amounts.keys().isdisjoint(("leak", "leak-threads", "leak-files"))
 
     async def leak_one_second(self) -> None:

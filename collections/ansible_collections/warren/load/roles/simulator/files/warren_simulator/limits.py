@@ -18,7 +18,7 @@ if t.TYPE_CHECKING:
     from .store import Store
 
 SLOW_LIST = 0.3  # seconds by which the simulated bug `list-limit` delays ListServices
-SLOW_TICKS = 6  # the simulated bug `scheduler-limit` lets the scheduler run only on every Nth tick
+SLOW_TICKS = 6  # with the simulated bug `scheduler-limit`, the scheduler runs only once in this many ticks
 BALLAST = 100 << 20  # bytes that the simulated bug `memory-limit` allocates
 
 

@@ -101,7 +101,7 @@ class Manager:
     # -- background tasks
 
     async def announce_itself(self) -> None:
-        """Wait to become the leader, then commit this manager's id and address for managers that join later."""
+        """Wait to become the leader, then commit this manager's id and address so that joining managers learn them."""
         await self.replica.leading.wait()
         try:
             await self.replica.commit(("server", self.options.node_id, self.options.bind_addr))
@@ -109,5 +109,5 @@ class Manager:
             pass  # this manager has lost leadership, or the simulated bug `no-leader` is on
 
     async def freeze(self, defect: str = "freeze") -> None:
-        """Block the whole event loop, as if the process were suspended, for the duration that ``defect`` sets."""
+        """Simulate a suspended process by blocking the event loop. The simulated bug ``defect`` sets the duration."""
         time.sleep(self.defects.number(defect) / 1000)  # noqa: ASYNC251 - blocking is the point of the defect

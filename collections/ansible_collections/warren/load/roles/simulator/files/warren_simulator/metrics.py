@@ -73,7 +73,10 @@ warren_ingress_update_duration_seconds warren_reconciliation_duration_seconds
 
 
 class Metrics:
-    """All metrics of one manager. As in Warren, a labelled gauge goes stale when nothing has that label any more."""
+    """All Prometheus metrics of one manager.
+
+    As in Warren, a labelled gauge keeps its last value after the last object with that label is gone.
+    """
 
     def __init__(self, dialect: Dialect) -> None:
         self.noun = "tasks" if dialect is Dialect.TASKS else "containers"
@@ -100,7 +103,7 @@ class Metrics:
         self.counters[key] = self.counters.get(key, 0) + 1
 
     def observe(self, name: str, seconds: float) -> None:
-        """Record a value in a histogram. Does nothing if the simulated Warren version does not update it."""
+        """Record a value in a histogram. Does nothing if the simulated Warren version never updates that histogram."""
         histogram = self.histograms.get((name, ()))
         if histogram is not None and self.fed:
             histogram.observe(seconds)

@@ -125,7 +125,7 @@ def _objects_by_type() -> tuple[dict[str, int], dict[str, int]]:
 
 
 def heap() -> bytes:
-    """Return a heap profile by Python type, with one extra entry for memory outside Python objects."""
+    """Return a heap profile grouped by Python type, with one extra entry for memory outside Python objects."""
     counts, sizes = _objects_by_type()
     native = resident_bytes() - sum(sizes.values())
     if native > 0:
@@ -142,7 +142,7 @@ def heap() -> bytes:
 
 
 def heap_text() -> bytes:
-    """Return a text heap profile with Go's summary lines for live memory. Counts only Python objects."""
+    """Return a heap profile of the live Python objects in Go's text format, including Go's memory summary lines."""
     counts, sizes = _objects_by_type()
     number, size = sum(counts.values()), sum(sizes.values())
     lines = [

@@ -26,9 +26,10 @@ def plan_nodes(store: Store, now: int, down_after: float) -> list[Command]:
 
 
 def plan_containers(store: Store, *, stranded: bool = False) -> list[Command]:
-    """Return commands that shut down failed containers and containers on down nodes, and delete stopped ones.
+    """Return the commands that clean up containers.
 
-    With the ``stranded`` defect, containers on down nodes are left unchanged.
+    The commands shut down containers that have failed or whose node is down, and delete the records of stopped
+    containers. If ``stranded`` is true (a simulated bug), containers on down nodes are left unchanged.
     """
     down = set() if stranded else {node.id for node in store.nodes if node.status == "down"}
     commands: list[Command] = []

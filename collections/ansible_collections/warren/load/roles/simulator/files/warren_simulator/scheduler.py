@@ -22,8 +22,8 @@ if t.TYPE_CHECKING:
     from .store import Command
 
 ACTIVE = frozenset(("pending", "running"))
-NAP_EVERY = 10  # the simulated bug `scheduler-nap` makes the scheduler sleep on every Nth cycle
-TIME_SLICE = 0.05  # maximum seconds that a tick plans before it commits and yields to the API handlers
+NAP_EVERY = 10  # with the simulated bug `scheduler-nap`, the scheduler sleeps once in this many cycles
+TIME_SLICE = 0.05  # the scheduler commits its work and yields to the API handlers after this many seconds
 
 
 def _is_active(container: t.Any) -> bool:
@@ -69,9 +69,10 @@ def plan_replicated(
 ) -> list[Command]:
     """Return commands that bring a service to its replica count. ``node_ids`` and ``containers`` are sorted by id.
 
-    Warren picks the node with the fewest containers of the service, but does not count those created in the same tick,
-    so all new containers land on one node. If ``spread`` is true, they are spread over the nodes instead. ``withheld`` is
-    the number of replicas to omit, to simulate a bug. ``turn`` is the index of the node that wins a tie.
+    Warren picks the node with the fewest containers of the service. It does not count containers created in the same
+    cycle, so all new containers land on one node. If ``spread`` is true, they are spread over the nodes instead.
+    ``withheld`` is the number of replicas to omit, to simulate a bug. ``turn`` is the index of the node to prefer
+    when nodes are equally loaded.
     """
     missing = service.replicas - withheld - sum(map(_is_active, containers))
     if missing < 0:
@@ -85,7 +86,7 @@ def plan_replicated(
     if not spread:
         node_id = min(rotated, key=lambda candidate: load.get(candidate, 0))
         return [new_container(service, node_id) for _number in range(missing)]
-    # Place replicas on the least-loaded nodes first. The generator is endless, so take only as many as are missing.
+    # Place replicas on the least-loaded nodes first. Take one item of this infinite generator per missing replica.
     placements = (candidate for level in itertools.count() for candidate in rotated if load.get(candidate, 0) <= level)
     return [new_container(service, node_id) for node_id in itertools.islice(placements, missing)]
 
@@ -95,9 +96,10 @@ class Scheduler:
 
     def __init__(self, manager: Manager) -> None:
         self._manager = manager
-        self._initial_replicas: dict[str, int] = {}  # each service's first replica count, for the bug `stuck-scale`
+        # The simulated bug `stuck-scale` keeps each service at its initial replica count, stored here by service id.
+        self._initial_replicas: dict[str, int] = {}
         self._passes = 0
-        self._turn = 0  # the index of the node that wins the next tie when replicas are spread over nodes
+        self._turn = 0  # round-robin index of the node to prefer when several nodes are equally loaded
 
     async def run_eagerly(self) -> None:
         """Run the scheduler after each service is created, to simulate the bug `eager-scheduler`."""

@@ -30,9 +30,8 @@ if t.TYPE_CHECKING:
 MAX_STATES_PER_ENTRY = 400  # maximum container states per Raft log entry
 HEALTHY_GRACE = 30.0  # seconds before the first health check of a new version
 HEALTHY_DEADLINE = 300.0  # seconds that Warren's deployer waits for a new version to become healthy
-# Values for simulated bugs: the error of a refused write, and the seconds until a deleted service reappears.
-NO_SPACE = "no space left on device"
-REAPPEAR_DELAY = 1.0
+NO_SPACE = "no space left on device"  # the error text with which simulated bugs reject a write
+REAPPEAR_DELAY = 1.0  # seconds until the simulated bug `undead` brings a deleted service back
 
 
 class Refused(Exception):
@@ -125,8 +124,8 @@ class Service:
     async def heartbeat(self, request: t.Any) -> bytes:
         """Record a worker's heartbeat and container states.
 
-        Like Warren, the `measured` cost model spends one commit on the node and one on each container, even if
-        nothing has changed. The `ideal` model commits only the changes, in batches.
+        With the `measured` cost model, this takes one commit for the node and one per container, even if nothing has
+        changed, as in Warren. With the `ideal` cost model, only the changes are committed, in batches.
         """
         manager = self.manager
         self._get_or_refuse(self.store.nodes, request.node_id, "node")
@@ -289,7 +288,7 @@ class Service:
         return _status_response("ok")
 
     def _maybe_resurrect(self, service: t.Any) -> None:
-        """Apply the ``undead`` defect: make every Nth deleted service reappear, at most once per service."""
+        """Make every Nth deleted service reappear, at most once per service, if the simulated bug `undead` is on."""
         if service.id in self._undead:
             return
         self.deletes += 1

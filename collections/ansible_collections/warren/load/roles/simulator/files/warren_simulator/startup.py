@@ -47,8 +47,8 @@ __all__ = ("add_init_flags", "add_join_flags", "start_first", "start_joining")
 JOIN_TIMEOUT = 30.0
 STATE_FILE = "raft-log.db"  # as in Warren, this file marks a data directory as in use
 STOP_GRACE = 2.0
-FREEZE_PERIOD = 5.0  # seconds between the manager's stalls with the simulated bug `freeze`
-STOP_PERIOD = 15.0  # seconds between the manager's stalls with the simulated bug `periodic-stop`
+FREEZE_PERIOD = 5.0  # seconds between the stalls that the simulated bug `freeze` causes
+STOP_PERIOD = 15.0  # seconds between the stalls that the simulated bug `periodic-stop` causes
 RULE = "━" * 51
 
 
@@ -222,7 +222,7 @@ async def _run_manager(manager: Manager, identity: certificates.Identity | None)
     except OSError as error:
         problem = f"{'TCP ' if manager.metrics.fed else ''}API server error: {error}"
     if health:
-        # Like Warren, report the API as listening, and the API and containerd as healthy, even if they are not.
+        # Like Warren, report that the API and containerd are up, even if they are not.
         say(f"✓ API server listening on TCP: {options.api_addr} (mTLS)")
         health.register("api", True, "ready")
         health.register("containerd", True, "ready")
@@ -261,7 +261,7 @@ async def _run_manager(manager: Manager, identity: certificates.Identity | None)
 
 
 async def _embedded_worker(manager: Manager) -> None:
-    """Run the worker of a hybrid node, which reports its containers as running without any start delay."""
+    """Run the worker inside a hybrid (manager and worker) node. It reports containers as running immediately."""
     node_id = manager.options.node_id
     await manager.replica.leading.wait()
     resources = {"cpu_cores": os.cpu_count() or 1, "memory_bytes": 8 << 30, "disk_bytes": 100 << 30}

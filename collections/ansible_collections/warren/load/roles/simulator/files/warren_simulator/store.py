@@ -120,7 +120,7 @@ class Table:
         self._encoded_list = None
 
     def encoded(self, record: t.Any) -> bytes:
-        """Return the record encoded as field 1 of a response, using the cache."""
+        """Return the record encoded as protobuf field 1, ready to be included in a response. The result is cached."""
         cached = self._encoded.get(record.id)
         if cached is None:
             cached = self._encoded[record.id] = wrap_as_field_one(record.SerializeToString())

@@ -32,10 +32,9 @@ FOLLOWER, CANDIDATE, LEADER = "follower", "candidate", "leader"
 HEARTBEAT = 0.1
 ELECTION_TIMEOUT = (1.0, 1.6)  # (min, max) seconds without a leader before a follower starts an election
 ELECTION_RETRY = (0.1, 0.4)  # (min, max) seconds before a candidate without a majority retries
-LEADER_STICKINESS = (
-    ELECTION_TIMEOUT[0] - 2 * HEARTBEAT
-)  # seconds after a leader's message during which votes are refused
-LEASE = 1.5  # a leader steps down if it has not heard from a majority for this long
+# A member rejects vote requests for this many seconds after it hears from a leader.
+LEADER_STICKINESS = ELECTION_TIMEOUT[0] - 2 * HEARTBEAT
+LEASE = 1.5  # a leader steps down if it has not heard from a majority for this many seconds
 
 MAX_APPEND_BYTES = 1 << 20  # maximum bytes of entries per message; a larger entry is sent alone
 MAX_LOG_ENTRIES = 4000  # maximum log entries before the older half is compacted; lagging members then get a snapshot
@@ -44,7 +43,10 @@ MAX_LOG_BYTES = 32 << 20  # maximum bytes of data in the log before it is compac
 
 @dataclasses.dataclass
 class _Peer:
-    """The leader's replication state for a follower. ``awaited`` is the in-flight message's sequence number, or 0."""
+    """The leader's replication state for one follower.
+
+    ``awaited`` is the sequence number of the message that the follower has not yet answered, or 0 if there is none.
+    """
 
     next: int
     heard: float
@@ -56,8 +58,9 @@ class Core:
     """The Raft state machine of one member.
 
     ``members`` lists the members of a new cluster, and is empty for a member that will join an existing cluster.
-    ``state`` returns a snapshot of the application state as of the last entry that ``committed`` yielded. Times are
-    monotonic seconds. After each event, the caller must send the (name, message) pairs in ``outbox``.
+    ``state`` is a callback that returns a snapshot of the application state, with all entries from committed()
+    applied. Times are monotonic seconds. After each event, the caller must send the (recipient, message) pairs in
+    ``outbox``.
     """
 
     def __init__(
@@ -94,7 +97,7 @@ class Core:
         """Whether this member has applied the log entry that added it to the cluster."""
         return self.name in self._applied_members
 
-    # -- events
+    # -- timer, message and write events
 
     def tick(self, now: float) -> None:
         """Handle the timer: send heartbeats, step down or start an election. Call this method at ``wake_at``."""
@@ -272,7 +275,7 @@ class Core:
         if peer is None or message.term < self.term:
             return
         peer.heard = now
-        if message.number >= peer.awaited:  # a reply to a later message means that the awaited reply was lost
+        if message.number >= peer.awaited:  # also stop waiting if a later message was answered first
             peer.awaited = 0
             peer.next = message.last + 1
         if message.good:

@@ -21,7 +21,10 @@ class Entry(t.NamedTuple):
 
 
 class Log:
-    """The Raft log entries after index ``start``, whose term is ``start_term``. Earlier entries have been compacted."""
+    """The in-memory Raft log. Entries up to and including index ``start`` have been compacted away.
+
+    ``start_term`` is the term of the entry at ``start``.
+    """
 
     def __init__(self) -> None:
         self.start = 0
@@ -58,7 +61,7 @@ class Log:
         self.size += len(entry.data)
 
     def after(self, index: int, max_bytes: int) -> tuple[Entry, ...]:
-        """Return the entries after ``index``, up to ``max_bytes`` bytes in total. The first entry ignores this limit."""
+        """Return the entries after ``index`` that fit into ``max_bytes`` bytes, or one entry if it alone is larger."""
         first = end = index - self.start
         size = 0
         while end < len(self._entries) and (end == first or size + len(self._entries[end].data) <= max_bytes):
@@ -82,6 +85,6 @@ class Log:
         self.start, self.start_term = index, term
 
     def restart(self, index: int, term: int) -> None:
-        """Remove all entries, and continue the log after ``index`` and ``term``."""
+        """Remove all entries, and restart the log from a snapshot whose last entry has this ``index`` and ``term``."""
         self._entries.clear()
         self.start, self.start_term, self.size = index, term, 0

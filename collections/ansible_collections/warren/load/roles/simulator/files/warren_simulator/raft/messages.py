@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Raft messages between managers. Each is encoded as a JSON header line followed by binary data of the stated sizes.
+"""Raft messages between managers. Each is encoded as a JSON header line followed by binary data.
 
 Decoding cannot execute code, and only messages from authenticated managers are decoded.
 """
@@ -33,7 +33,10 @@ class VoteReply(t.NamedTuple):
 
 
 class Append(t.NamedTuple):
-    """A request to append ``entries`` after index ``previous``. A heartbeat has none. The reply echoes ``number``."""
+    """Raft's AppendEntries request, which appends ``entries`` after index ``previous``.
+
+    A request without entries is a heartbeat. ``number`` is a sequence number that the reply echoes.
+    """
 
     term: int
     number: int
@@ -44,7 +47,7 @@ class Append(t.NamedTuple):
 
 
 class Snapshot(t.NamedTuple):
-    """The state up to entry ``last``, sent to a member that needs entries the leader has already compacted."""
+    """A snapshot of the state at log index ``last``, sent to a member whose missing entries have been compacted."""
 
     term: int
     number: int

@@ -31,7 +31,7 @@ LIFE = 8
 HELLO = len(MAGIC) + NONCE
 ANSWER = NONCE + LIFE + CODE
 HEAD = struct.Struct(">I")
-MAX_FRAME_BYTES = 256 << 20  # maximum frame size in bytes; a snapshot of 100 000 containers needs a fifth of this
+MAX_FRAME_BYTES = 256 << 20  # maximum frame size, about five times the size of a snapshot of 100 000 containers
 MAX_BACKLOG_BYTES = 64 << 20  # frames are dropped once this many bytes are waiting to be sent to a peer
 
 HANDSHAKE_TIMEOUT = 3.0  # seconds that a peer has to complete the handshake
@@ -151,7 +151,7 @@ class _Listener(_Connection):
 
 
 class _Caller(_Connection):
-    """The outgoing end of a connection. ``life`` is a future for the random id of the listening process."""
+    """The connecting end of a connection. ``life`` is a future that resolves to the peer's random process id."""
 
     def __init__(self, network: Network, address: str) -> None:
         super().__init__(network)
@@ -183,9 +183,10 @@ class _Caller(_Connection):
 
 
 class Network:
-    """A manager's Raft connections. It listens on ``address``, and is named ``<address>#<random id>``.
+    """A manager's Raft connections. The manager listens on ``address``; its member name is ``<address>#<random id>``.
 
-    ``on_frame`` is called with each frame from an authenticated manager and a function that sends the reply.
+    ``on_frame`` is called for each frame from an authenticated manager. It receives the frame and a function for
+    sending the reply.
     """
 
     def __init__(self, address: str, key: bytes, on_frame: Callable[[bytes, Callable[[bytes], None]], None]) -> None:
@@ -269,7 +270,7 @@ class Network:
 
     async def _dial(self, name: str) -> None:
         try:
-            # Send the queued messages only if the name matches: a restarted manager at this address is a new member.
+            # Drop the queued messages if the manager at this address has restarted, which makes it a new member.
             if await self.find(address_of(name)) == name:
                 for data in self._queued[name]:
                     self._outgoing[name].send(data)

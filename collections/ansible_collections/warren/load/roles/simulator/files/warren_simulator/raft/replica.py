@@ -52,9 +52,9 @@ _from_json = json.JSONDecoder(object_hook=_decode_bytes).decode
 class Replica:
     """A manager's Raft replica. Create it inside the running event loop, then ``await start()``.
 
-    ``address`` is its Raft address, and ``key`` is the cluster's shared key. If ``bootstrap`` is true, the replica starts
-    a new single-member cluster; otherwise it waits for a leader to add it. ``on_applied`` is called with the time
-    that each command took to apply.
+    ``address`` is its Raft address, and ``key`` is the cluster's shared key. If ``bootstrap`` is true, the replica
+    starts a new single-member cluster; otherwise it waits for a leader to add it. ``on_applied`` is called after each
+    command with the seconds that it took to apply.
     """
 
     def __init__(
@@ -96,7 +96,7 @@ class Replica:
             self._timer.cancel()
         self._network.close()
 
-    # -- events
+    # -- timer and network events
 
     def _on_timer(self) -> None:
         self._timer = None
