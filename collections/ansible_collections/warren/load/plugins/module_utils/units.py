@@ -10,7 +10,7 @@ import math
 import re
 from collections.abc import Sequence
 
-# unit -> (dimension, factor to the dimension's base unit). 1 MB is 1024 KB, as in `ps` and Warren's own load test.
+# Maps a unit to (dimension, factor to its base unit). 1 MB is 1024 KB, as in `ps` and Warren's own load test.
 _UNITS: dict[str, tuple[str, float]] = {
     "us": ("time", 1e-6),
     "ms": ("time", 1e-3),
@@ -97,7 +97,7 @@ def singular(things: str) -> str:
 
 
 def some(names: Sequence[str], most: int = 5, separator: str = ", ") -> str:
-    """Join names into a list that is cut off after ``most`` names, such as ``a, b and 3 more``."""
+    """Join names into a list such as ``a, b and 3 more``. ``most`` is the maximum number of names to show."""
     return separator.join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
 
 
@@ -132,7 +132,7 @@ _CLOCK = re.compile(r"(?:(\d+):)?(\d+):([0-5]\d)")  # 1:30 is 90 seconds, which 
 def duration_seconds(text: str, bare: float = 1) -> float:
     """Parse a duration such as 90, 15m, 1h30m, 1.5h, 500ms or 1:30 into seconds. Return NaN if it is invalid.
 
-    ``bare`` is the unit, in seconds, to assume for a number that has none.
+    A number without a unit is multiplied by ``bare``: pass 60 to read it as minutes.
     """
     text = text.strip().lower()
     unsigned = text[1:] if text[:1] in ("+", "-") else text

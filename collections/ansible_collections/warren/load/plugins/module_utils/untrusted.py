@@ -17,9 +17,8 @@ from typing import IO, Any
 from urllib.parse import urlsplit
 
 MEGABYTE = 1 << 20
-MAX_REPLY_BYTES = (
-    64 * MEGABYTE
-)  # maximum gRPC reply size; Warren has no paging, and 100 000 container records take 25 to 60 MB
+# The maximum size of a gRPC reply. Warren has no paging, and 100 000 container records take 25 to 60 MB.
+MAX_REPLY_BYTES = 64 * MEGABYTE
 MAX_DOCUMENT_BYTES = 16 * MEGABYTE  # maximum size of a JSON, YAML or XML file; results.json is at most 1 MB
 MAX_PROFILE_BYTES = 64 * MEGABYTE  # maximum size of an uncompressed profile; a large program's profile is about 10 MB
 MAX_PROFILE_FIELDS = 500_000  # maximum number of samples, locations, functions and strings in a profile
@@ -55,7 +54,7 @@ def lines(text: str) -> str:
 
 
 def clean(value: Any, sanitiser: Any = line, depth: int = MAX_DEPTH) -> Any:
-    """Return a copy of JSON-like data in which every string and key has been sanitised by the function ``sanitiser``."""
+    """Return a copy of JSON-like data with ``sanitiser`` applied to every string, including the keys."""
     if isinstance(value, str):
         return sanitiser(value)
     if not isinstance(value, (dict, list, tuple)):
@@ -77,7 +76,7 @@ def megabytes(size: int) -> str:
 def read(stream: IO[bytes], what: str, limit: int = MAX_DOCUMENT_BYTES, remedy: str = "check its content") -> bytes:
     """Read a stream to its end. Raises OSError, or TooLarge if the stream has more than ``limit`` bytes.
 
-    The TooLarge message names the input as ``what`` and ends with the advice in ``remedy``.
+    ``what`` is the name of the input, and ``remedy`` is advice for the user. Both appear in the error message.
     """
     parts = []
     left = limit + 1
@@ -104,7 +103,10 @@ def load_json(content: bytes | str, what: str = "the document") -> Any:
 
 
 def unpack(content: bytes, what: str, limit: int, remedy: str = "check where it came from") -> bytes:
-    """Decompress gzip data. Raises TooLarge if it expands past ``limit`` bytes, zlib.error or EOFError if corrupt."""
+    """Decompress gzip data.
+
+    Raises TooLarge if the output exceeds ``limit`` bytes, and zlib.error or EOFError if the data is corrupt.
+    """
     with gzip.GzipFile(fileobj=io.BytesIO(content)) as stream:
         try:
             unpacked = stream.read(limit + 1)

@@ -97,7 +97,7 @@ def describe(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **o
 
 
 def read_quota(region: str, spot: bool) -> _Quota:
-    """Return the vCPU quota, or the error that prevented reading it. Permission to read the quota is optional."""
+    """Return the vCPU quota, or the error that prevented reading it, since the user may lack that permission."""
     code = SPOT_QUOTA if spot else ON_DEMAND_QUOTA
     client = boto3.client("service-quotas", region, config=Config(connect_timeout=10, retries={"mode": "standard"}))
     try:
@@ -112,7 +112,7 @@ def read_quota(region: str, spot: bool) -> _Quota:
 
 
 def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[str, t.Any]:
-    """Return the region's instance types, zones, subnets, running instances and quota, as RETURN describes."""
+    """Return the module's result: the region's instance types, zones, subnets, running instances and vCPU quota."""
     ec2 = boto3.client("ec2", region, config=Config(retries={"mode": "standard", "max_attempts": 10}))
     alive = {"instance-state-name": ["pending", "running", "stopping", "stopped"]}
     instances = describe(ec2, "instances", "Reservations[].Instances[]", alive)

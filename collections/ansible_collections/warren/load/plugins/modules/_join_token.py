@@ -47,7 +47,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.runner import r
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """The module's own options. There are none: it takes only the options of the API connection."""
+    """An empty set of options, because this module takes only the common API connection options."""
 
 
 async def new_token(open_cluster: Callable[[], Awaitable[Cluster]], _options: Options) -> dict[str, str]:

@@ -314,7 +314,7 @@ class _Params(t.TypedDict):
     ready_pattern: str | None
     ready_ports: list[str]
     ready_timeout: float
-    signal: str  # the signal to send; None unless the option state is "signalled"
+    signal: str  # the signal to send; set only with state=signalled
     stop_timeout: float
 
 
@@ -415,9 +415,9 @@ def stop(params: _Params, check_mode: bool) -> _Result:
 
 
 def _temporary_paths(params: _Params) -> list[str]:
-    """Return the directories to remove along with a temporary program, or [] if the program is not temporary.
+    """Return the directories to delete when the program stops, which the module option ``unused`` lists.
 
-    The module option ``unused`` lists them. A program is temporary if its pid file has all the ``wipe_labels``.
+    Return [] unless ``wipe_labels`` is set and the program was started with all of those labels.
     """
     return params["unused"] if params["wipe_labels"] and _has_labels(params["pid_file"], params["wipe_labels"]) else []
 

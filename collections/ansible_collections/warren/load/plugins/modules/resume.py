@@ -93,7 +93,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import state_fold
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
 from ansible_collections.warren.load.plugins.module_utils.phases.create import Options
 
-ENGINE_STOP_TIMEOUT = 15.0  # seconds to wait for a load engine to notice that its lease file is gone, and stop
+ENGINE_STOP_TIMEOUT = 15.0  # seconds to wait for a load generator to stop after its lease file is removed
 
 
 def _create_options(params: dict[str, t.Any]) -> dict[str, t.Any]:

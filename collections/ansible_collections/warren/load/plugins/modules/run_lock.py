@@ -124,9 +124,8 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
-ENGINE_STOP_TIMEOUT = (
-    15.0  # seconds to wait for a load engine to notice that its lease file is gone, flush its data and exit
-)
+# Seconds to wait for a load generator to flush its data and exit after its lease file is removed.
+ENGINE_STOP_TIMEOUT = 15.0
 
 
 class _Result(t.TypedDict, total=False):

@@ -8,9 +8,9 @@
     await checks.apply(recording)  # before any statistics: marks the calls with wrong replies
     measurements["replies"] = checks.summary()
 
-There are two sources of truth. The journal says which services were acknowledged and deleted. And ids are never
-reused, so whatever a manager lists both before and after a call, it must list in that call too. A write that was in
-flight during a call may or may not show in its reply.
+Replies are checked in two ways. First, they must match the journal, which records the acknowledged creates and deletes.
+Second, an item that appears in an earlier and a later list reply must appear in every one in between, because ids are
+never reused. A write that was in flight during a call may or may not show in its reply.
 """
 
 from __future__ import annotations
@@ -39,7 +39,7 @@ if t.TYPE_CHECKING:
 
     from .messages import ServiceRecord
 
-CLOCK_SLACK = 0.05  # seconds by which journal times and call times may disagree
+CLOCK_SLACK = 0.05  # allowed difference between the journal's timestamps and the calls' timestamps, in seconds
 FOLLOWER_LAG = 5.0  # seconds that a follower may be behind the leader
 LEADER_TIMEOUT = 1.0  # seconds to wait for a leader to be found
 MAX_EXAMPLES = 5
@@ -77,7 +77,10 @@ def merge_summaries(first: ReplySummary | None, second: ReplySummary) -> ReplySu
 
 
 class Defect(t.NamedTuple):
-    """Something wrong in a reply. It applies only to calls within the time range from ``after`` to ``before``."""
+    """An error in the content of a reply.
+
+    It counts only against calls that were sent after the Unix time ``after`` and finished before ``before``.
+    """
 
     kind: str
     detail: str
@@ -95,7 +98,7 @@ class ReplyTally:
         self._lag = 0.0
 
     def check(self, recording: Recording, expected: ExpectedServices, lag: float) -> None:
-        """Mark the calls with wrong replies. The manager may be ``lag`` seconds behind."""
+        """Mark calls that got a wrong reply as failed. The manager may trail the leader by up to ``lag`` seconds."""
         self._lag = max(self._lag, lag)
         self._answered += len(recording) - recording.failed
         replies, recording.replies.kept = recording.replies.kept, []
@@ -138,7 +141,7 @@ class ReplyChecks(ReplyTally):
         self._reporter = reporter
 
     async def apply(self, recording: Recording) -> None:
-        """Mark the calls with wrong replies, allowing for how far this manager may lag behind the leader.
+        """Mark calls that got a wrong reply as failed, allowing for how far this manager may trail the leader.
 
         Decoding the replies is slow, so do not call this while calls are being timed.
         """
@@ -149,8 +152,8 @@ class ReplyChecks(ReplyTally):
             name: self._reporter.run_dir / f"{journal.FAULT_MARKER_PREFIX}{name}" for name in self._cluster.managers
         }
         hit = {name: mark.stat().st_mtime for name, mark in marks.items() if mark.exists()}
-        # After a fault on a manager, any manager may be partitioned or replaying its log, so allow any lag.
-        # Once the cluster has recovered, a leader that the fault did not hit must be up to date again.
+        # After a fault on a manager, any manager may be partitioned or replaying its log, so tolerate stale replies.
+        # Once the cluster has recovered, require up-to-date replies from the leader, unless the fault targeted it.
         if hit and (self._manager in hit or not max(hit.values()) <= expected.recovered <= recording.origin):
             lag = math.inf
         else:
@@ -176,7 +179,7 @@ class _CallTimes:
         self._rows: dict[int, int] = {}
 
     def rows(self, reply: Reply) -> list[int]:
-        """Return the recording's row numbers for the calls that received this reply."""
+        """Return the row numbers, in the recording, of all calls whose reply was identical to ``reply``."""
         self._rows = self._rows or {index: row for row, index in enumerate(self._recording.index)}
         return [self._rows[index] for index in reply.calls]
 

@@ -25,7 +25,7 @@ T = t.TypeVar("T")
 
 PAUSE = 0.5  # seconds between two attempts
 GONE_TIMEOUT = 30.0  # seconds to wait for a stopped manager to be restarted
-SILENT_TIMEOUT = 60.0  # seconds to wait for any answer if nothing will restart the managers
+SILENT_TIMEOUT = 60.0  # give up after this many seconds without a reply, unless the managers may be restarted
 
 
 class Phase(t.Protocol):
@@ -48,7 +48,7 @@ class Query:
         self._end = time.monotonic() + seconds
 
     def stopped(self) -> str | None:
-        """Return a message if the deadline leaves no time for another attempt, else None."""
+        """Return "the deadline has passed" if there is no time left for another attempt, or None to keep going."""
         return "the deadline has passed" if time.monotonic() + PAUSE > self._end else None
 
     async def pause(self, seconds: float) -> None:
@@ -60,11 +60,13 @@ class Query:
 
 
 class Retries:
-    """Retries a read when called as ``await retries(read)``, and counts each failure in ``phase.retries``.
+    """A retry policy for reads: ``await retries(read)`` calls ``read`` until it succeeds, and counts the failures.
 
-    A polling loop can instead report each outcome with failed() or answered(), and stop when gone() returns a
-    reason. Pass ``patient=False`` if nothing will restart the managers: a refused connection or a long time without
-    any answer then ends the retries.
+    Code with its own polling loop can instead call failed() or answered() after each poll, and stop when gone() returns
+    a reason.
+
+    Pass ``patient=False`` if stopped managers will not be restarted. Retrying then stops at the first refused
+    connection, or after SILENT_TIMEOUT seconds without a reply.
     """
 
     def __init__(self, phase: Phase, *, patient: bool = True) -> None:

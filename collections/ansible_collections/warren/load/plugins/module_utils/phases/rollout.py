@@ -33,12 +33,15 @@ if t.TYPE_CHECKING:
 
 COLUMNS = ("origin_unix_s", "time_s", "desired", "running", "updated", "stopping", "fewest_of_a_service")
 CONCURRENCY = 16  # maximum number of requests in flight
-POLL_SHARE = 10  # polling takes at most a tenth of the time
+POLL_SHARE = 10  # the poll interval is at least this multiple of the duration of the last poll
 REQUEST_TIMEOUT = 30.0
 
 
 class Rollout:
-    """Resizes or updates a run's services. Call ``wait_for_services()``, then ``run()`` with a Target for each service."""
+    """Resizes or updates a run's services, and measures how they converge.
+
+    Call ``wait_for_services()`` first. Then call ``run()`` with one Target per service.
+    """
 
     def __init__(self, cluster: Cluster, run_id: str, interval: float, reporter: Reporter) -> None:
         self._cluster, self._run_id, self._interval, self._reporter = cluster, run_id, interval, reporter
@@ -54,7 +57,7 @@ class Rollout:
         self._refused: dict[str, WarrenError] = {}  # the error of each request that Warren refused, by service id
 
     async def wait_for_services(self) -> list[ServiceRecord]:
-        """Wait until the run's services have all replicas running, and return the services.
+        """Wait until every service of the run has all its replicas running, and return the services.
 
         Raise ValueError on timeout.
         """
@@ -167,7 +170,7 @@ class Rollout:
     async def _observe(self, targets: Sequence[Target]) -> bool:
         """Poll once, and update the state of each service in ``targets``. Return False if the poll fails.
 
-        A failed poll only widens the bounds of the measurements.
+        A failed poll is not fatal. It only makes the measured times less precise.
         """
         since = max(0.0, self._polled - self._origin)
         try:
@@ -189,7 +192,7 @@ class Rollout:
         return True
 
     async def _poll(self) -> None:
-        # Clear the states first, so that a failed poll resets the no-progress timer.
+        # Clear the saved container states first, so that time spent in failed polls does not count as a stall.
         previous, self._states = self._states, None
         records = [one for one in await self._observer.containers() if run_id_of(one.service_name) == self._run_id]
         self._polled = time.monotonic()
@@ -201,8 +204,8 @@ class Rollout:
             self._busy_at = self._polled
 
     def _stall_reason(self) -> str | None:
-        """Return a reason to give up if the containers have stopped changing."""
-        # Allow more time on a large cluster: a scheduler pass scans all containers per service, and can take minutes.
+        """Return a reason to give up if no container has changed state for too long, or else None."""
+        # Extend the timeout on a large cluster, where a single pass of Warren's scheduler can take minutes.
         timeout = max(STANDSTILL, 2 * len(self._records) * self._observer.last_time)
         idle = self._polled - self._busy_at
         return f"no container has changed for {idle:.0f} s" if idle >= timeout else None
@@ -212,7 +215,10 @@ class Rollout:
 
 
 def _totals(targets: Sequence[Target]) -> tuple[int, int, int, int, int]:
-    """Return the total (desired, running, updated, stopping) replicas, plus the lowest running count of any service."""
+    """Return the replica counts ``(desired, running, updated, stopping, fewest running)``.
+
+    The first four are sums over all services. The last is the lowest number of running replicas in any one service.
+    """
     available = [len(one.available) for one in targets]
     return (
         sum(one.replicas for one in targets),

@@ -110,7 +110,7 @@ def error_message(error: Exception) -> str:
         text = f"{error}; the managers may speak another dialect: set warren_load_dialect to auto"
     else:
         text = str(error) or type(error).__name__
-    # Do not capitalize the name of an option or of a host such as worker-1.
+    # Capitalize the message, unless it starts with an option name or a host name such as worker-1.
     named = text.partition(":")[0].isidentifier() or not text.partition(" ")[0].isalpha()
     return (text if named else text[:1].upper() + text[1:]).rstrip(".") + "."
 
@@ -118,7 +118,7 @@ def error_message(error: Exception) -> str:
 def connect(params: dict[str, t.Any], may_pin: bool = False) -> Awaitable[Cluster]:
     """Connect to the cluster that a module's options describe.
 
-    ``may_pin`` allows trusting, on first use, the certificate of a leader that is not among the listed managers.
+    If ``may_pin`` is true and the leader is not among the listed managers, its certificate is trusted on first use.
     """
     if params["pin_file"]:
         state_folder.check(os.path.dirname(os.path.abspath(params["pin_file"])))
@@ -204,8 +204,8 @@ def run_phase(
     ``kind`` is the dataclass of the phase's options. If the class has a ``check_mode`` field, the phase handles check
     mode itself. If the class has a ``journaled()`` method, only the options that it returns are written to the journal.
 
-    The module reports ``changed`` if any measurement named in ``changing`` is nonzero, so a read-only phase names none.
-    In check mode, the measurements named in ``would_change`` count as well.
+    The module reports ``changed`` if any measurement named in ``changing`` is nonzero. A read-only phase leaves it
+    empty. In check mode, the measurements named in ``would_change`` count as well.
 
     The run's exclusive claim on the cluster is renewed while the phase runs. Pass ``renews_claim=False`` if the phase
     renews and releases that claim itself. ``patience`` is deprecated and ignored: every phase retries its connection.
@@ -229,7 +229,7 @@ def run_phase(
             reporter.limits = parse_limits(params["limits"] or {})
             journaled = options.journaled() if hasattr(options, "journaled") else dataclasses.asdict(options)
             reporter.event(journal.BEGINS, step=step, options=journaled)
-            # Do not wait for stopped managers if the cluster is about to be discarded, as nothing will restart them.
+            # If the cluster is about to be discarded, nothing will restart a stopped manager, so do not wait.
             retries = Retries(reporter, patient=not params.get("discard"))
             async with await retries(lambda: connect(params)) as cluster:
                 watching = params.get("watch_containers")
@@ -270,8 +270,8 @@ def run_phase(
 def run_query(query: Query, kind: type[t.Any], arguments: Arguments, may_pin: bool = False) -> None:
     """Run ``query`` as the main function of a read-only Ansible module, and exit the module with its result.
 
-    ``may_pin`` enables trust on first use for the certificate of a leader that is not among the listed managers.
-    Set it for a query that runs before the load, so that the run's plan can show the pinned certificate.
+    If ``may_pin`` is true and the leader is not among the listed managers, its certificate is trusted on first use. Set
+    it for a query that runs before the load test, so that the run's plan can show that certificate.
     """
     module = _module({**CONNECTION, **arguments})
     params = {**module.params, "check_mode": module.check_mode}

@@ -28,7 +28,10 @@ RETRY_PAUSE = 1.0
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """Wait for ``seconds`` after the last service is deleted, polling every ``interval`` seconds."""
+    """The options of the ``settle`` module.
+
+    ``seconds`` is how long to wait after the last service is deleted, and ``interval`` is the time between polls.
+    """
 
     run_id: str
     seconds: float
@@ -40,7 +43,7 @@ class Options:
         check_positive(seconds=self.seconds, interval=self.interval)
 
     def owns(self, name: str) -> bool:
-        """Return whether to delete the service with this name."""
+        """Return whether the service with this name belongs to the run, and should therefore be deleted."""
         return run_id_of(name) == self.run_id
 
 

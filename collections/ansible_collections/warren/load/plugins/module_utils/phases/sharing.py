@@ -60,14 +60,14 @@ if t.TYPE_CHECKING:
 
     from .reply_checks import ReplyChecks
 
-POLL = 0.05  # seconds between checks for the controller's answer
+POLL = 0.05  # seconds between checks for an answer from the Ansible controller
 GC_PAUSE = 0.25  # seconds between the warm-up and the start, reserved for garbage collection
 
 
 class Sender:
-    """Coordinates one generator's share of a schedule of calls with the other generators.
+    """Coordinates this load generator with the others when several generators share one schedule of calls.
 
-    If there is only one generator, it sends all calls and never waits for the controller.
+    If there is only one generator, it sends all calls and never waits for the Ansible controller.
     """
 
     def __init__(self, generators: Sequence[str], place: int, options: CallOptions, reporter: Reporter) -> None:
@@ -102,7 +102,7 @@ class Sender:
         return offsets[self.share.place :: self.share.of] if self.shared else offsets
 
     def own_results(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> Part:
-        """Return this generator's results: its recorded calls, its own stalls and its audit report."""
+        """Return this load generator's results: its recorded calls, the times it stalled, and its health report."""
         own = self.own_offsets(offsets)
         short = shortfall(recording, own) if own else ""
         return Part(recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short))
@@ -144,7 +144,7 @@ class Sender:
         return merged
 
     def conclude(self) -> None:
-        """Store the merged audit in the reporter, and end the phase early if a generator was lost.
+        """Report the generators' combined health, and end the phase early if any generator's results are missing.
 
         Call this after merge().
         """
@@ -155,7 +155,7 @@ class Sender:
 
     @contextlib.contextmanager
     def samples(self, calls: Calls) -> t.Iterator[Callable[[Recording], None]]:
-        """Yield a callback that writes this generator's samples to a separate file, with times on its own clock."""
+        """Yield a callback that writes this generator's samples to its own file, using local timestamps."""
         table = samples.Table(self._reporter.work_dir / samples_file(self._reporter.step, self.share.place), COLUMNS)
         try:
             yield samples.calls_into(table, calls.plan.__getitem__)
@@ -194,8 +194,8 @@ class Sender:
 class Options(CallOptions):
     """The options of an additional load generator.
 
-    ``calls`` and ``rate`` (per second) are totals over all generators. ``place`` is this one's index in
-    ``generators``.
+    ``calls`` is the number of calls that all generators send together, and ``rate`` is their combined calls per second.
+    ``place`` is this generator's index in ``generators``.
     """
 
     calls: int = 1

@@ -4,8 +4,8 @@
 """Trigger profiling of Warren when calls exceed their latency limits. PRIVATE to the collection.
 
 Profiling costs the server time, so the calls of a latency measurement are not profiled. Instead, those calls and the
-probe services are repeated afterwards, with profiling on. The load's creates and deletes cannot be repeated, so they
-are profiled as soon as the calls so far clearly miss a limit.
+probe services are repeated afterwards, with profiling on. The calls that create and delete the run's services cannot be
+repeated, so for them profiling starts as soon as their latency clearly exceeds a limit.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ if t.TYPE_CHECKING:
 
 MAX_ROUNDS = 3  # maximum profiling rounds; enough to catch a stall that recurs every 30 s
 MIN_SLOW_CALLS = 3  # minimum number of slow calls that triggers profiling
-DEVIATIONS = 3  # profile only if the number of slow calls is this many standard deviations above what the limit allows
+DEVIATIONS = 3  # profile only if the slow call count exceeds the allowed count by this many standard deviations
 
 
 def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
@@ -56,17 +56,17 @@ def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
 
 
 class SlowCalls:
-    """Triggers profiling of Warren, at most once, when the median or p99 latency clearly exceeds its limit in ms.
+    """Watches call latencies, and requests one profile of Warren if the median or p99 clearly exceeds its limit.
 
-    A single stall never triggers profiling, however many calls it delays, because it would be over before profiling
-    starts.
+    The limits are in ms. A single stall never triggers profiling, however many calls it delays, because it would be
+    over before profiling starts.
     """
 
     def __init__(self, reporter: Reporter, family: str, p50: float | None, p99: float | None = None) -> None:
         self._reporter, self._family = reporter, family
         self._limits = {share: limit for share, limit in ((0.5, p50), (0.01, p99)) if limit is not None}
         self._slow = dict.fromkeys(self._limits, 0)
-        self._first_ended: dict[float, float] = {}  # by latency limit: when the first call that exceeded it finished
+        self._first_ended: dict[float, float] = {}  # finish time of the first slow call, for each latency limit
         self._calls = 0
 
     def add(self, ms: float) -> None:
@@ -100,9 +100,9 @@ async def profile_if_slow(
     options: CallOptions,
     reporter: Reporter,
 ) -> None:
-    """If the timed calls or the probe services violated a limit, repeat them while Warren is profiled.
+    """If the measured calls or the probe services violated a limit, run them again while profiling Warren.
 
-    Profiling is repeated for a few rounds at most, until the slowness is reproduced.
+    Try up to MAX_ROUNDS times, and stop as soon as the slowness is reproduced.
     """
     if not reporter.limits or options.arrivals in RISING or not timed:
         return
@@ -128,7 +128,10 @@ async def profile_if_slow(
 
 
 async def profile_probes_if_slow(probes: ProbeServices, probed: Mapping[str, t.Any] | None, reporter: Reporter) -> None:
-    """If the probe services violated a limit, repeat them while Warren is profiled. For phases with no timed calls."""
+    """If the probe services violated a limit, create more of them while profiling Warren.
+
+    Phases that measure call latency use profile_if_slow() instead.
+    """
     families, slow_create = _probe_violations(probed, reporter)
     if families and not reporter.stopped() and reporter.time_left() > 2 * (CAPTURE_LEAD + CAPTURE_SECONDS):
         reporter.request_capture(*families)
@@ -156,10 +159,10 @@ def _exceeded_limit(timed: Recording, calls: Calls, limits: Mapping[str, float])
 
 
 def _probe_violations(probed: Mapping[str, t.Any] | None, reporter: Reporter) -> tuple[list[str], float | None]:
-    """Return (kinds of limit that the probe services violated, threshold for a slow create in seconds).
+    """Check the probe services' measurements against the limits. Return ``(violations, slow create threshold)``.
 
-    The kinds are "containers" for scheduling latency, and "creates" for the create rate or failed creates. The
-    threshold is None unless a create limit was violated.
+    The violations include "containers" if scheduling was too slow, and "creates" if creates were too slow or failed.
+    The threshold is the time in seconds above which a create counts as slow. It is None unless "creates" is listed.
     """
     if not probed:
         return [], None
@@ -178,7 +181,10 @@ def _probe_violations(probed: Mapping[str, t.Any] | None, reporter: Reporter) ->
 
 
 def _create_concurrency(reporter: Reporter) -> int:
-    """Return the concurrency of the run's create phase, which is used to scale the probe services' create rate."""
+    """Return how many services the run's create phase created concurrently, according to the journal.
+
+    The probes' create rate is that of a single caller, so the required create rate is divided by this number.
+    """
     begun = (one for one in journal.read(reporter.journal.path) if one.get("event") == journal.BEGINS)
     loads = (one.get("options") or {} for one in begun if one.get("phase") == "create")
     return max((min(load.get("concurrency", 1), load.get("services", 1)) for load in loads), default=1)

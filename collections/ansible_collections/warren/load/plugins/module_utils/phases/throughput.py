@@ -8,7 +8,7 @@ The guide has two closed loops: ``ab -n 1000 -c 10`` keeps 10 calls in flight, a
 each make 100 sequential calls. Both are so short that a server can reach a rate that it cannot sustain. Loops with
 higher concurrency follow, for 5 s each (one default scheduler tick), for as long as the rate keeps rising. These find
 the highest sustained rate and its bottleneck. Closed loops hide stalls, because a stalled server gets fewer requests,
-so the objectives judge the response times of the open loop.
+so the latency objectives are checked against the open loop.
 """
 
 from __future__ import annotations
@@ -74,7 +74,7 @@ STEPS = 2  # maximum number of times that the concurrency is raised
 GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by this factor
 BUSY = 90.0  # the generator is saturated if its CPU use plus CPU wait time reaches this percentage
 # The generator's host is reported as the bottleneck if the generator's CPU wait time reaches this percentage.
-# If the server runs on the generator's host, it is probably short of CPU whenever the generator is.
+# A server on the same host as the generator is probably starved of CPU too when the generator has to wait for it.
 WAITED = 20.0
 
 
@@ -185,7 +185,7 @@ class _Loop:
 
     @functools.cached_property
     def rate(self) -> Number:
-        """Answered calls per second, with a confidence interval derived from the gaps between replies."""
+        """Return the answered calls per second, with a confidence interval based on the gaps between replies."""
         between = rate_number(self.recording.answered().done, 0.0, "1/s")
         return number(self.achieved_rate(), "1/s", between["n"], between["low"], between["high"])
 
@@ -250,7 +250,7 @@ class _ThroughputTest:
         self._table = table
         self._retries = Retries(reporter)
         self._mix = parse_mix(options.methods)
-        # `_done` counts the calls of the finished loops, and `_reported` the calls that the progress line shows.
+        # `_done` is the number of calls in finished loops. `_reported` is the count last shown as progress.
         self._done = self._reported = 0
         self._total = options.calls + options.clients * options.calls_each
         self._figures = LiveFigures()  # live statistics of the loop that is running
@@ -449,7 +449,8 @@ class _ThroughputTest:
     def _count_part(self, recording: Recording, *, whole: bool = True) -> None:
         """Add a finished loop's calls to the progress count.
 
-        Pass ``whole=False`` if the loop was time-limited or cut short, to correct the expected total as well.
+        Pass ``whole=False`` if the loop did not send a predetermined number of calls. The expected total is then set to
+        the number of calls sent so far.
         """
         self._done += len(recording)
         if whole:

@@ -38,8 +38,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 METHOD = "ListServices"
-TIMEOUT = 10.0  # seconds for one read
-# Upper limit on the service records per second that the reads make a manager decode (about 4 % of a core).
+TIMEOUT = 10.0  # timeout for one read, in seconds
+# The reads may make a manager decode at most this many service records per second, which costs about 4 % of a core.
 RECORDS_PER_SECOND = 5000
 MIN_RATE, MAX_RATE = 2.0, 25.0  # reads per second
 # Limit the reads in flight: Warren keeps working on timed-out reads, which would overwhelm a slow manager.
@@ -47,7 +47,7 @@ MAX_PENDING = 30
 CONNECT_ATTEMPTS = 3
 STOP_POLL = 0.1  # seconds between checks for a stop request while waiting for the last reads
 # If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
-# After a slow read, reading continues for at least MIN_SECONDS and MIN_READS, so that one stall cannot dominate.
+# To outweigh such a stall, a slow read extends the measurement to at least MIN_SECONDS and MIN_READS.
 # Taking extra reads cannot mask a consistently slow server, because the extra reads would be slow too.
 SLOW = 0.05  # threshold for a slow read, in seconds: the median latency target in Warren's load testing guide
 MIN_SECONDS, MIN_READS = 1.0, 10
@@ -61,7 +61,7 @@ def read_rate(services: int) -> float:
 def read_offsets(rate: float, source: random.Random) -> Iterator[float]:
     """Yield the send times of the reads, in seconds: first 0, then one random time in each interval of 1/rate.
 
-    This avoids both long gaps and a fixed period.
+    Unlike Poisson arrivals, this leaves no long gaps. Unlike a fixed interval, it cannot lock in step with a timer.
     """
     yield 0.0
     for slot in itertools.count():
@@ -92,10 +92,12 @@ def summarize(recording: Recording, stalls: Stalls, rate: float, skipped: int = 
 
 
 class TimedReads:
-    """Sends timed reads to the leader during each ``async with reads.during()``.
+    """Measures the leader's read latency while a phase creates or deletes services.
 
-    Use it inside ``async with TimedReads(…) as reads``. Failed reads never fail the phase. Samples go to
-    ``<step>-reads-samples.csv.gz``. ``adding`` is the number of services that the phase will create.
+    Open it with ``async with TimedReads(…) as reads``, and wrap each batch of writes in ``async with reads.during()``.
+    ``adding`` is the number of services that the phase will create.
+
+    Failed reads never fail the phase. Samples are written to ``<step>-reads-samples.csv.gz``.
     """
 
     def __init__(self, cluster: Cluster, reporter: Reporter, adding: int = 0) -> None:

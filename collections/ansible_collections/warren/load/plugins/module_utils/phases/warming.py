@@ -48,7 +48,10 @@ class WarmUp:
         self._sending: asyncio.Task[Recording] | None = None
 
     async def planned(self, rate: float, share: Share = ALL, at_most: float = math.inf) -> None:
-        """Warm up in an open loop, for at most ``at_most`` seconds. Do not wait for the last replies."""
+        """Send warm-up calls on a fixed schedule (open loop), for no longer than ``at_most`` seconds.
+
+        Return without waiting for the last replies.
+        """
         options, seconds = self._options, min(self._options.warm_up, at_most)
         if seconds <= 0:
             return
@@ -71,7 +74,7 @@ class WarmUp:
         await self._reporter.pause(seconds)
 
     async def closed(self, concurrency: int) -> None:
-        """Warm up in a closed loop with ``concurrency`` callers."""
+        """Send warm-up calls back to back (closed loop), keeping ``concurrency`` calls in flight."""
         options, until = self._options, time.monotonic() + self._options.warm_up
         if not options.warm_up:
             return
@@ -92,7 +95,10 @@ class WarmUp:
         return await self._sending if self._sending else Recording()
 
     async def told(self) -> dict[str, t.Any] | None:
-        """Return the warm-up's duration, call count, error count and service time, or None if there was no warm-up."""
+        """Return a summary of the warm-up for the results, or None if there was no warm-up.
+
+        The summary has the duration, the number of calls, the number of errors and the service time.
+        """
         if self._sending is None:
             return None
         recording = await self._sending

@@ -55,7 +55,7 @@ class Workload:
         self._turns = [place for _when, place in sorted(turns)]
 
     def of(self, number: int) -> Kind:
-        """Return the kind of the service with this ``number``, counting from 1."""
+        """Return the Kind (service template) to use for the run's service number ``number``, counting from 1."""
         return self.kinds[self._turns[(number - 1) % len(self._turns)]]
 
     def digest(self) -> str:

@@ -22,9 +22,9 @@ import warnings
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
 
-    # A Test is a predicate on the two characters around a position. Beyond the ends of the text, the character is "".
+    # A Test checks a position in the text, given the characters before and after it ("" at either end of the text).
     Test = Callable[[str, str], object]
-    # A Part compiles one subexpression: given the index of the following NFA step, it returns that of its first step.
+    # A Part adds the NFA steps for one subexpression. It takes the next step's index and returns its first step's.
     Part = Callable[["_Search", int], int]
 
 MAX_PROGRAM_SIZE = 10_000  # maximum NFA steps in a compiled expression
@@ -76,7 +76,7 @@ _ASSERTIONS: dict[str, Test] = {
 
 
 def matching(text: str, names: Iterable[str]) -> set[str]:
-    """Return the names that contain a match of the expression ``text``.
+    """Return the names that contain a match of the Go regular expression ``text``.
 
     Raises re.error if the expression is not valid in Go, or if the search takes too long.
     """

@@ -39,8 +39,8 @@ UNREADABLE = 0.015  # frames narrower than this fraction of the total width get 
 class Node:
     """A function in the flame graph's call tree.
 
-    ``width`` sets the size of its frame. In a differential graph, ``before`` is the baseline for ``value``, and
-    ``variance`` is the sampling variance of their difference.
+    ``width`` determines how wide its frame is drawn, and ``value`` is its measured cost. In a graph that compares two
+    profiles, ``before`` is its cost in the first, and ``variance`` is the sampling variance of the change.
     """
 
     __slots__ = ("before", "called", "name", "value", "variance", "width")
@@ -59,7 +59,7 @@ class Node:
         return node
 
     def add(self, sample: Sample, width: int, value: int, before: int, variance: float) -> None:
-        """Add the values to this node and to every node along the sample's stack."""
+        """Add one sample's width, values and variance to this node and to the node of each function on its stack."""
         for node in (self, *self._path(sample)):
             node.width += width
             node.value += value
@@ -77,9 +77,10 @@ class Node:
 def flame_graph(profile: Profile, sample_type: str = "", title: str = "", ours: str = "") -> str:
     """Return an HTML flame graph of one profile.
 
-    Go modules, the standard library and the runtime each have a colour. Functions with the import path prefix
-    ``ours`` get a fourth colour, labelled with the last element of that path. An empty profile gives a page that
-    says so. Raises ProfileError if the profile lacks ``sample_type``.
+    Frames are coloured by origin: Go modules, the standard library or the runtime. ``ours`` is an import path prefix
+    whose functions get a fourth colour, which the legend names after the last element of that path.
+
+    If the profile is empty, the page says so. Raises ProfileError if the profile lacks ``sample_type``.
     """
     column = profile.column(sample_type)
     root = Node("all")

@@ -5,7 +5,7 @@
 """The data model of a Go profile, and operations on whole profiles: pruning, filtering and subtracting.
 
 The semantics follow `go tool pprof` (github.com/google/pprof: profile/prune.go, filter.go, merge.go, index.go), so our
-figures match pprof's exactly. Pure functions; profiles are immutable. Standard library only, Python 3.9 and newer.
+numbers match pprof's exactly. Pure functions; profiles are immutable. Standard library only, Python 3.9 and newer.
 """
 
 from __future__ import annotations
@@ -82,10 +82,13 @@ class Sample(t.NamedTuple):
 class Profile(t.NamedTuple):
     """A decoded profile.
 
-    ``default`` is the sample type to use if none is named. ``period`` is the sampling interval in units of
-    ``period_type`` (heap: bytes allocated, CPU: nanoseconds). ``time`` is the capture time and ``duration`` its length,
-    both in ns. These three are 0 if unknown. ``totals`` has the sum of each type over all samples. Percentages are
-    relative to these totals, which do not change when samples are filtered out.
+    ``default`` is the sample type to use if none is specified.
+
+    ``period`` is the sampling interval in units of ``period_type`` (heap: bytes allocated, CPU: nanoseconds). ``time``
+    is when the profile was captured and ``duration`` is how long that took, both in ns. Each is 0 if unknown.
+
+    ``totals`` has the sum of each sample type over all samples. Percentages are relative to these totals, which do not
+    change when samples are filtered out.
     """
 
     types: tuple[ValueType, ...]
@@ -136,10 +139,11 @@ def placeholder_name(file: str) -> str:
 
 
 def pruned(profile: Profile) -> Profile:
-    """Remove the frames that match the profile's ``drop`` regular expression, along with their callees.
+    """Return the profile without the frames that match its ``drop`` regular expression, and without their callees.
 
-    A frame is kept if it also matches the ``keep`` expression, or if none of its callers is kept. As in pprof,
-    nothing is pruned if either expression is invalid. Subtract any base profile before pruning.
+    A matching frame is kept if it also matches the ``keep`` expression, or if it is at the root of the stack or has
+    only matching callers. As in pprof, nothing is pruned if either expression is invalid. Subtract any base profile
+    before pruning.
     """
     if not profile.drop:
         return profile
@@ -153,7 +157,7 @@ def pruned(profile: Profile) -> Profile:
     verdicts: dict[Location, tuple[Location | None, bool]] = {}
 
     def verdict(location: Location) -> tuple[Location | None, bool]:
-        """Return the part of a location that survives pruning, and whether the stack is cut here."""
+        """Prune one location's frames. Return (remaining location or None, whether any frame was dropped)."""
         for index in range(len(location.frames) - 1, -1, -1):
             function = location.frames[index].function
             if function != placeholder_name(location.file) and names[function] in unwanted:
@@ -193,10 +197,10 @@ def drop_matching_samples(profile: Profile, ignore: str) -> Profile:
 
 
 def difference(profile: Profile, base: Profile, of_base: bool = False) -> Profile:
-    """Subtract ``base`` from ``profile``, like pprof's `-base`, or like `-diff_base` if ``of_base`` is true.
+    """Subtract ``base`` from ``profile``. Raises ProfileError for profiles of different kinds.
 
-    Percentages are relative to the difference, or to the base with ``of_base``. Sample types that only one profile has
-    are dropped. Raises ProfileError for profiles of different kinds.
+    By default, percentages are relative to the difference, as with pprof's `-base`. If ``of_base`` is true, they are
+    relative to the base, as with `-diff_base`. Sample types that only one profile has are dropped.
     """
     common = [kind for kind in profile.types if kind in base.types]
     profile, base = (_select_types(each, common) for each in (profile, base))

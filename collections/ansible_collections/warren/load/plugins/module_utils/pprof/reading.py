@@ -356,7 +356,7 @@ def _samples(
 
 
 def _decode_repeated(raw: bytes, field_number: int) -> list[int]:
-    """Decode a repeated integer field of a protobuf message, packed or not. ``field_number`` is the field number."""
+    """Return the values of the repeated integer field ``field_number`` in a protobuf message, packed or not."""
     found: list[int] = []
     for number, kind, value in _fields(raw):
         if number == field_number:

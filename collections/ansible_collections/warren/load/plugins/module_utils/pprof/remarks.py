@@ -2,12 +2,18 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Describes profiles in sentences, stating only what the samples support statistically.
+"""Writes plain-English remarks about profiles, stating only what the samples support statistically.
 
-Time and memory used in a library or in Go's runtime is attributed to the program's own function that caused it: the
-innermost function on the stack that matches the regular expression ``ours`` ("" matches any module's function). The
-shares of all functions therefore add up to the total. ``known`` holds (regular expression, explanation) pairs; an
-explanation is attached to a sentence if its expression matches one of the sentence's functions. Pure functions.
+Time and memory used in a library or in Go's runtime are attributed to the calling function in the program itself, so
+the shares of all functions add up to the total. Most functions here take two parameters:
+
+``ours`` is a regular expression that matches the program's own functions. The default, "", matches every function
+outside Go's standard library and runtime.
+
+``known`` lists known causes as (regular expression, explanation) pairs. A remark gets the explanation if the expression
+matches a function that the remark is about.
+
+All functions are pure.
 """
 
 from __future__ import annotations
@@ -37,9 +43,9 @@ BUSY = 0.02  # minimum CPU use, as a fraction of a core, for a process to be rep
 FINE_SAMPLING_RATE = 4096  # a heap sampling rate (bytes per sample) fine enough to detect a 100 kB leak
 DOMINANT_CALLEE_SHARE = 0.6  # mention a callee if it accounts for at least this fraction of its caller's CPU samples
 MAX_REMARKS = 5  # maximum number of remarks of each kind
-# Warn that memory may only have moved if one function's decrease is at least this fraction of another's growth.
+# A decrease in one function of at least this fraction of another's growth suggests that the memory only moved.
 MOVED = 0.5
-MAX_NAMED_PROCESSES = 3  # maximum processes to list by name; more are only counted
+MAX_NAMED_PROCESSES = 3  # a remark names at most this many processes, and gives only a count of the rest
 Known = t.Sequence[tuple[str, str]]
 
 
@@ -74,7 +80,7 @@ def places(ours: str = "") -> Callable[[Sample], Iterable[str]]:
 
 
 class Part(t.NamedTuple):
-    """A function's share of one process's total, with its confidence interval (0 to 1)."""
+    """The fraction (0 to 1) of one process's CPU time that a function uses, with its confidence interval."""
 
     process: str
     share: float
@@ -193,11 +199,11 @@ def of_growth(
     ours: str = "",
     known: Known = (),
 ) -> Iterator[Remark]:
-    """Yield remarks on significant heap growth, or on the smallest detectable leak if nothing grew.
+    """Yield remarks on significant heap growth. If there is none, state the smallest leak that would have shown.
 
     ``captures`` are heap profiles taken at the same load. ``services`` is the number of services created and deleted
-    between the first capture and the last. Growth is given per service or, if there were none, per hour if the elapsed
-    ``hours`` are known.
+    between the first profile and the last, and is used to report the growth per service. If it is 0 and the elapsed
+    ``hours`` are given, the growth is reported per hour instead.
     """
     kind = captures[-1].types[captures[-1].column("inuse_space")]
     found = leaks(captures, places=places(ours))
@@ -232,7 +238,7 @@ def _moved_caveat(captures: Sequence[Profile], grown: Growth, ours: str, kind: V
 def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", finer: str = "") -> Remark:
     """Return a remark that no heap grew, stating the smallest leak that could have been detected.
 
-    ``finer`` is the setting to suggest for detecting smaller leaks.
+    ``finer`` names the setting that the remark should recommend for sampling the heap more often.
     """
     least, period = 0.0, 0
     for captures in processes.values():
@@ -252,8 +258,8 @@ def nothing_grew(processes: Mapping[str, Sequence[Profile]], *, ours: str = "", 
         "profile-no-growth",
         f"Nothing in the heap{whose} grew by more than sampling noise. A leak of {kind.text(least)} in one function "
         "would be detected in 95 of 100 runs, unless a decrease elsewhere offsets it.",
-        f"Go samples one allocation per {kind.text(period)}; {finer or f'GODEBUG=memprofilerate={FINE_SAMPLING_RATE}'} samples "
-        "more, but uses more CPU."
+        f"Go samples one allocation per {kind.text(period)}; "
+        f"{finer or f'GODEBUG=memprofilerate={FINE_SAMPLING_RATE}'} samples more, but uses more CPU."
         if period > FINE_SAMPLING_RATE
         else "",
     )
@@ -271,13 +277,14 @@ class Stack(t.NamedTuple):
 
     @property
     def more(self) -> int:
-        """The increase in goroutines from the first capture to the last."""
+        """The increase in the number of goroutines between the first profile and the last."""
         return self.counts[-1] - self.counts[0]
 
     def per(self, services: int) -> tuple[float, float | None, float | None]:
-        """Return the goroutine growth per service that was created and deleted, as ``(slope, low, high)``.
+        """Return how many goroutines were gained for each service created and deleted, as ``(slope, low, high)``.
 
-        Assumes that the ``services`` were spread evenly over the captures. The bounds need at least three captures.
+        Assumes that the same number of services was created and deleted between each profile and the next. The
+        confidence bounds are None with fewer than three profiles.
         """
         places = [services * at / (len(self.counts) - 1) for at in range(len(self.counts))]
         return slope(places, self.counts)
@@ -313,9 +320,10 @@ def of_goroutines(
     ours: str = "",
     known: Known = (),
 ) -> Iterator[Remark]:
-    """Yield a remark for each stack whose goroutine count grew by at least ``least`` or indicates a leak.
+    """Yield remarks on the call stacks whose goroutine count grew between the first profile and the last.
 
-    ``services`` is the number of services created and deleted between the first profile and the last.
+    A stack is reported if its growth indicates a leak, or if it gained ``least`` goroutines or more. ``services`` is
+    the number of services created and deleted in that time.
     """
     whose = f" of {process}" if process else ""
     reported = (each for each in stacks(captures, ours) if each.more >= least or each.leaks(services))

@@ -2,19 +2,19 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Sampling error of heap profiles: confidence intervals for their figures, and significance tests for growth.
+"""Sampling error of heap profiles: confidence intervals for their values, and significance tests for growth.
 
 Go samples one allocation per ``period`` bytes (runtime.MemProfileRate, 512 KiB by default). An object of ``size`` bytes
 is sampled with probability p = 1 - exp(-size / period), and each sampled object represents 1 / p objects in the
-profile. A figure's precision therefore depends on the number of sampled objects behind it, which the code calls
+profile. A value's precision therefore depends on the number of sampled objects behind it, which the code calls
 ``noted``. These counts are recovered from the values and from the object size in the label ``bytes``
 (runtime/pprof/protomem.go: scaleHeapSample).
 
 A "place" is whatever the samples are grouped by, such as a function or a source line.
 
-Single figures: the count of sampled objects is binomial. The interval is that of Fay and Feuer (1997) for weighted
+Single values: the count of sampled objects is binomial. The interval is that of Fay and Feuer (1997) for weighted
 Poisson sums, with the variance multiplied by 1 - p. It equals Garwood's exact interval if all objects are small, and is
-never below the bytes of the sampled objects. If no object was sampled, the upper bound is 3.7 periods.
+never below the total size of the sampled objects. If no object was sampled, the upper bound is 3.7 * ``period`` bytes.
 
 Differences: an object that is live in both captures was sampled in both or in neither, so an untouched cache adds no
 error. Only objects allocated (born) or freed (died) in between count. The sampled deaths are bounded by the number of
@@ -53,7 +53,7 @@ if t.TYPE_CHECKING:
     Places = Callable[[Sample], Iterable[t.Any]]  # maps a sample to the keys it counts towards: functions, lines, ...
 
 ALARM = 0.01  # false alarm rate: the probability of reporting growth anywhere in a heap of constant size
-LATE_GROWTH_ALPHA = 0.05  # significance level for testing that memory kept growing in the second half of the period
+LATE_GROWTH_ALPHA = 0.05  # significance level for the test that memory kept growing in the second half of a run
 LARGE = 0.75  # objects count as large if their probability of being sampled exceeds this
 RARE = 1e-6
 SMALLEST_OBJECT = 8  # the smallest size class of Go's allocator, in bytes
@@ -72,11 +72,12 @@ class Estimate(t.NamedTuple):
 class Growth(t.NamedTuple):
     """The growth of live memory at one code location, in bytes or objects depending on the sample type.
 
-    ``born`` and ``died`` count the sampled objects allocated and freed. ``chance`` is an upper bound on the probability
-    that a constant heap shows this much growth here. ``significant`` includes the correction for multiple testing.
+    ``born`` is the number of sampled objects that were allocated, and ``died`` the number that were freed. ``chance``
+    is an upper bound on the p-value of the growth. ``significant`` is true if the growth is statistically significant
+    after correcting for multiple testing.
     """
 
-    place: t.Any  # a key from the `places` callback, such as a function name
+    place: t.Any  # what the samples were grouped by, such as a function name
     value: float
     low: float
     high: float
@@ -86,7 +87,7 @@ class Growth(t.NamedTuple):
     significant: bool
 
     def per(self, units: float) -> Growth:
-        """Return the growth per unit, for example per replaced service. Raises ZeroDivisionError if ``units`` is 0."""
+        """Return the growth divided by ``units``, such as a number of services. Raises ZeroDivisionError for 0."""
         return self._replace(value=self.value / units, low=self.low / units, high=self.high / units)
 
 
@@ -153,11 +154,11 @@ def changes(before: Profile, after: Profile, sample_type: str = "inuse_space") -
 
 
 def estimate(value: float, count: float, confidence: float = 0.95, step: float = 0.0, seen: float = 0.0) -> Estimate:
-    """Return ``value`` with its confidence interval, given that it is extrapolated from ``count`` sampled objects.
+    """Return an Estimate with a confidence interval for ``value``, which was extrapolated from sampled objects.
 
-    ``count`` may be an effective sample size, so it need not be an integer. ``step`` is the amount that one more
-    sampled object would add (default: value / count). ``seen`` is the amount observed directly, which limits the
-    lower bound.
+    ``count`` is the number of sampled objects. It may be an effective sample size, so it need not be an integer.
+    ``step`` is how much one more sampled object would add to the value (default: value / count). ``seen`` is the total
+    of the sampled objects before extrapolation. The lower bound is never below that total.
     """
     tail = (1 - confidence) / 2
     step = step or (value / count if count else 0.0)
@@ -233,10 +234,11 @@ def leaks(
     places: Places = flat,
     alarm: float = ALARM,
 ) -> list[Growth]:
-    """Return the code locations whose memory grew significantly, and kept growing in the second half of the period.
+    """Return the code locations whose memory grew significantly, and was still growing in the second half of the run.
 
-    The second condition distinguishes a leak from a cache that fills once, and needs three evenly spaced captures.
-    Values cover the whole period. Raises ProfileError for fewer than two captures.
+    The second condition distinguishes a leak from a cache that fills once. It is checked only if there are at least
+    three profiles, which should be evenly spaced. The returned growth is from the first profile to the last. Raises
+    ProfileError for fewer than two profiles.
     """
     if len(captures) < 2:
         raise ProfileError("Measuring growth needs at least two heap profiles.")
@@ -259,16 +261,16 @@ def smallest_detectable_leak(period: float, places: int = 20, alarm: float = ALA
 
 
 def _samples_needed(places: int, alarm: float, power: float) -> float:
-    """Return the expected number of sampled objects that a leak needs to be detected with probability ``power``."""
+    """Return how many of a leak's objects must be sampled, on average, to detect it with probability ``power``."""
     first = math.ceil(math.log2(places / alarm))
     half = math.ceil(-math.log2(LATE_GROWTH_ALPHA))
-    # A leak must show in two tests (whole period, second half), so each may miss it with probability (1 - power) / 2.
+    # A leak must be detected by two tests (whole run and second half), so split the allowed miss rate between them.
     enough = (1 + power) / 2
     return max(_gamma_quantile(enough, first), 2 * _gamma_quantile(enough, half))
 
 
 class DeltaError(ProfileError):
-    """The heap profile is already a difference, so allocations and frees can no longer be separated."""
+    """Raised for a heap profile that is already a difference, in which allocations and frees cannot be separated."""
 
 
 def _period(profile: Profile) -> int:

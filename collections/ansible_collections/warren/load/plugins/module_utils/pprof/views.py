@@ -53,7 +53,10 @@ class Line(t.NamedTuple):
 
 
 class Routine(t.NamedTuple):
-    """The cost of each source line of one function. ``cum`` sums the lines, so it counts recursive calls repeatedly."""
+    """A function's cost, broken down by source line.
+
+    ``cum`` is the sum over its lines, so a recursive function's cost may be counted more than once.
+    """
 
     name: str
     file: str
@@ -71,7 +74,7 @@ class Edge(t.NamedTuple):
 
 
 class Neighbours(t.NamedTuple):
-    """A function's row, with its callers and callees."""
+    """A function's cost (``row``), together with its callers and callees."""
 
     row: Row
     callers: tuple[Edge, ...]
@@ -93,7 +96,7 @@ class _Graph(t.Generic[Key]):
         self.flat: dict[Key, int] = {}
         self.cum: dict[Key, int] = {}
         self.calls: dict[tuple[Key, Key], int] = {}
-        self.called_as: dict[tuple[Key, Key], bool] = {}  # by (caller, callee); True if the call was always inlined
+        self.called_as: dict[tuple[Key, Key], bool] = {}  # whether each (caller, callee) call was always inlined
         # Cache of each location's (key, inlined) pairs, outermost first.
         known: dict[int, list[tuple[Key, bool]]] = {}
         for sample in profile.samples:
@@ -195,7 +198,7 @@ def package(function: str) -> str:
 
 
 def origin(function: str) -> str:
-    """Return where a Go function is from: "own" (the program's modules), "library" (the standard one) or "runtime"."""
+    """Classify a Go function as "runtime", "library" (standard library) or "own" (the program and its dependencies)."""
     home = package(function)
     if "." not in function or home == "runtime" or home.startswith(("runtime/", "internal/")):
         return "runtime"

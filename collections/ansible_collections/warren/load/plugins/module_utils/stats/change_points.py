@@ -27,8 +27,8 @@ SMALLEST = 0.02  # relative changes smaller than this are not reported
 CLIP = 2.5  # clip a value at this many standard deviations from the median of its neighbours
 WHOLE_SERIES_SHARE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
 _MAX_EXACT_STEPS = 20_000  # maximum steps for an exact rank test; beyond that, the normal approximation is used
-_BIAS_PER_CHANGE = 5  # how much each fitted change point biases the autocorrelation estimate; found by simulation
-# Threshold on twice the log-likelihood ratio that defines the 95 % confidence interval of a change's position.
+_BIAS_PER_CHANGE = 5  # autocorrelation bias per fitted change point, multiplied by n; found by simulation
+# A position is in a change's 95 % confidence interval if twice its log-likelihood ratio is within this threshold.
 _PLAUSIBLE = 7.35
 
 
@@ -50,8 +50,10 @@ def change_points(
 ) -> list[Change]:
     """Return the change points of positive ``values``, in order. The false alarm rate is about ``alpha`` per series.
 
-    ``suspects`` are indexes with a known possible cause. They do not affect whether a change is found, only its
-    position: a change is placed at a suspect if the data allows. ``correlation`` is the noise's lag-1 autocorrelation.
+    ``suspects`` are indexes at which something is known to have happened that could cause a change. A detected change
+    is placed at such an index if the data allows it. Suspects never affect whether a change is detected.
+
+    ``correlation`` is the lag-1 autocorrelation of the noise.
     """
     if len(values) < min_series_length(alpha):
         return []
@@ -92,7 +94,7 @@ def serial_correlation(values: Sequence[float], changes: Sequence[Change]) -> fl
     ordered = sorted(rests)  # correlate ranks instead of values, so that outliers do not weaken the estimate
     ranks = [bisect.bisect_left(ordered, rest) + bisect.bisect_right(ordered, rest) - len(rests) for rest in rests]
     found = sum(a * b for a, b in itertools.pairwise(ranks)) / sum(rank * rank for rank in ranks)
-    # Correct the autocorrelation r for its downward bias: (1 + 4r) / n from fitting a mean, and more per change point.
+    # Correct the downward bias of the estimate r. Fitting a mean causes (1 + 4r) / n, and each change point adds more.
     return found + (1 + 4 * max(found, 0) + _BIAS_PER_CHANGE * len(changes)) / len(logs)
 
 
@@ -208,8 +210,9 @@ def _effective_tests(n: int) -> float:
 def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
     """Return whether a rank test confirms a change at ``split``.
 
-    The test first compares the two sides of the split. If they do not differ, it compares the most distinct segment
-    that starts or ends at the split with all other values.
+    First compare the values before the split with those after it. If they do not differ, look for a temporary change:
+    among the segments that start or end at the split, take the one that stands out most, and compare it with the
+    remaining values.
     """
     n = len(values)
     if rank_p_value(values[:split], values[split:]) * _effective_tests(n) <= alpha:
@@ -228,7 +231,7 @@ def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
 def _test_best_split(values: Sequence[float], noise: float) -> tuple[float, int]:
     """Return the p-value and index of the best split, assuming a standard deviation of at least ``noise``.
 
-    Without that floor, a count that happens to repeat for a while would appear noise-free.
+    Without that minimum, a series of counts that happen to be equal for a while would appear noise-free.
     """
     n, shares = len(values), variance_explained(values)
     split = max(shares, key=shares.__getitem__)

@@ -17,10 +17,10 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
-# A correlated series needs at least this effective sample size for the estimate of that size to be reliable.
+# An estimate of a correlated series' effective sample size is unreliable if it is below this number.
 FEWEST_CORRELATED = 20
 MAX_SERIES_LENGTH = 5000  # a series with more values than this is averaged in blocks before computing autocorrelations
-# Bias correction: an autocorrelation time T estimated from n samples is low by a fraction of about BIAS_FACTOR * T / n.
+# Estimating an autocorrelation time T from n samples gives a relative bias of about -BIAS_FACTOR * T / n.
 BIAS_FACTOR = 8.0
 
 
@@ -72,12 +72,12 @@ def _popcount(bits: int) -> int:
 def effective_size_beyond(
     values: Sequence[float], limit: float, regular: Collection[int] = (), most: float = math.inf
 ) -> float:
-    """Return the effective sample size (1 to n) for the fraction of ``values`` above ``limit``.
+    """Return the effective sample size (1 to n) for estimating the fraction of ``values`` that exceed ``limit``.
 
-    ``regular`` holds the indexes of samples caused by a periodic timer. Their number is not random, so they do not
-    reduce the effective size. The effective size of the other samples is capped at ``most``.
+    ``regular`` holds the indexes of samples that a periodic timer delayed. The number of such samples is not random, so
+    they do not reduce the effective size. ``most`` is an upper limit on the effective size of the other samples.
 
-    The samples are packed into one integer, one bit each, so each lag costs only a shift and a bit count.
+    For speed, the series is packed into one integer with one bit per sample.
     """
     n = len(values)
     beyond = [value > limit for value in values]

@@ -2,11 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Fits ``a + b * size ** k`` to show how a measurement grows with size. Pure. PRIVATE to the collection.
+"""Fits the curve ``a + b * size ** k`` to show how a measurement grows with size. PRIVATE to the collection.
 
-Errors are assumed to be relative. The interval of k is its profile-likelihood interval, and a prediction's interval
-covers every exponent in that interval. It also covers every sum of a linear and a quadratic cost that fits as well,
-because such a sum looks like a power law over a few sizes, but outgrows it.
+Errors are assumed to be proportional to the values. The confidence interval of k comes from the profile likelihood.
+
+A prediction's interval covers the curves of all plausible exponents. It also covers all linear-plus-quadratic curves
+that fit the data equally well, because they resemble a power law over a few sizes but grow faster beyond them.
+
+All functions are pure.
 """
 
 from __future__ import annotations
@@ -87,7 +90,7 @@ class Growth:
 
     @property
     def superlinear(self) -> bool:
-        """Whether the measurement grew noticeably, and linear growth is ruled out."""
+        """Whether the measurement grew noticeably, and significantly faster than linearly."""
         first, last = (self._best.at(size) for size in self._ends)
         return self.exponent[1] > LINEAR and last >= MIN_RISE * first
 

@@ -37,8 +37,8 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
     if n == 0:
         raise ValueError("a mean needs at least one sample")
     mean = math.fsum(values) / n
-    # Outliers can hide autocorrelation, so also estimate the effective size with each sample reduced to one bit.
-    # That bit says whether the sample is above the median.
+    # Outliers can hide autocorrelation, so compute a second effective sample size that outliers cannot affect.
+    # This effective size depends only on whether each sample is above or below the median.
     usual = effective_size_beyond(values, statistics.median(values))
     effective = min(effective_size(values), usual)
     if effective < MIN_EFFECTIVE_SIZE or usual < min(FEWEST_CORRELATED, n / 2):

@@ -29,7 +29,7 @@ class Outage(t.NamedTuple):
 
 
 class Term(t.NamedTuple):
-    """A period in which a single manager (``who``) answered all polls. It spans that manager's first to last reply."""
+    """A period in which all replies came from one manager, ``who``. It runs from the first such reply to the last."""
 
     who: str
     start: float
@@ -37,7 +37,10 @@ class Term(t.NamedTuple):
 
 
 def outages(answers: Iterable[float], begin: float, until: float, least: float) -> list[Outage]:
-    """Return the outages between ``begin`` and ``until``, in order. ``answers`` are the times of the replies."""
+    """Return the outages between the times ``begin`` and ``until``, in order.
+
+    ``answers`` are the times of the replies. A gap between replies is an outage if it exceeds ``least`` seconds.
+    """
     known = [begin, *sorted(answers)]
     found = [Outage(before, after) for before, after in pairwise(known) if after - before > least]
     if until - known[-1] > least:
@@ -70,10 +73,10 @@ def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
 
 
 def first_new_leader(views: Iterable[tuple[float, str, str]], was: str, since: float) -> tuple[float, str] | None:
-    """Return ``(time, new leader)`` for the first report of a new leader at or after ``since``, or None.
+    """Return ``(time, new leader)`` for the first time a manager reported a new leader, or None if none did.
 
-    Each item of ``views`` is one report: ``(time, reporting manager, leader)``.
-    ``was`` names the old leader. Its own reports are ignored.
+    ``views`` holds the reports as ``(time, reporting manager, leader)``. ``was`` is the name of the old leader. Reports
+    from the old leader, and reports before the time ``since``, are ignored.
     """
     later = (
         (moment, leader)

@@ -19,20 +19,21 @@ if t.TYPE_CHECKING:
 
 FEWEST_EVENTS = 8
 FEWEST_TICKS = 3
-MAX_TICKS = 2000  # maximum timer ticks in the time span of the events, which bounds the search
-# The minimum phase coherence for a period. 1 is perfect alignment; 0.75 lets events spread over 40 % of the period.
+MAX_TICKS = 2000  # give up the search if the events span more timer ticks than this
+# Accept a period only if the events' phase coherence reaches this value (1: aligned; 0.75: spread over 40 % of it).
 COHERENCE = 0.75
-FALSE_ALARM_EXPONENT = 4.0  # limits false detections: random events fit some period with probability at most about exp(-FALSE_ALARM_EXPONENT)
+FALSE_ALARM_EXPONENT = 4.0  # random events appear periodic with a probability of at most about exp(-this value)
 # Candidate frequencies are 1 / (STEPS * span) apart, where span is the time from the first event to the last.
 STEPS = 16
 
 
 def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
-    """Estimate a timer's period in seconds. The value is None if the events show no period.
+    """Estimate a timer's period in seconds. The returned Number's value is None if the events are not periodic.
 
-    Each event was requested at a random time, waited ``waits[i]`` s for the next tick, and happened at ``moments[i]``.
-    The waits are thus uniform over one period, which narrows the search enough to exclude multiples and fractions of
-    the period. The candidate with the best phase coherence (Rayleigh test) is refined by least squares.
+    Event i was requested at a random time, waited ``waits[i]`` seconds for the timer's next tick, and happened at
+    ``moments[i]``. The waits are therefore uniformly distributed over one period. That gives a rough period, which
+    rules out multiples and fractions of the true one. The candidate with the best phase coherence (Rayleigh test) is
+    then refined by least squares.
     """
     count = len(moments)
     unknown = number(None, "s", count)

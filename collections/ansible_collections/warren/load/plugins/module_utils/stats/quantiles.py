@@ -22,7 +22,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Collection, Sequence
 
 CONFIDENCE = 0.95
-# Values in the tail of a distribution appear less correlated in time than those near the median.
+# The autocorrelation of a distribution's tail is easily underestimated, so the median serves as a reference.
 # A tail quantile's effective sample size is capped at this multiple of the median's effective sample size.
 TAIL = 2.0
 # The minimum confidence at which the largest sample may stand in for a missing 95 % upper bound.
@@ -117,6 +117,6 @@ def quantile_interval(
 
 
 def samples_to_bound(q: float, confidence: float = CONFIDENCE, *, one_sided: bool = False) -> int:
-    """Return the number of samples needed for an upper bound on quantile ``q``: 368 for p99 at 95 %."""
+    """Return how many samples are needed for an upper confidence bound on quantile ``q``, such as 368 for p99."""
     tail = (1 - confidence) if one_sided else (1 - confidence) / 2
     return math.ceil(math.log(tail) / math.log(q))

@@ -56,7 +56,7 @@ def mean(values: Sequence[float], least_spread: float = 0.0) -> Shift:
 
 
 def fisher(base_hits: int, base_trials: int, new_hits: int, new_trials: int) -> float:
-    """Test whether the new sample has a higher hit rate than the base (Fisher's exact test). Return the p-value."""
+    """Return the p-value of Fisher's exact test that the new sample has a higher hit rate than the base sample."""
     hits = base_hits + new_hits
     ways = sum(
         math.comb(new_trials, count) * math.comb(base_trials, hits - count)

@@ -4,10 +4,12 @@
 
 """Detects server stalls in call timings, and whether they recur periodically. Pure functions.
 
-A server that pauses answers all the waiting calls together, so slow calls that overlap form one stall. A stall that
-recurs in every cycle of a timer is not random: the number of such stalls in a window is known, and scheduled calls
-sample the cycle evenly. The search folds time by each of the server's assumed periods, and by periods derived from the
-stalls. An assumed period needs fewer stalls to confirm, because it was not fitted to them.
+A server that pauses answers all the waiting calls together, so slow calls that overlap form one stall. Periodic stalls
+matter for statistics because they are not random: their number in a given time is fixed, and scheduled calls are
+spread evenly over their cycle.
+
+The search tests the periods of the server's known timers, and periods derived from the gaps between stalls. A known
+period needs fewer stalls to confirm it, because it was not fitted to the data.
 """
 
 from __future__ import annotations
@@ -21,21 +23,19 @@ if t.TYPE_CHECKING:
 
 MIN_STALL_LATENCY = 0.02  # a call is part of a stall only if it takes longer than this many seconds
 TIMES_MEDIAN = 10.0  # a stalled call must also take longer than this multiple of the median latency
-MAX_CALL_GAP = (
-    0.25  # slow calls at most this many seconds apart belong to the same stall, even with fast calls in between
-)
+# Slow calls at most this many seconds apart belong to the same stall, even with fast calls in between.
+MAX_CALL_GAP = 0.25
 LEAST_PERIOD = 1.0  # shortest period to search for, in seconds
 CYCLES = 4  # minimum number of cycles that the window must cover to detect an unknown period
-# A periodic stall may be off schedule by WIDTH[0] seconds or WIDTH[1] times the period, whichever is larger.
+# The tolerance for matching stalls to an unknown period, as (seconds, fraction of the period). The larger one applies.
 WIDTH = (0.1, 0.03)
 # The tolerances in seconds for matching stalls to a known period. The wider one catches gradual slowdowns.
 WIDTHS = (0.1, 0.3)
-CHANCE = 5e-3  # significance level: the probability that random stalls would look this periodic
+CHANCE = 5e-3  # stalls count as periodic if the p-value of the fit is below this
 KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
-STEADY_FRACTION = 0.75  # fraction of cycles that must contain a stall for the stall to count as steady
-MULTIPLE_FIT_FRACTION = (
-    0.8  # prefer a multiple of the detected period if the multiple still fits this fraction of the stalls
-)
+STEADY_FRACTION = 0.75  # a periodic stall counts as steady if it occurs in at least this fraction of the cycles
+# Prefer a multiple of the detected period if that multiple still fits this fraction of the stalls.
+MULTIPLE_FIT_FRACTION = 0.8
 # Short random stalls can hide a period, so the search is repeated on the N longest stalls, for each N listed here.
 LONGEST = (2, 4, 5, 10, 20, 40)
 
@@ -109,7 +109,7 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
     return Cycle(
         period=period,
         length=statistics.median(stall.end - stall.start for stall in members),
-        # A stall is detected only when it delays a call, so use the earliest start offset of any cycle.
+        # A stall is only seen once it delays a call, which can be late, so take the earliest phase of all the stalls.
         first=first + min((stall.start - first + period / 2) % period - period / 2 for stall in members),
         seen=len(members),
         cycles=max(len(members), round(seconds / period)),
@@ -129,12 +129,15 @@ NO_FIT = _Fit(1.0, 0.0, [])
 
 
 def _fit_known_period(ordered: Sequence[Stall], seconds: float, period: float, width: float) -> _Fit:
-    """Fit the stalls to a known timer period. At least two cycles, and at least half of all cycles, need a stall."""
+    """Test whether the stalls recur with a known timer period.
+
+    A fit requires a stall in at least half of the cycles, and in no fewer than two.
+    """
     members = _in_phase(ordered, period, width)
     cycles = max(round(seconds / period), len(members))
     if len(members) < max(2, cycles / 2):
         return NO_FIT
-    # Any of the matching stalls could have set the cycle's start, so correct the p-value for multiple comparisons.
+    # Any of the stalls could have defined the cycle's phase, so correct the p-value for multiple comparisons.
     usual = 1 - math.exp(-(len(ordered) - 1) * width / seconds)
     chance = len(ordered) / len(members) * _binomial_tail(len(members) - 1, cycles - 1, usual)
     return _Fit(chance, period, members) if chance < KNOWN_CHANCE else NO_FIT

@@ -26,14 +26,15 @@ class Number(t.TypedDict):
 
     - ``effective``: the effective sample size, if smaller than ``n``.
     - ``largest``: the largest sample, if ``n`` would be enough for an upper bound but ``effective`` is not.
-    - ``max``: the largest sample, if ``n`` is too small to bound this tail percentile. It is judged and shown instead.
-    - ``missing``: the number of calls that got no reply. ``worst`` is the value if they were all slower than every
-      answered call, or None if they would then determine the value.
+    - ``max``: the largest sample, if ``n`` is too small to bound this tail percentile. Reports and objectives then
+      use it in place of the percentile.
+    - ``missing``: the number of calls that got no reply.
+    - ``worst``: the value if those calls are counted as the slowest, or None if the value would be one of them.
     - ``at_least``: the value is a lower bound, because the measured activity had not finished.
     - ``coverage``, ``complete``: how much of the data was observed. An incomplete number can fail an objective, but
       cannot pass one.
-    - ``unjudged``: the reason why no objective judges the number.
-    - ``capped``: the setting that limited a rate. A capped rate can meet a target, but cannot miss one.
+    - ``unjudged``: the reason why the number is not checked against any objective.
+    - ``capped``: the setting that limited a rate. A capped rate can pass an objective, but cannot fail one.
     """
 
     value: float | None
@@ -139,7 +140,8 @@ def summary(
 def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Collection[int] = ()) -> dict[str, Number]:
     """Return the summary() of the latencies, in ms, of the calls that were answered.
 
-    If ``missing`` calls got no reply, each statistic also gets its worst-case value, with those calls as the slowest.
+    ``missing`` is the number of calls that got no reply. If there are any, each statistic also gets a worst-case value,
+    which treats those calls as the slowest.
     """
     spread = summary(times, "ms", regular=periodic_indexes)
     if missing:
@@ -154,7 +156,7 @@ def latency_summary(times: Sequence[float], missing: int, periodic_indexes: Coll
 def censored(spread: dict[str, Number], least: float | None) -> dict[str, Number]:
     """Mark the statistics in a summary() that are only lower bounds, because some timings were cut short.
 
-    Any time of ``least`` or more may have been cut short (right-censored). If ``least`` is None, nothing is marked.
+    ``least`` is the censoring threshold: a timing at or above it may have been cut short. Pass None if none were.
     """
     least = _rounded(least)  # the summary's values are rounded, so round the threshold in the same way
     if least is None:

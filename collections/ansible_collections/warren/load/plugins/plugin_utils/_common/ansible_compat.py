@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """The parts of Ansible that we use although they are not its public API. PRIVATE to the collection.
 
-test_ansible_compat.py fails if another file uses one. Check this file against each new ansible-core.
+test_ansible_compat.py fails if any other file uses Ansible's internals. Review this file for each new ansible-core
+release.
 """
 
 from __future__ import annotations
@@ -37,7 +38,7 @@ from .variables import Variables
 if t.TYPE_CHECKING:
     from ansible._internal._datatag._tags import Origin
 
-# Names re-exported from Ansible: classes for type annotations, the type of !vault values, and the parsers of -e.
+# Re-exported from Ansible: classes for type annotations, the type of !vault values, and the --extra-vars parsers.
 __all__ = [
     "CallbackTaskResult",
     "DataLoader",
@@ -51,14 +52,14 @@ __all__ = [
 
 class QuotedAsyncPython(ActionBase):
     def _configure_module(self, *args: object, **words: object) -> tuple[object, str]:
-        """Build the module, and start its Python through sh if the task is async and Python's path needs quoting.
+        """Build the module. For an async task, launch Python through sh if the interpreter's path needs quoting.
 
         This works around ansible-core 2.19, which splits such a path into words.
         """
         built, path = super()._configure_module(*args, **words)
         python = (built.shebang or "").removeprefix("#!")
         if self._task.async_val and shlex.quote(python) != python:
-            # sh runs the header below, while Python reads it as a string literal. pip's scripts use the same trick.
+            # This header is both a shell script that starts Python, and a Python string literal. pip does the same.
             head = f"#!/bin/sh\n''':'\nexec {shlex.quote(python)} \"$0\" \"$@\"\n'''\n"
             built = dataclasses.replace(built, shebang="#!/bin/sh", b_module_data=head.encode() + built.b_module_data)
         return built, path
@@ -67,7 +68,7 @@ class QuotedAsyncPython(ActionBase):
 def module_result(action: ActionBase, output: str, decoded: dict[str, object]) -> dict[str, object]:
     """Parse a module's ``output`` as Ansible does, so that the module's warnings are shown.
 
-    If Ansible's private parser has changed, return ``decoded``, the same output as plain JSON data.
+    ``decoded`` is the same output parsed as plain JSON. It is the fallback if Ansible's private parser has changed.
     """
     try:
         parsed = action._parse_returned_data({"stdout": output, "stderr": "", "rc": 0}, "legacy")
@@ -83,7 +84,10 @@ def is_pipelining_enabled(action: ActionBase) -> bool:
 
 
 def raw_host_vars(hostvars: Mapping[str, Variables], host: str) -> tuple[Variables, Callable[[object], object]]:
-    """Return a host's untemplated variables and a function to template them. ``hostvars[host]`` would run lookups."""
+    """Return a host's untemplated variables, and a function that templates a value.
+
+    Use this instead of ``hostvars[host]``, which would run any lookups in the variables.
+    """
     if not isinstance(hostvars, HostVars):
         return hostvars[host], lambda value: value
     raw = hostvars.raw_get(host)
@@ -119,7 +123,7 @@ def first_host(variable_manager: VariableManager) -> Host | None:
 
 
 def parsed_inventories(hostvars: HostVars) -> set[str]:
-    """Return the inventory sources that Ansible has parsed, so that no cloud API is called to parse them again."""
+    """Return the inventory sources that Ansible has already parsed. Parsing them again could call a cloud API."""
     return set(hostvars._inventory._inventory.processed_sources)
 
 

@@ -41,7 +41,7 @@ def clip(text: str, columns: int) -> str:
 
 
 def pad(text: str, columns: int, *, right: bool = False) -> str:
-    """Truncate or pad the text to exactly ``columns``. With ``right``, align it to the right."""
+    """Truncate or pad the text to a width of exactly ``columns``. Right-align it if ``right`` is true."""
     text = clip(text, columns)
     blank = " " * (columns - width(text))
     return blank + text if right else text + blank

@@ -27,7 +27,7 @@ def caller_folder() -> str:
 
 
 def results_home() -> str:
-    """Return the default results folder: in the collection's git checkout, or else in the current directory."""
+    """Return the default results folder: ``results`` in the project's checkout, if any, or in the current directory."""
     checkout = os.path.dirname(os.path.dirname(os.path.dirname(os.path.dirname(COLLECTION))))
     if os.path.isdir(os.path.join(checkout, "playbooks")) and os.path.isdir(os.path.join(checkout, "inventories")):
         return os.path.join(checkout, "results")
