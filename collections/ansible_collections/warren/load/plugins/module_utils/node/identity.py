@@ -182,7 +182,7 @@ def _running_pid(pid_file: str) -> int | None:
         with state_folder.open_trusted(pid_file) as stream:
             raw: Any = json.load(stream)
         pid = int(raw["pid"])
-        start = str(raw.get("start_time") or process_table.start_time(pid) or "?")
+        start = str(raw.get("start_time") or raw.get("pid_start") or process_table.start_time(pid) or "?")
         return pid if process_table.is_running(pid, start, str(raw.get("boot") or "")) else None
     except (OSError, ValueError, KeyError, TypeError, AttributeError, state_folder.StateFolderError):
         return None

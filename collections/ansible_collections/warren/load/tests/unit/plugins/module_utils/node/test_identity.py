@@ -1,10 +1,11 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Finding our processes by the mark in their environment."""
+"""Finding our processes by the mark in their environment, or by a status file."""
 
 from __future__ import annotations
 
+import json
 import os
 
 import pytest
@@ -40,3 +41,11 @@ def test_a_malformed_mark_of_another_process_is_ignored(value, tmp_path, monkeyp
     monkeypatch.setattr(process_table, "command_line", lambda _pid: ARGV)
     assert identity.running_node_names(str(tmp_path)) == ["node"]
     assert identity.recover_record(pid_file).pid == os.getpid()
+
+
+def test_a_status_file_does_not_match_a_process_that_reused_its_pid(tmp_path):
+    status, pid = tmp_path / "status.json", os.getpid()
+    status.write_text(json.dumps({"pid": pid, "pid_start": process_table.start_time(pid)}))
+    assert identity.find(pid_file=str(status)) == (pid, "")
+    status.write_text(json.dumps({"pid": pid, "pid_start": "1"}))
+    assert identity.find(pid_file=str(status))[0] is None
