@@ -167,6 +167,8 @@ def release_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
     now, run_id = locks.uptime(), params["run_id"]
     if check_mode:
         held = locks.read(params["path"])
+        if held is not None and run_id is None and held.stale_reason(now, params["runs_dir"], params["dead"]) is None:
+            raise locks.Locked(held)
         return {"changed": held is not None and run_id in (None, held.run_id), "note": ""}
     released = locks.release(params["path"], run_id, now, params["runs_dir"], params["dead"])
     notes = [f"The lock of run {released[0].run_id} was removed: {released[1]}."] if released and run_id is None else []

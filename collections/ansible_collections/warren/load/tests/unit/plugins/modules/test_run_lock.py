@@ -1,0 +1,35 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Check mode of module run_lock predicts what a real release does."""
+
+from __future__ import annotations
+
+import dataclasses
+import os
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.ownership import lock as locks
+from ansible_collections.warren.load.plugins.modules import run_lock
+
+
+@pytest.mark.parametrize(
+    ("run_id", "stale", "expected"),
+    [(None, False, "locked"), (None, True, True), ("one", False, True), ("two", False, False)],
+)
+def test_check_mode_predicts_a_release(tmp_path, run_id, stale, expected):
+    path, now = str(tmp_path / "locks" / "sandbox.json"), locks.uptime()
+    lock = locks.new_lock("sandbox", "one", 60.0, now, os.getpid())
+    locks.acquire(path, dataclasses.replace(lock, machine="before a restart") if stale else lock, now)
+    params = {"path": path, "run_id": run_id, "runs_dir": None, "dead": None}
+
+    def release(check_mode):
+        try:
+            return run_lock.release_lock(params, check_mode)["changed"]
+        except locks.Locked:
+            return "locked"
+
+    assert release(check_mode=True) == expected
+    assert locks.read(path).run_id == "one"
+    assert release(check_mode=False) == expected
