@@ -96,7 +96,7 @@ def kill_all() -> None:
     networks: set[Path] = set()
     deadline = time.monotonic() + KILL_TIMEOUT
     while (left := started()) and time.monotonic() < deadline:
-        networks |= {Path(mark).parent for mark, pid in namespaces.holders("/").items() if pid in left}
+        networks |= {Path(mark).parent for mark, pid in namespaces.find_holder_pids("/").items() if pid in left}
         for pid in left:
             send(pid, signal.SIGKILL)
         time.sleep(0.05)

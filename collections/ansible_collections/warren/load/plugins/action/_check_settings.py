@@ -16,7 +16,7 @@ from ansible.template import Templar
 from ansible_collections.warren.load.plugins.action import _fail
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
-from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory imp
 from ansible_collections.warren.load.plugins.plugin_utils.settings.mistyped import Problem, setting_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
     host_settings,
-    known,
+    known_setting_names,
     public_variables,
     typed_variables,
 )
@@ -43,7 +43,7 @@ class ActionModule(_fail.ActionModule):
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         problems = [Problem(error, True) for error in options["errors"]]
         # Run the check on the first host only, because a user's play may import the `cluster` role on every host.
-        if magic(task_vars)["inventory_hostname"] == magic(task_vars)["ansible_play_batch"][0]:
+        if magic_variables(task_vars)["inventory_hostname"] == magic_variables(task_vars)["ansible_play_batch"][0]:
             problems += _Check(options["playbook"], task_vars, self._templar, self._loader).problems(not problems)
         texts = list(dict.fromkeys(one.text for one in problems))
         if options["playbook"] not in READ_ONLY_PLAYBOOKS and any(one.fatal for one in problems):
@@ -58,13 +58,14 @@ class _Check:
         self.public = public_variables(templar, loader, variables)
         self.typed = typed_variables(loader, variables)
         self.has_cluster = "endpoint" in self.used
-        groups = magic(variables)["groups"]
+        groups = magic_variables(variables)["groups"]
         self.reader = (groups.get("generators") or ["localhost"])[0] if self.has_cluster else "localhost"
         hosts = [
             host for group in ("managers", "workers", HOLLOW_GROUP, "generators") for host in groups.get(group, [])
         ]
         self.raw = {
-            host: ansible_compat.raw_host_vars(magic(variables)["hostvars"], host) for host in [*hosts, "localhost"]
+            host: ansible_compat.raw_host_vars(magic_variables(variables)["hostvars"], host)
+            for host in [*hosts, "localhost"]
         }
         self.hosts = {host: host_settings(*found) for host, found in self.raw.items()}
 
@@ -106,8 +107,10 @@ class _Check:
         errors: dict[str, list[str]] = {}
         for host, own in self.hosts.items():
             values = {PREFIX + name: value for name, value in own.items() if value != self.public.given(name)}
-            public = Public({name: value for name, value in values.items() if name not in self.typed}, known())
-            for name in own.keys() & set(self.used) & (unused.ALL if host == self.reader else unused.OF_NODES):
+            public = Public(
+                {name: value for name, value in values.items() if name not in self.typed}, known_setting_names()
+            )
+            for name in own.keys() & set(self.used) & (unused.ALL if host == self.reader else unused.PER_NODE_SETTINGS):
                 public.get(name)
             for error in sorted(public.errors):
                 errors.setdefault(error, []).append(host)
@@ -123,7 +126,7 @@ class _Check:
         if self.playbook not in WORKER_STARTING_PLAYBOOKS or f"{PREFIX}workers" in self.typed:
             return
         total = str(self.hosts[self.reader].get("workers"))
-        fleets = magic(self.variables)["groups"].get(HOLLOW_GROUP, [])
+        fleets = magic_variables(self.variables)["groups"].get(HOLLOW_GROUP, [])
         if others := [host for host in fleets if str(self.hosts[host].get("workers")) != total]:
             yield Problem(
                 f"{PREFIX}workers is the total for the group {HOLLOW_GROUP}, but its value on {self.reader} differs "
@@ -154,5 +157,5 @@ class _Check:
                     "-e."
                 )
         if self.playbook not in READ_ONLY_PLAYBOOKS:
-            managers = magic(self.variables)["groups"].get("managers", [])
+            managers = magic_variables(self.variables)["groups"].get("managers", [])
             yield from unused.misplaced_warnings(self.hosts, self.reader, managers, set(self.used) - set(typed))

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.report import pending_junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 
 
 class ActionModule(ControllerAction):
@@ -25,7 +25,9 @@ class ActionModule(ControllerAction):
             rescued = task_vars.get("ansible_failed_result") or {}
             result |= {"msg": rescued.get("msg") or "A task failed without a message.", "reraised": True}
         if path := pending_junit.placeholder_path(task_vars):
-            pending_junit.record_refusal(path, known_to(task_vars, self._templar.template).out_of(str(result["msg"])))
+            pending_junit.record_refusal(
+                path, collect_secrets(task_vars, self._templar.template).out_of(str(result["msg"]))
+            )
             if MISSING:
                 result["warnings"] = [MISSING]
         return result

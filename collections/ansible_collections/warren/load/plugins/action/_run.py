@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 
 SPEC = documented_spec(__name__)
 # These modules need gRPC and JMESPath, so they run with the load generator's Python interpreter.
-NEED_LIBRARIES = ("_share", "cleanup", "cluster_info", "fault_target", "judge", "preflight", "resume")
+MODULES_NEEDING_LIBRARIES = ("_share", "cleanup", "cluster_info", "fault_target", "judge", "preflight", "resume")
 # These keys of a module's result are meant for Ansible itself, and their values cannot be stored as JSON.
 ANSIBLE_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
 POLL_INTERVAL = 1.0  # seconds between checks that ansible-playbook is still running
@@ -69,7 +69,7 @@ class ActionModule(ProgressAction):
             action.relays_captures = "limits" in task.args
         try:
             return self._strip_ansible_keys(
-                action.run(task_vars=self._with_python() if module in NEED_LIBRARIES else self._task_vars)
+                action.run(task_vars=self._with_python() if module in MODULES_NEEDING_LIBRARIES else self._task_vars)
             )
         except AnsibleError as error:
             unreachable = {"unreachable": True} if isinstance(error, AnsibleConnectionFailure) else {}
@@ -99,7 +99,7 @@ class ActionModule(ProgressAction):
         return ansible_compat.modules_in(task_file, self._task, self._loader)
 
     def say(self, text: str) -> None:
-        Display().display(untrusted.line(text))
+        Display().display(untrusted.sanitise_line(text))
 
     def warn(self, text: str) -> None:
         self._for_ansible.setdefault("warnings", []).append(text)

@@ -19,7 +19,7 @@ from ansible import constants, context
 
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
@@ -82,7 +82,7 @@ class ActionModule(ControllerAction):
         cluster = cluster_lookup.derive(task_vars, self._templar, self._loader)
         running = [*cluster["running"], *t.cast(list[RunningNode], options["running"])]
         request.check_cluster(kind, cluster, running)
-        playbook, variables = request.load_test(text_at(options, "playbook"), cluster)
+        playbook, variables = request.resolve_playbook(text_at(options, "playbook"), cluster)
         identity |= inputs(kind, playbook, task_vars, self._templar, self._loader)
         series = _series(kind, cluster, runs, identity)
         display = SeriesDisplay(kind)
@@ -90,9 +90,9 @@ class ActionModule(ControllerAction):
         managers = public_variables(self._templar, self._loader, task_vars).given("managers")
         if limit := request.manager_count_override(programs.values(), managers, Path(cluster["programs_dir"])):
             variables |= limit
-        paired = method.Choice({})
+        paired = method.SideBySidePlan({})
         if kind == "ab" and (series.method == SIDE_BY_SIDE or not cluster["resume"]):
-            paired = method.choose(playbook, variables, task_vars, self._templar, self._loader)
+            paired = method.plan_side_by_side(playbook, variables, task_vars, self._templar, self._loader)
             sources = [program.source for program in programs.values()]
             _set_comparison_method(series, paired.obstacle or rounds.unsupported_reason(cluster, sources, arguments))
         display.say(_plan(series, scenario or cluster["scenario_file"] or playbook))
@@ -198,7 +198,7 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
         try:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
         except BlockingIOError:
-            display.say(f"waiting: {shown(series.folder)} is still running or cleaning up")
+            display.say(f"waiting: {display_path(series.folder)} is still running or cleaning up")
             fcntl.flock(lock, fcntl.LOCK_EX)
         series.attempts = Series.find(series.folder.parent, series.kind, str(series.folder)).attempts
         yield lock
@@ -221,7 +221,7 @@ def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
 
 def _publish(series: Series, report: SetReport) -> dict[str, object]:
     """Print and write the report, and return the task's result."""
-    show(report_lines(report, shown(series.folder / PAGE)))
+    show(report_lines(report, display_path(series.folder / PAGE)))
     write_all(report, series.folder)
     if not (junit.MISSING or junit.callback_writes()):
         write(series.folder.parent / "junit.xml", junit.render(report.suite))

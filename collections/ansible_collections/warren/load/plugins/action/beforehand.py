@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import hold_space_mb, run_space_mb
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file
-from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
+from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import count_replacements
 
 MEGABYTE = 1 << 20
 MAX_RUN_FILES = 200  # upper bound on the number of files that a run creates, excluding profiles and manager data
@@ -71,7 +71,7 @@ class ActionModule(ControllerAction):
         """Check the controller's free disk space and the objectives file, and report all problems at once."""
         needed = run_space_mb(options["services"], options["replicas"], options["calls"])
         hold = options["hold"]
-        churned = replaced(options["services"], options["churn"], hold, options["churn_interval"])
+        churned = count_replacements(options["services"], options["churn"], hold, options["churn_interval"])
         needed += hold_space_mb(hold, churned, options["processes"], options["profiled"])
         free, wrong = check_disk_space("warren_load_results_dir", options["results_dir"], needed, hold)
         problems = [wrong, self._objectives_file_error(options["objectives_file"])]

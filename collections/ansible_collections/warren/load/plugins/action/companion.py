@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 
 SPEC = documented_spec(__name__)
 # These variables are copied from the original host to its alias, along with connection, shell and become variables.
-NAMES = (
+COPIED_VARIABLES = (
     "ansible_connection",
     "ansible_host",
     "ansible_port",
@@ -33,7 +33,7 @@ class ActionModule(add_host.ActionModule):
         task_vars = task_vars or {}
         options = self.validate_argument_spec(argument_spec=SPEC)[1]
         host = task_vars["inventory_hostname"]
-        own, wanted = task_vars["hostvars"][host], {*NAMES, *self._declared()}
+        own, wanted = task_vars["hostvars"][host], {*COPIED_VARIABLES, *self._declared()}
         copied = {"ansible_host": host}
         for name in own:
             if name in wanted or name.startswith(PREFIXES):

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_runs import compare, report
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import report_markdown
-from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE, shown
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE, display_path
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import stored_id
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
@@ -51,7 +51,7 @@ class ActionModule(ControllerAction):
         folder = new[-1].parent / f"compare-{stored_id(base[0].parent)}"
         with reporting_damaged_results(base[0].parent.parent, new[0].parent.parent):
             found = two_sets.report(read_set(base), read_set(new), threshold)
-            show(report_lines(found, "" if self._task.check_mode else shown(folder / PAGE)))
+            show(report_lines(found, "" if self._task.check_mode else display_path(folder / PAGE)))
             if not self._task.check_mode:
                 set_report.write_all(found, folder)
         return {
@@ -74,7 +74,7 @@ class ActionModule(ControllerAction):
             found = compare(*documents)
             content = report(found)
             text = report_markdown(content)
-            lines = report_lines(content, "" if self._task.check_mode else shown(target), "As Markdown:")
+            lines = report_lines(content, "" if self._task.check_mode else display_path(target), "As Markdown:")
         show(lines)
         if not self._task.check_mode:
             write(target, text.encode("utf-8", "replace"))

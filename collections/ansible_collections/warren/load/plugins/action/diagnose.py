@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis imp
     journald_notes,
     missing_data,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 
 
@@ -32,7 +32,7 @@ class ActionModule(ControllerAction):
     def act(self, options: dict[str, t.Any], task_vars: dict[str, object]) -> dict[str, object]:
         """Diagnose the cluster, write the report to a folder, and archive that folder."""
         seen = untrusted.clean([options["hosts"], options["cluster"]])
-        hosts, cluster = plain(seen, secrets=known_to(task_vars, self._templar.template))
+        hosts, cluster = plain(seen, secrets=collect_secrets(task_vars, self._templar.template))
         hosts = {
             host: one.get("seen") or {"error": one.get("msg") or "the host was not queried"}
             for host, one in hosts.items()

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import NAME
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
 
 # Maximum size of an unpacked archive. An archive holds only the last 8 MB of each log.
 MAX_UNPACKED_BYTES = 256 * untrusted.MEGABYTE
@@ -37,7 +37,7 @@ class ActionModule(ReachingAction):
             target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
             target.touch(mode=0o600)
             fetch(self, archive, target)
-            _mask_archive(target, known_to(task_vars, self._templar.template))
+            _mask_archive(target, collect_secrets(task_vars, self._templar.template))
             result["fetched"] = str(target)
         except (AnsibleError, OSError, EOFError, ValueError, tarfile.TarError, zlib.error) as error:
             target.unlink(missing_ok=True)
@@ -49,7 +49,7 @@ class ActionModule(ReachingAction):
 
 def _mask_archive(path: Path, secrets: Secrets) -> None:
     """Rewrite the archive to mask the secrets that only the controller knows. Only regular files are kept."""
-    plain, packed = untrusted.unpack(path.read_bytes(), path.name, MAX_UNPACKED_BYTES), io.BytesIO()
+    plain, packed = untrusted.decompress(path.read_bytes(), path.name, MAX_UNPACKED_BYTES), io.BytesIO()
     with (
         tarfile.open(fileobj=io.BytesIO(plain), mode="r:") as source,
         tarfile.open(fileobj=packed, mode="w:gz") as target,
@@ -61,7 +61,7 @@ def _mask_archive(path: Path, secrets: Secrets) -> None:
                     f"{path.name} is not a warren.load archive: check which program wrote the file on the host that "
                     "it came from"
                 )
-            text = untrusted.lines(content.read().decode("utf-8", "replace"))
+            text = untrusted.sanitise_text(content.read().decode("utf-8", "replace"))
             without = secrets.out_of(text).encode("utf-8", "replace")
             safe = tarfile.TarInfo(entry.name)
             safe.size, safe.mtime, safe.mode = len(without), int(time.time()), 0o600

@@ -8,15 +8,15 @@ from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import results_home
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.exports import write_records
 from ansible_collections.warren.load.plugins.plugin_utils.history import wording
 from ansible_collections.warren.load.plugins.plugin_utils.history.content import full_report, short_report
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
-from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, groups
-from ansible_collections.warren.load.plugins.plugin_utils.history.newest import state
+from ansible_collections.warren.load.plugins.plugin_utils.history.groups import Change, group_runs
+from ansible_collections.warren.load.plugins.plugin_utils.history.newest import judge_newest_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
@@ -36,7 +36,7 @@ class ActionModule(ControllerAction):
                 f"There is no usable run in {home}{f' ({some(reasons, 3)})' if reasons else ''}: run a load test "
                 "first, or set warren_load_results_dir to a folder of runs."
             )
-        found = groups(runs.records)
+        found = group_runs(runs.records)
         page, files = home / "history/history.html", []
         try:
             if not self._task.check_mode:
@@ -44,8 +44,8 @@ class ActionModule(ControllerAction):
                 write(page, report_page(full_report(runs, found), page.parent))
                 files = [page, *exports]
         finally:  # print the summary even if the folder is read-only
-            show(report_lines(short_report(runs, found), shown(page) if files else "", "Charts:"))
-        newest = state(runs, found)
+            show(report_lines(short_report(runs, found), display_path(page) if files else "", "Charts:"))
+        newest = judge_newest_runs(runs, found)
         return {
             **({"failed": True, "msg": newest.sentence} if options["gate"] and not newest.green else {}),
             "changed": bool(files),

@@ -25,7 +25,7 @@ COMMAND = (
 TRIES = 3
 MAX_ERROR_LENGTH = 200  # maximum characters of an error message
 # This text identifies the connection error that Ansible raises when sudo hangs without showing a prompt.
-NO_PROMPT = "privilege escalation prompt"
+SUDO_TIMEOUT_TEXT = "privilege escalation prompt"
 SSH_CLOSED_NOTICE = "Shared connection to "  # ssh prints this when it closes a session with a terminal
 
 
@@ -46,7 +46,7 @@ class ActionModule(ControllerAction):
             done = self._run_command()
         except AnsibleError as error:
             message = " ".join(str(error).split())
-            if isinstance(error, AnsibleConnectionFailure) and NO_PROMPT not in message:
+            if isinstance(error, AnsibleConnectionFailure) and SUDO_TIMEOUT_TEXT not in message:
                 # Do not fail for an unreachable host here, because the later tasks that need the host will report it.
                 return result
             return {**result, "refused": message[:MAX_ERROR_LENGTH].rstrip(".: ")}
@@ -58,7 +58,7 @@ class ActionModule(ControllerAction):
                 former.append(line[len(former_state.MARK) :].strip())
             if line.startswith(MARK):
                 return {**result, "state_dir": line[len(MARK) :].strip()}
-        words = [untrusted.line(line).strip() for line in lines if not line.startswith(SSH_CLOSED_NOTICE)]
+        words = [untrusted.sanitise_line(line).strip() for line in lines if not line.startswith(SSH_CLOSED_NOTICE)]
         reason = next((line for line in reversed(words) if line), f"exit code {done.get('rc')}")
         return {**result, "refused": reason[:MAX_ERROR_LENGTH].rstrip(".: ")}
 
@@ -73,5 +73,5 @@ class ActionModule(ControllerAction):
             try:
                 return self._low_level_execute_command(command, in_data=data)
             except AnsibleConnectionFailure as error:
-                if NO_PROMPT not in str(error) or tries == TRIES:
+                if SUDO_TIMEOUT_TEXT not in str(error) or tries == TRIES:
                     raise

@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
-from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import write
 
@@ -58,7 +58,7 @@ class ActionModule(ControllerAction):
             write(folder / "index.json", (json.dumps(index, indent=1) + "\n").encode("utf-8"))
         if given["show"] and (rows or given["note"]):
             compared = profiles.since(rows, earlier) if earlier else ""
-            show(profiles.table(index, shown(folder.absolute()), compared))
+            show(profiles.table(index, display_path(folder.absolute()), compared))
         return {
             "changed": False,
             "profiles": index,

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import collection_version
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import ReportOptions, assemble
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
@@ -32,9 +32,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.command import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Controller, Record, Results
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
-    SAMPLES,
+    MAX_SAMPLES_BYTES,
     ResultsError,
     encode,
     mask_file_content,
@@ -64,7 +64,7 @@ class ActionModule(ControllerAction):
         """Fetch the samples, write the results and print the summary. Failed objectives do not fail the task."""
         environment = {"program": None, "hosts": [], **options["environment"]}
         options["environment"] = {**environment, "controller": _describe_controller()}
-        secrets = known_to(task_vars, self._templar.template)
+        secrets = collect_secrets(task_vars, self._templar.template)
         # Omit the command line if the run is part of a side-by-side comparison, because it cannot be rerun on its own.
         if not (self.of_killed or "load_turns" in task_vars) and (command := self._command_line()):
             options["run"] = {"command": command, **options["run"]}
@@ -121,8 +121,8 @@ class ActionModule(ControllerAction):
         if not isinstance(playbooks, (list, tuple)) or not playbooks:
             return {}
         return {
-            "playbooks": [shown(Path(playbook)) for playbook in playbooks],
-            "inventory": [shown(Path(source)) for source in context.CLIARGS.get("inventory") or ()],
+            "playbooks": [display_path(Path(playbook)) for playbook in playbooks],
+            "inventory": [display_path(Path(source)) for source in context.CLIARGS.get("inventory") or ()],
             "settings": settings(ansible_compat.load_extra_vars(self._loader)),
         }
 
@@ -198,11 +198,13 @@ def _mask_samples(folder: Path, secrets: Secrets) -> tuple[list[str], list[str]]
 def _mask_file(path: Path, secrets: Secrets) -> str:
     """Mask the secrets in a fetched file. If the file cannot be read, delete it and return the reason."""
     try:
-        content = untrusted.read_file(path, SAMPLES)
+        content = untrusted.read_file(path, MAX_SAMPLES_BYTES)
         without = mask_file_content(path.name, content, secrets)
     except (EOFError, OSError, ValueError, zlib.error) as error:
         path.unlink(missing_ok=True)
-        return f"has more than {untrusted.megabytes(SAMPLES)}" if isinstance(error, ValueError) else "is damaged"
+        return (
+            f"has more than {untrusted.megabytes(MAX_SAMPLES_BYTES)}" if isinstance(error, ValueError) else "is damaged"
+        )
     if without != content:
         write(path, without)
     return ""

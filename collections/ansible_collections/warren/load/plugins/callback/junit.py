@@ -90,7 +90,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     suite_name,
     suite_properties,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered, masked_verdict
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, run_folder
 
 PHASE_OF = {
@@ -136,7 +136,7 @@ class CallbackModule(CallbackBase):
         self._playbook: Case | None = None
         self._play: t.Any = None
         self._load_test = False
-        self._secrets = Gathered()
+        self._secrets = SecretCollector()
         self._logged: dict[str, PhaseLog] = {}
         self._default_path_checked = False
 
@@ -223,7 +223,7 @@ class CallbackModule(CallbackBase):
 
     def _masked(self, result: t.Any, data: t.Mapping[str, object]) -> dict[str, t.Any]:
         self._secrets.learn(self._play, result)
-        return dict(untrusted.clean(data, lambda text: self._secrets.out_of(untrusted.lines(text))))
+        return dict(untrusted.clean(data, lambda text: self._secrets.out_of(untrusted.sanitise_text(text))))
 
     def _on_ok(self, result: t.Any) -> None:
         data = result.result

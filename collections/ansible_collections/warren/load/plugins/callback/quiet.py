@@ -82,21 +82,21 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import Board
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Gathered, masked_verdict
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
 
 SAYING = ("debug", "ansible.builtin.debug", "ansible.legacy.debug")
 # These actions print their own final progress line, so the callback prints no "changed" line for them.
-STEPS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
+STEP_ACTIONS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run", "cleanup"))
 # No "still running" line is printed for these actions, because progress is already displayed while they run.
 ACTIONS_WITH_PROGRESS = (
-    *STEPS,
+    *STEP_ACTIONS,
     *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
 )
 # These stages of a load test print no progress lines, so a "still running" line is printed for them.
 SILENT_STAGES = ("check", "begin", "prepare_generator", "inspect", "watch", "prepare", "collect", "conclude", "finish")
 COLOURS = re.compile(r"\x1b\[[\d;]*m")
 # Matches the warning that Ansible prints for every host unless `interpreter_python = auto_silent` is set.
-DISCOVERED = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
+INTERPRETER_WARNING = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
 # A "still running" line is printed this many seconds after a task starts, and once a minute after that.
 STILL_RUNNING_TIMES = (3.0, 10.0, 30.0)
 MAX_LISTED_HOSTS = 3  # maximum hosts to list by name; beyond this, only the count is shown
@@ -143,7 +143,7 @@ class CallbackModule(Default):
         # Ansible does not flush during a task, so a pipe or a CI log would show progress only after the phase ends.
         if isinstance(sys.stdout, io.TextIOWrapper):
             sys.stdout.reconfigure(line_buffering=True)
-        self._secrets = Gathered()
+        self._secrets = SecretCollector()
         Board.open(sys.stdout)
         # Filter stdout, stderr and the log, because warnings, errors and action plugins' output bypass callbacks.
         sys.stdout, sys.stderr = FilteredStream(sys.stdout, self._filter), FilteredStream(sys.stderr, self._filter)
@@ -162,7 +162,7 @@ class CallbackModule(Default):
 
     def _filter(self, text: str) -> str:
         """Remove secrets, non-colour terminal control codes, and Ansible's interpreter discovery warning from text."""
-        if DISCOVERED.search(text) and not self._display.verbosity:
+        if INTERPRETER_WARNING.search(text) and not self._display.verbosity:
             return ""
         # Strip colour codes before masking, because they would break up a multi-line secret and prevent a match.
         plain = COLOURS.sub("", text)
@@ -214,10 +214,10 @@ class CallbackModule(Default):
     @staticmethod
     def _format_task_line(word: str, host: str, task: Any) -> str:
         """Format a line like `changed   manager-1: Start the first manager`. The role name is shown only with -v."""
-        return untrusted.line(f"{word:<9} {host}: {task.get_name().rpartition(' : ')[2].strip()}")
+        return untrusted.sanitise_line(f"{word:<9} {host}: {task.get_name().rpartition(' : ')[2].strip()}")
 
     def _clean(self, text: str) -> str:
-        return self._secrets.out_of(untrusted.lines(text))
+        return self._secrets.out_of(untrusted.sanitise_text(text))
 
     def _dump_results(self, result: Any, *args: Any, **options: Any) -> str:
         """Format a task result with secrets masked. Masking comes first, because YAML may wrap a secret over lines."""
@@ -282,9 +282,11 @@ class CallbackModule(Default):
         if result.task.action in SAYING:
             message = result.result.get("msg")
             self._display.display(
-                untrusted.lines(message) if isinstance(message, str) else self._dump_results(result.result).strip()
+                untrusted.sanitise_text(message)
+                if isinstance(message, str)
+                else self._dump_results(result.result).strip()
             )
-        elif result.result.get("changed") and (result.task.check_mode or result.task.action not in STEPS):
+        elif result.result.get("changed") and (result.task.check_mode or result.task.action not in STEP_ACTIONS):
             text = self._format_task_line(
                 "would" if result.task.check_mode else "changed", self.host_label(result), result.task
             )
@@ -304,7 +306,7 @@ class CallbackModule(Default):
         if ignore_errors:
             return
         self._print_task_line("FAILED", self.host_label(result), result.task, C.COLOR_ERROR)
-        message = untrusted.lines(str(result.result.get("msg", "")).strip()).replace("\n", "\n  ")
+        message = untrusted.sanitise_text(str(result.result.get("msg", "")).strip()).replace("\n", "\n  ")
         # Print each failure message only once, because the same failure is raised again after the run's cleanup.
         self._display.display(f"  {'as above' if message in self._already_shown else message}", color=C.COLOR_ERROR)
         self._already_shown.add(message)

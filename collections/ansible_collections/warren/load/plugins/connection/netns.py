@@ -73,7 +73,7 @@ class Connection(LocalConnection):
                 network = netns_hosts.read(self.get_option("directory"), self.get_option("network"))
             except netns_hosts.NetnsError as error:
                 raise AnsibleConnectionFailure(str(error)) from error
-            if network is None or name not in network.hosts or not network.hosts[name].running:
+            if network is None or name not in network.hosts or not network.hosts[name].is_running:
                 raise AnsibleConnectionFailure(f"Host {name} does not exist: create it with the playbook hosts-up.")
             self._netns_host = network.hosts[name]
         super()._connect()

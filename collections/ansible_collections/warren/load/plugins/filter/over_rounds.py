@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import merge_rounds
 
 
 class FilterModule:
     def filters(self) -> dict[str, object]:
         """Return this plugin's filters, keyed by name."""
-        return {"over_rounds": over_rounds}
+        return {"over_rounds": merge_rounds}

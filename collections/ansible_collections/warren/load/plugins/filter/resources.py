@@ -6,10 +6,10 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merged
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merge_sampler_results
 
 
 class FilterModule:
     def filters(self) -> dict[str, object]:
         """Return this plugin's filters, keyed by name."""
-        return {"resources": merged}
+        return {"resources": merge_sampler_results}

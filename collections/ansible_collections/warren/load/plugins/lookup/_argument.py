@@ -38,12 +38,14 @@ _list:
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
-from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 
 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[object]:
         given = variables or {}
-        foreign = ansible_compat.inventory_variables(magic(given)["hostvars"], magic(given)["inventory_hostname"])
+        foreign = ansible_compat.inventory_variables(
+            magic_variables(given)["hostvars"], magic_variables(given)["inventory_hostname"]
+        )
         own = [name for name in terms if name in given and (name not in foreign or foreign[name] != given[name])]
         return [self._templar.template(given[name]) for name in own]

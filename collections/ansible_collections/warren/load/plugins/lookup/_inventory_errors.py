@@ -44,11 +44,15 @@ from ansible.errors import AnsibleError
 from ansible.plugins.lookup import LookupBase
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
-from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, inventory_sources, magic
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import (
+    Variables,
+    inventory_sources,
+    magic_variables,
+)
 
 DEFAULT = "/etc/ansible/hosts"
 # If any of these variables is set, the hosts come from elsewhere, so an empty inventory is not an error.
-TARGETS = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox")
+HOST_SOURCE_VARIABLES = ("warren_load_endpoint", "warren_load_provider", "warren_load_sandbox")
 
 
 class LookupModule(LookupBase):
@@ -58,11 +62,11 @@ class LookupModule(LookupBase):
         self.set_options(direct=kwargs)
         needs_hosts = self.get_option("needs_hosts")
         sources = [source for source in inventory_sources(variables) if _is_user_specified(source)]
-        parsed = ansible_compat.parsed_inventories(magic(variables)["hostvars"])
+        parsed = ansible_compat.parsed_inventories(magic_variables(variables)["hostvars"])
         errors = [error for source in sources for error in self._errors(source, parsed, needs_hosts)]
-        if errors or not (needs_hosts and sources) or magic(variables)["groups"]["all"]:
+        if errors or not (needs_hosts and sources) or magic_variables(variables)["groups"]["all"]:
             return errors
-        if any(self._templar.template(variables.get(name)) for name in TARGETS):
+        if any(self._templar.template(variables.get(name)) for name in HOST_SOURCE_VARIABLES):
             return []
         return [
             f"Inventory {', '.join(sources)} has no hosts: add hosts, set warren_load_endpoint, or leave the "

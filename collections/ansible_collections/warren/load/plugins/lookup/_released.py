@@ -43,4 +43,4 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.variables import 
 class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: t.Any = None, **kwargs: object) -> list[object]:
         run = for_lookup(Variables(variables, self._templar, self._loader))
-        return [run_variables.value(run, term) for term in terms]
+        return [run_variables.variable_value(run, term) for term in terms]

@@ -38,7 +38,7 @@ import multiprocessing
 
 from ansible.plugins.lookup import LookupBase
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -50,7 +50,8 @@ class LookupModule(LookupBase):
     def run(self, terms: list[str], variables: Variables | None = None, **kwargs: object) -> list[Settings]:
         """Return the settings of the current host."""
         variables = variables or {}
-        host = magic(variables).get("inventory_hostname", "localhost")  # not set when Ansible evaluates `hosts:`
+        # The host name is not set when Ansible evaluates `hosts:`.
+        host = magic_variables(variables).get("inventory_hostname", "localhost")
         # Do not cache in the main process, where facts change between tasks.
         if multiprocessing.parent_process() is None:
             return [cluster_lookup.derive(variables, self._templar, self._loader)]

@@ -29,9 +29,9 @@ _SECRET_NAME = rf"{_WORDS}|_(?:pass|pwd|pw|psk)$"
 _METADATA_SUFFIX = r"_(file|path|dir|prompt|method|length|count|expiry|name)$"
 # Matches the parenthesised status that ends an API error message (see api/errors.py).
 # API error messages are used as dictionary keys, and must not be mistaken for the names of secrets.
-_ERROR = r" \([A-Za-z_]+\)$"
+_API_ERROR_SUFFIX = r" \([A-Za-z_]+\)$"
 # Warren RPCs whose names contain "Secret" or "Token". The text after `DeleteSecret:` is an error, not a secret.
-CALLS = ("CreateSecret", "DeleteSecret", "ListSecrets", "GetSecretByName", "GenerateJoinToken")
+SECRET_RPCS = ("CreateSecret", "DeleteSecret", "ListSecrets", "GetSecretByName", "GenerateJoinToken")
 _NO_CALL = "(?-i:" + "".join(rf"(?<!\b{start})" for start in ("Create", "Delete", "List", "GenerateJoin")) + ")"
 # Matches the name of a secret, with an optional suffix such as `_value`.
 # A name such as `token_file` does not match, because its value is a path and not a secret.
@@ -52,7 +52,7 @@ _ASSIGNMENT = (
 )
 # Matches a value that has an upper-case letter, a lower-case letter and a digit.
 # After `password` with no `=` or `:`, only a random-looking value is masked, so that ordinary prose is left alone.
-_MIXED = (
+_RANDOM_LOOKING = (
     r"""(?-i:(?=[^\s"',;]{0,400}?[a-z])(?=[^\s"',;]{0,400}?[A-Z])(?=[^\s"',;]{0,400}?\d)"""
     r"""(?:[^\s"',;\\]|\\(?!\\{0,16}["'])){8,400})"""
 )
@@ -73,7 +73,7 @@ _MULTILINE_PATTERNS = (
         r"(?!-[ \t])[^\s:]+(?=[ \t]*\r?(?:\n|\Z))",
     ),
     (_NAME_HINTS, rf"(?P<kept>{_NAME}[\"']?:[ \t]*[|>][+-]?\d?[ \t]*\n[ \t]+)[^\n]*(?:\n[ \t]+[^\n]*)*"),
-    (_NAME_HINTS, rf"(?P<kept>{_NAME}:[ \t]*\r?\n){_MIXED}(?=[ \t]*\r?(?:\n|\Z))"),
+    (_NAME_HINTS, rf"(?P<kept>{_NAME}:[ \t]*\r?\n){_RANDOM_LOOKING}(?=[ \t]*\r?(?:\n|\Z))"),
     # Match Kubernetes- or protobuf-style pairs on one or two lines, such as `name: DB_PASSWORD, value: abc`.
     (
         _NAME_HINTS,
@@ -116,12 +116,12 @@ _LINE_PATTERNS = (
         ("pass", "pw", "sig", "auth", "otp", "jwt", "pin"),
         rf"(?P<kept>(?<![a-z0-9])(?:pass|pw|sig|auth|otp|jwt|pin)[ \t]*=[ \t]*|(?-i:\bpass:)(?=\S)){_VALUE}",
     ),
-    (("auth", "key"), rf"(?P<kept>(?<![a-z0-9])(?:auth|key){_ASSIGNMENT}){_MIXED}"),
-    (("auth",), rf"""(?P<kept>(?<![a-z0-9])auth["'\\]{{1,9}}[ \t]*:[ \t]*["'\\]{{1,9}}){_MIXED}"""),
+    (("auth", "key"), rf"(?P<kept>(?<![a-z0-9])(?:auth|key){_ASSIGNMENT}){_RANDOM_LOOKING}"),
+    (("auth",), rf"""(?P<kept>(?<![a-z0-9])auth["'\\]{{1,9}}[ \t]*:[ \t]*["'\\]{{1,9}}){_RANDOM_LOOKING}"""),
     (("</",), rf"(?P<kept><[\w:.-]{{0,60}}(?:{_WORDS})[\w:.-]{{0,60}}>)[^<]+"),
     (
         (*_NAME_HINTS, "pass"),
-        rf"(?P<kept>\b(?:{_WORDS}|(?:require)?pass)(?:[ \t]+(?:is|was))?[ \t]+[\"'`]?)(?!sha256){_MIXED}",
+        rf"(?P<kept>\b(?:{_WORDS}|(?:require)?pass)(?:[ \t]+(?:is|was))?[ \t]+[\"'`]?)(?!sha256){_RANDOM_LOOKING}",
     ),
     (("bearer",), r"(?P<kept>\bbearer:?[ \t]+)(?!\(removed\))[\w.~+/=-]{6,}"),
     (("basic",), r"(?P<kept>\bbasic[ \t]+)(?-i:(?=[a-z+/]*[A-Z0-9=]))[\w.~+/=-]{8,}"),
@@ -146,7 +146,7 @@ _LINE_PATTERNS = (
 _HEXADECIMAL = r"(?<![0-9A-Fa-f])(?<!sha256[:=-])(?<!sha256 )[0-9A-Fa-f]{64,}"
 _HINTS = tuple({hint for hints, _form in (*_MULTILINE_PATTERNS, *_LINE_PATTERNS) for hint in hints})
 # Matches values too common to mask everywhere: a word, a hyphenated or dotted name, or a number of up to 9 digits.
-_WORD = r"[A-Za-z]?[a-z]*(?:[-_.][a-z]+)*|\d{1,9}"
+_COMMON_VALUE = r"[A-Za-z]?[a-z]*(?:[-_.][a-z]+)*|\d{1,9}"
 _LONGEST_WORD = 19
 _MAX_PARTLY_MASKED_LENGTH = 400  # partly masked forms are searched for only if the secret is at most this long
 
@@ -211,7 +211,7 @@ class Secrets:
             text = "\n".join(_apply_patterns(line, _LINE_PATTERNS) for line in text.split("\n"))
         return text if key in ("sha256", "pin", "digest", "fingerprint") else _compiled(_HEXADECIMAL).sub(REMOVED, text)
 
-    def found_in(self, text: str) -> Secrets:
+    def restricted_to(self, text: str) -> Secrets:
         """Return a copy that knows only the secrets that occur in ``text``, in any encoding. It masks much faster."""
         fewer = Secrets()
         fewer._forms = {value: forms for value, forms in self._forms.items() if any(form in text for form in forms)}
@@ -222,7 +222,7 @@ class Secrets:
 def is_secret(name: str) -> bool:
     """Return whether a variable or key called ``name`` holds a secret."""
     return bool(re.search(_SECRET_NAME, name, re.IGNORECASE)) and not (
-        re.search(_METADATA_SUFFIX, name, re.IGNORECASE) or name in CALLS or re.search(_ERROR, name)
+        re.search(_METADATA_SUFFIX, name, re.IGNORECASE) or name in SECRET_RPCS or re.search(_API_ERROR_SUFFIX, name)
     )
 
 
@@ -231,7 +231,7 @@ def is_distinctive(value: str) -> bool:
 
     Masking a password such as `worker` or `manager-one` would garble every sentence that contains that word.
     """
-    return len(value) >= MIN_SECRET_LENGTH and not (len(value) <= _LONGEST_WORD and re.fullmatch(_WORD, value))
+    return len(value) >= MIN_SECRET_LENGTH and not (len(value) <= _LONGEST_WORD and re.fullmatch(_COMMON_VALUE, value))
 
 
 def _long_lines(value: str) -> list[str]:

@@ -29,7 +29,7 @@ class Tally:
     def add(self, source: str, record: str, process: str = "", count: int = 1) -> None:
         """Count an unreadable record from ``source``, such as ``ctr events``. An empty ``process`` means the host."""
         if (source, process) not in self._rows:
-            example = masked(untrusted.line(" ".join(record.split())))
+            example = masked(untrusted.sanitise_line(" ".join(record.split())))
             example = example if len(example) <= MAX_EXAMPLE_LENGTH else example[: MAX_EXAMPLE_LENGTH - 1] + "…"
             self._rows[source, process] = {"source": source, "process": process, "count": 0, "example": example}
         self._rows[source, process]["count"] += count

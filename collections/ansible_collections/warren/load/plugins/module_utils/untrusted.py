@@ -39,21 +39,21 @@ class TooLarge(ValueError):
     """The input exceeds a size or nesting limit. The message states the limit and the remedy."""
 
 
-def line(text: str) -> str:
+def sanitise_line(text: str) -> str:
     """Return untrusted text as a single line without control characters, safe to display."""
     if text.isprintable():
         return text
     return re.sub(rf"[\x00-\x1f{_FORMATS}]", "", re.sub(_BREAKS, " ", re.sub(_SEQUENCES, "", text)))
 
 
-def lines(text: str) -> str:
+def sanitise_text(text: str) -> str:
     """Strip control characters but keep line breaks and tabs. Use for logs and messages that quote untrusted text."""
     if text.isprintable():
         return text
     return re.sub(rf"[\x00-\x08\x0b-\x1f{_FORMATS}]", "", re.sub(_SEQUENCES, "", text))
 
 
-def clean(value: Any, sanitiser: Any = line, depth: int = MAX_DEPTH) -> Any:
+def clean(value: Any, sanitiser: Any = sanitise_line, depth: int = MAX_DEPTH) -> Any:
     """Return a copy of JSON-like data with ``sanitiser`` applied to every string, including the keys."""
     if isinstance(value, str):
         return sanitiser(value)
@@ -102,7 +102,7 @@ def load_json(content: bytes | str, what: str = "the document") -> Any:
         raise TooLarge(f"{what} is nested too deeply: check where it came from.") from None
 
 
-def unpack(content: bytes, what: str, limit: int, remedy: str = "check where it came from") -> bytes:
+def decompress(content: bytes, what: str, limit: int, remedy: str = "check where it came from") -> bytes:
     """Decompress gzip data.
 
     Raises TooLarge if the output exceeds ``limit`` bytes, and zlib.error or EOFError if the data is corrupt.
@@ -117,7 +117,7 @@ def unpack(content: bytes, what: str, limit: int, remedy: str = "check where it 
     return unpacked
 
 
-def varint(data: bytes, at: int) -> tuple[int, int]:
+def read_varint(data: bytes, at: int) -> tuple[int, int]:
     """Return the protobuf varint at offset ``at``, and the offset after it. Raises IndexError or OverflowError."""
     value = shift = 0
     while data[at] > 127:
@@ -143,5 +143,5 @@ def displayable_url(url: str) -> str:
         parts = urlsplit(url)
         host = parts.netloc.rpartition("@")[2]
     except ValueError:
-        return line(url.partition("?")[0].rpartition("@")[2])
-    return line(f"{parts.scheme}://{host}{parts.path}") if parts.scheme and host else line(url)
+        return sanitise_line(url.partition("?")[0].rpartition("@")[2])
+    return sanitise_line(f"{parts.scheme}://{host}{parts.path}") if parts.scheme and host else sanitise_line(url)

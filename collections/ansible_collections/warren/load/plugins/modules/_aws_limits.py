@@ -90,7 +90,7 @@ class _Quota(t.TypedDict, total=False):
     error: str
 
 
-def describe(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **options: str) -> list[t.Any]:
+def describe_all_pages(ec2: t.Any, what: str, key: str, filters: dict[str, list[str]], **options: str) -> list[t.Any]:
     """Return the items of all pages of an EC2 Describe call."""
     named = [{"Name": name, "Values": values} for name, values in filters.items()]
     return list(ec2.get_paginator(f"describe_{what}").paginate(Filters=named, **options).search(key))
@@ -115,9 +115,11 @@ def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[st
     """Return the module's result: the region's instance types, zones, subnets, running instances and vCPU quota."""
     ec2 = boto3.client("ec2", region, config=Config(retries={"mode": "standard", "max_attempts": 10}))
     alive = {"instance-state-name": ["pending", "running", "stopping", "stopped"]}
-    instances = describe(ec2, "instances", "Reservations[].Instances[]", alive)
+    instances = describe_all_pages(ec2, "instances", "Reservations[].Instances[]", alive)
     wanted = {"instance-type": sorted({*types, *(each["InstanceType"] for each in instances)})}
-    offers = describe(ec2, "instance_type_offerings", "InstanceTypeOfferings", wanted, LocationType="availability-zone")
+    offers = describe_all_pages(
+        ec2, "instance_type_offerings", "InstanceTypeOfferings", wanted, LocationType="availability-zone"
+    )
     zones = ec2.describe_availability_zones()["AvailabilityZones"]
     return {
         "types": {
@@ -127,7 +129,7 @@ def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[st
                 "architectures": each["ProcessorInfo"]["SupportedArchitectures"],
                 "zones": [offer["Location"] for offer in offers if offer["InstanceType"] == each["InstanceType"]],
             }
-            for each in describe(ec2, "instance_types", "InstanceTypes", wanted)
+            for each in describe_all_pages(ec2, "instance_types", "InstanceTypes", wanted)
         },
         # List Local and Wavelength Zones last, so that they are used only on request.
         "zones": [
@@ -137,7 +139,7 @@ def read_limits(region: str, name: str, types: list[str], spot: bool) -> dict[st
         ],
         "subnets": [
             {"zone": each["AvailabilityZone"], "cidr": each["CidrBlock"], "free": each["AvailableIpAddressCount"]}
-            for each in describe(ec2, "subnets", "Subnets", {"tag:warren-load-run": [name]})
+            for each in describe_all_pages(ec2, "subnets", "Subnets", {"tag:warren-load-run": [name]})
         ],
         "running": [
             each["InstanceType"]

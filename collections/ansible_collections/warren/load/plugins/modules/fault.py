@@ -255,7 +255,7 @@ def refusal_reason(params: dict[str, t.Any]) -> str:
     """Return why this host cannot apply the fault, or "" if it can. Other active faults are not considered."""
     ask = build_request(params)
     try:
-        watchdog.check(params["id"] or ask.kind, params["seconds"], params["lease"])
+        watchdog.validate_arguments(params["id"] or ask.kind, params["seconds"], params["lease"])
         return watchdog.create_kind(ask.kind).refusal(ask) or ""
     except FaultError as error:
         return str(error)

@@ -187,7 +187,7 @@ def main() -> None:
         repaired=outcome.repaired,
         removed=outcome.removed,
         hosts=[
-            {"network": name, "owner": network.owner, "running": host.running}
+            {"network": name, "owner": network.owner, "running": host.is_running}
             | {"name": host.name, "group": host.group, "address": host.address}
             for name, network in networks.items()
             for host in network.hosts.values()

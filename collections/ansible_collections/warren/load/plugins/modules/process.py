@@ -329,7 +329,7 @@ class _Result(t.TypedDict, total=False):
     ready_seconds: float
 
 
-def program_of(params: _Params) -> supervision.Program:
+def program_from_params(params: _Params) -> supervision.Program:
     """Return the program to supervise, as the module's options describe it."""
     return supervision.Program(
         name=params["name"],
@@ -358,7 +358,7 @@ def program_of(params: _Params) -> supervision.Program:
 
 def start(params: _Params, check_mode: bool) -> _Result:
     """Start the program, unless it is already running (state=started)."""
-    program = program_of(params)
+    program = program_from_params(params)
     record = identity.running_record(program.pid_file)
     result: _Result = {"changed": False, "started": False, "stopped": False, "killed": False, "running": True}
     if record is None:
@@ -395,7 +395,7 @@ def start(params: _Params, check_mode: bool) -> _Result:
 def stop(params: _Params, check_mode: bool) -> _Result:
     """Stop the program and remove its files (state=stopped)."""
     pid_file, wipe = params["pid_file"], [*params["wipe"], *_temporary_paths(params)]
-    supervision.check_wipe(pid_file, wipe)
+    supervision.check_safe_to_delete(pid_file, wipe)
     record = identity.running_record(pid_file)
     if params["only_labels"] and not _has_labels(pid_file, params["only_labels"]):
         return {**query(params), "changed": False}

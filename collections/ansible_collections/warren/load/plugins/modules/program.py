@@ -142,7 +142,8 @@ def ensure_installed(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.
     if wanted is None:
         raise programs.ProgramError(
             f"warren_load_binary has no program for this host's architecture ({own}), only for "
-            f"{', '.join(sorted(files))}: {programs.build_advice(programs.local_system(), own)} (if the hosts have "
+            f"{', '.join(sorted(files))}: {programs.build_instructions(programs.local_system(), own)} "
+            "(if the hosts have "
             f"different architectures, write {{arch}} in place of {own})."
         )
     path, digest = wanted["path"], wanted["sha256"]
@@ -158,10 +159,10 @@ def ensure_installed(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.
                 )
             install_upload(params["arrived"], path)
             result["changed"] = True
-    return {**result, **programs.features(path)}
+    return {**result, **programs.detect_features(path)}
 
 
-def prepare(folder: str, check_mode: bool) -> bool:
+def ensure_folder(folder: str, check_mode: bool) -> bool:
     """Create the folder (except in check mode), and return True if it did not exist before.
 
     Raises StateFolderError or OSError.
@@ -188,7 +189,7 @@ def main() -> None:
     try:
         result = ensure_installed(module.params, module.check_mode)
         if module.params["folder"]:
-            result["changed"] |= prepare(module.params["folder"], module.check_mode)
+            result["changed"] |= ensure_folder(module.params["folder"], module.check_mode)
         if module.params["pid_file"]:
             result["running"] = identity.running_record(module.params["pid_file"]) is not None
     except (programs.ProgramError, state_folder.StateFolderError) as error:

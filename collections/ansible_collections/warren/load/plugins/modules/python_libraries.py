@@ -119,7 +119,7 @@ def ensure_installed(params: dict[str, t.Any], check_mode: bool) -> _Result:
     """
     python = pythons.find(params["python"] or "")
     folder = pythons.library_folder(params["dest"], params["asked"], python)
-    launcher = pythons.launcher(folder)
+    launcher = pythons.launcher_path(folder)
     if state_folder.has_file(launcher):
         return {"changed": False, "python": launcher}
     if check_mode or not params["arrived"]:

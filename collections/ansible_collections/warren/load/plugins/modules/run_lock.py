@@ -116,7 +116,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "run_id": {"type": "str"},
     "runs_dir": {"type": "path"},
     "expiry": {"type": "float", "default": 3600},
-    "silence": {"type": "float", "default": locks.SILENCE},
+    "silence": {"type": "float", "default": locks.LEASE_TIMEOUT},
     "force": {"type": "bool", "default": False},
     "controller": {"type": "dict"},
     "dead": {"type": "str"},

@@ -91,7 +91,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
-def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
+def write_files(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
     """Write the files that are missing or outdated (except in check mode). Return True if any needed writing.
 
     Raises StateFolderError or OSError.
@@ -110,7 +110,7 @@ def put(folder: str, files: dict[str, bytes], check_mode: bool) -> bool:
 def _put_in_user_folder(dest: str, content: bytes, check_mode: bool) -> bool:
     """Write a file into an existing user-owned folder, and return whether the file changed. Raises OSError.
 
-    Unlike put(), this does not mark the folder as belonging to the collection.
+    Unlike write_files(), this does not mark the folder as belonging to the collection.
     """
     if os.path.isfile(dest) and not os.path.islink(dest) and os.stat(dest).st_uid == os.geteuid():
         with open(dest, "rb") as stream:
@@ -136,7 +136,7 @@ def main() -> None:
     folder, name = os.path.split(dest)
     try:
         if module.params["own_folder"] or not os.path.isdir(folder):
-            changed = put(folder, {name: content}, module.check_mode)
+            changed = write_files(folder, {name: content}, module.check_mode)
         else:
             changed = _put_in_user_folder(dest, content, module.check_mode)
         mode = module.params["mode"] or ("0644" if changed else None)

@@ -20,7 +20,12 @@ import statistics
 import sys
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FASTER, NO_CHANGE, SLOWER, changes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import (
+    FASTER,
+    NO_CHANGE,
+    SLOWER,
+    compute_changes,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude, is_failing
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 
@@ -44,7 +49,7 @@ def compared(runs, chance, raised=""):
     new = {
         measure: [one * RISE for one in values] if measure.id == raised else values for measure, values in new.items()
     }
-    return changes(base, new, THRESHOLD)
+    return compute_changes(base, new, THRESHOLD)
 
 
 def main():

@@ -29,8 +29,8 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, record
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import Runs
-from ansible_collections.warren.load.plugins.plugin_utils.history.groups import groups
-from ansible_collections.warren.load.plugins.plugin_utils.history.newest import state
+from ansible_collections.warren.load.plugins.plugin_utils.history.groups import group_runs
+from ansible_collections.warren.load.plugins.plugin_utils.history.newest import judge_newest_runs
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.tests.benchmark import playbooks
 from ansible_collections.warren.load.tests.support import stored_runs
@@ -72,9 +72,9 @@ def flat(pick: random.Random, noise: Noise, runs: int, trials: int, correlation:
     points = closed = 0
     for _trial in range(trials):
         records = simulated(pick, noise, runs, None, correlation)
-        grouped = groups(records)
+        grouped = group_runs(records)
         points += bool(grouped[0].changes)
-        closed += not state(Runs(records), grouped).green
+        closed += not judge_newest_runs(Runs(records), grouped).green
     return 100 * points / trials, 100 * closed / trials
 
 
@@ -83,7 +83,7 @@ def found(pick: random.Random, steps: range, trials: int, correlation: float) ->
     hits = 0
     for trial in range(trials):
         step = steps[trial % len(steps)]
-        points = groups(simulated(pick, NORMAL, 40, step, correlation))[0].changes
+        points = group_runs(simulated(pick, NORMAL, 40, step, correlation))[0].changes
         near = (one for one in points if abs(int(one.run.id) - step) <= NEAR)
         hits += any(one.measure == MEASURES[0] and one.worse for one in near)
     return 100 * hits / trials

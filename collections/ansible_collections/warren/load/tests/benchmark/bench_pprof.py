@@ -32,9 +32,9 @@ from ansible_collections.warren.load.plugins.module_utils.node.profiler import p
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import parse
 from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import (
+    estimate_heap_use,
     growth,
     leaks,
-    live,
     smallest_detectable_leak,
 )
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine
@@ -136,7 +136,7 @@ def covered(runs: int, period: int, seed: int) -> bool:
     for _run in range(runs):
         program = made.manager()
         first, last = made.captures(source, program, period, 1)
-        figures, changed = live(last), {each.place: each for each in growth(first, last)}
+        figures, changed = estimate_heap_use(last), {each.place: each for each in growth(first, last)}
         for objects in program:
             name, truth = objects.stack[0].frames[0].function, objects.kept * objects.size
             if name in figures:

@@ -32,7 +32,7 @@ def reads(services: int, source: random.Random, lock: float = 0.0, hiccup: float
     recording = Recording()
     longest = 0.0
     for index, due in enumerate(timed_reads.read_offsets(rate, source)):
-        if due > end and not timed_reads.needs_more(longest, due, index):
+        if due > end and not timed_reads.needs_more_reads(longest, due, index):
             break
         holder = bisect.bisect_right(locked, due) - 1
         done = max(due, released[holder] if holder >= 0 else 0.0) + READ * source.lognormvariate(0.0, 0.5)

@@ -13,7 +13,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.cpu_contention import cpu_wait
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.cpu_contention import cpu_wait_series
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.phases.calling import summarize_open_loop
 from ansible_collections.warren.load.plugins.module_utils.phases.latency import Options
@@ -81,7 +81,7 @@ class Host:
             return dict(zip(times, itertools.accumulate(steps, initial=0.0), strict=True))
 
         waited, stolen = (counter(usual), counter(stalled)) if self.stolen else (counter(usual, stalled), {})
-        points = cpu_wait(waited, stolen, counter(used), [])
+        points = cpu_wait_series(waited, stolen, counter(used), [])
         row = {
             "name": "manager-1",
             "disturbed": {"value": 1e3 * points[-1][1] / (times[-1] - times[0])},

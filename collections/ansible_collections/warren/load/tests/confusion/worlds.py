@@ -40,7 +40,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import 
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
-from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merged
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merge_sampler_results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
@@ -324,7 +324,7 @@ def _resources(world: World, scale: str, source: random.Random) -> Document:
             Target(name, kind), _series(world, source, bool(world.restarts and not number)), {}, (0.0, None)
         )
         results.append({**asked, "rows": [{**row, "host": name, "log": None}], "unavailable": [], "sampler": None})
-    return merged(results, managers=size["managers"])
+    return merge_sampler_results(results, managers=size["managers"])
 
 
 def _series(world: World, source: random.Random, restarted: bool) -> Series:

@@ -141,7 +141,7 @@ def examine(parser: Parser, given: t.Any) -> bool:
         parser.read(given)
     except parser.refusals as error:
         said = str(error)
-        if not said.strip() or said != untrusted.lines(said):
+        if not said.strip() or said != untrusted.sanitise_text(said):
             raise AssertionError(f"{parser.name} refuses with {said!r}") from error
         return False
     return True
@@ -305,7 +305,7 @@ def read_records(content: bytes) -> None:
     services = list(decode_reply("ListServices", content).services)
     containers = list(decode_reply("ListContainers", content).containers)
     nodes = list(decode_reply("ListNodes", content).nodes)
-    observing.by_run(services, containers)
+    observing.count_by_run(services, containers)
     observing.foreign_service_names(services)
     observing.ready_workers(nodes)
     claims.claims_among(services)

@@ -122,7 +122,7 @@ def test_a_dead_host_is_made_again_and_keeps_its_disk(hosts: Hosts) -> None:
 def test_a_torn_network_is_mended_and_programs_live_on(hosts: Hosts, what: str) -> None:
     hosts.up()
     hosts.serve("worker-2")
-    switch = namespaces.holders(f"{hosts.directory}/{hosts.name}/switch")
+    switch = namespaces.find_holder_pids(f"{hosts.directory}/{hosts.name}/switch")
     pid = next(iter(switch.values()))
     if what == "switch":
         assert namespaces.kill_holders([pid]) == []
@@ -191,7 +191,7 @@ def test_killed_at_every_step_of_up(hosts: Hosts, then: str) -> None:
         if then == "up":
             hosts.up(FEW)
             assert set(hosts.there().hosts) == set(FEW), f"step {step}"
-            assert len(namespaces.holders(hosts.directory)) == len(FEW) + 1, f"step {step}"
+            assert len(namespaces.find_holder_pids(hosts.directory)) == len(FEW) + 1, f"step {step}"
             assert hosts.run("worker-1", "cat /sys/class/net/eth0/carrier").strip() == "1", f"step {step}"
             assert not hosts.up(FEW).changed, f"step {step}"
         hosts.down()
@@ -239,7 +239,7 @@ def test_two_networks_that_are_recorded_in_different_places(
     path = f"/var/lib/warren-load-{hosts.name}"  # which no machine has
     other = Hosts(tmp_path / "elsewhere", next(numbers))
     with monkeypatch.context() as patched:
-        patched.setattr(resources, "PRIVATE", (*resources.PRIVATE, path))
+        patched.setattr(resources, "PRIVATE_FOLDERS", (*resources.PRIVATE_FOLDERS, path))
         other.up()
         hosts.up()
         assert hosts.run("worker-1", f"touch {path}/x") == ""
@@ -248,7 +248,7 @@ def test_two_networks_that_are_recorded_in_different_places(
         hosts.down()
         other.down()
         assert not other.down().changed
-        if namespaces.holders("/"):
+        if namespaces.find_holder_pids("/"):
             shutil.rmtree(path)  # somebody else's hosts on this machine keep it
         assert not os.path.exists(path)
 

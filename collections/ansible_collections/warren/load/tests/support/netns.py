@@ -71,7 +71,7 @@ class Hosts:
     def up(self, hosts: dict[str, str] | None = None, owner: str = "/test", **values: Any) -> netns_hosts.Outcome:
         wanted = netns_hosts.NetworkSpec(**{"owner": owner, "range": self.range, "hosts": hosts or HOSTS} | values)
         outcome = netns_hosts.up(self.directory, self.name, wanted)
-        for pid in namespaces.holders(self.directory).values():
+        for pid in namespaces.find_holder_pids(self.directory).values():
             if (name := namespace_of(pid)) not in self.seen:
                 self.seen[name] = os.open(f"/proc/{pid}/ns/uts", os.O_RDONLY)
         return outcome
@@ -136,8 +136,8 @@ class Machine:
             links=[each["ifname"] for each in links],
             mounts=Path("/proc/self/mountinfo").read_text().splitlines(),
             namespaces=hosts.seen.keys() & {namespace_of(pid) for pid in process_table.pids()},
-            holders=namespaces.holders(hosts.directory),
-            folders=[os.path.exists(path) for path in (*resources.PRIVATE, hosts.directory)],
+            holders=namespaces.find_holder_pids(hosts.directory),
+            folders=[os.path.exists(path) for path in (*resources.PRIVATE_FOLDERS, hosts.directory)],
             cgroups=[str(path) for path in Path("/sys/fs/cgroup").rglob(f"warren-load-{hosts.name}")],
         )
 
@@ -152,7 +152,7 @@ def new(hosts: Hosts, before: Machine) -> dict[str, Any]:
         "namespaces": now.namespaces,
         "cgroups": now.cgroups,
         # Those that networks share go with the last of them.
-        "folders": now.folders if now.folders != before.folders and not namespaces.holders("/") else [],
+        "folders": now.folders if now.folders != before.folders and not namespaces.find_holder_pids("/") else [],
     }
     return {what: seen for what, seen in found.items() if seen}
 

@@ -11,7 +11,11 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.pprof import views
-from ansible_collections.warren.load.plugins.module_utils.pprof.profile import difference, drop_matching_samples, pruned
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
+    difference,
+    drop_matching_samples,
+    prune_frames,
+)
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import read
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 
@@ -41,7 +45,7 @@ def opened(case):
     found = read(HERE / f"{case.profile}.pb.gz")
     if case.base:
         found = difference(found, read(HERE / f"{case.base}.pb.gz"), case.of_base)
-    found = pruned(found)
+    found = prune_frames(found)
     return drop_matching_samples(found, case.ignore) if case.ignore else found
 
 

@@ -148,7 +148,7 @@ def at_hand() -> Iterator[Host]:
     """This machine where systemd runs it, else the namespaces; skips without root."""
     if sys.platform != "linux" or os.geteuid():
         pytest.skip("needs root on Linux")
-    if systemd.usable():
+    if systemd.is_available():
         yield Host()
         return
     if not SYSTEMD.exists():

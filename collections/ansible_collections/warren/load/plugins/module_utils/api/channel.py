@@ -219,7 +219,7 @@ def _certificate_names(address: str, context: ssl.SSLContext, timeout: float) ->
                 carried = (tls.getpeercert() or {}).get("subjectAltName", ())
         except OSError:
             carried = ()
-    return untrusted.line(", ".join(str(name) for _kind, name in t.cast("t.Any", carried))[:200]) or "no other"
+    return untrusted.sanitise_line(", ".join(str(name) for _kind, name in t.cast("t.Any", carried))[:200]) or "no other"
 
 
 def _rejection_message(address: str, ca_file: str | None, error: ssl.SSLCertVerificationError) -> str:

@@ -176,7 +176,7 @@ def _classify_text(details: str, method: str) -> WarrenError:
 
 def classify(code: str, details: str, method: str = "") -> WarrenError:
     """Return the typed error for a gRPC status. ``code`` is its name (``"UNKNOWN"``), ``details`` the server's text."""
-    details = untrusted.line(details[:MAX_ERROR_LENGTH])
+    details = untrusted.sanitise_line(details[:MAX_ERROR_LENGTH])
     if code == "UNKNOWN":
         return _classify_text(details, method)
     if code == "UNAVAILABLE":

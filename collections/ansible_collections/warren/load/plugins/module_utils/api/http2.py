@@ -47,7 +47,7 @@ WINDOW_MAX = STREAM_MAX = 2**31 - 1
 # A connection takes no new calls after this stream id, which is safely below the highest id that HTTP/2 allows.
 STREAM_LAST = STREAM_MAX - (1 << 21)
 WINDOW_DEFAULT = 65535
-WINDOW_GIVEN = WINDOW_MAX  # our receive window: bytes that a server may send before it needs a WINDOW_UPDATE
+RECEIVE_WINDOW = WINDOW_MAX  # our receive window: bytes that a server may send before it needs a WINDOW_UPDATE
 FRAME_MAX = 16384  # maximum frame payload, in bytes
 HEADERS_MAX = 65536  # maximum size of a reply's headers, in bytes
 
@@ -59,13 +59,13 @@ _CODE_NAMES = (
 CODES = _CODE_NAMES.split()  # gRPC status names, indexed by status code
 # The next two tables give the gRPC status for each RST_STREAM error and for each HTTP status that a proxy may send.
 # An unlisted RST_STREAM error becomes INTERNAL, and an unlisted HTTP status becomes UNKNOWN.
-OF_RESET = {
+STATUS_BY_RESET_ERROR = {
     "REFUSED_STREAM": "UNAVAILABLE",
     "CANCEL": "CANCELLED",
     "ENHANCE_YOUR_CALM": "RESOURCE_EXHAUSTED",
     "INADEQUATE_SECURITY": "PERMISSION_DENIED",
 }
-OF_HTTP = {
+STATUS_BY_HTTP_CODE = {
     "400": "INTERNAL",
     "401": "UNAUTHENTICATED",
     "403": "PERMISSION_DENIED",
@@ -206,11 +206,11 @@ class Connection(asyncio.Protocol):
     def connection_made(self, transport: asyncio.BaseTransport) -> None:
         """Send the HTTP/2 connection preface, our settings and our receive window."""
         self.transport = t.cast(asyncio.Transport, transport)
-        settings = ((HEADER_TABLE_SIZE, 0), (ENABLE_PUSH, 0), (INITIAL_WINDOW_SIZE, WINDOW_GIVEN))
+        settings = ((HEADER_TABLE_SIZE, 0), (ENABLE_PUSH, 0), (INITIAL_WINDOW_SIZE, RECEIVE_WINDOW))
         self.transport.write(
             b"PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
             + frame(SETTINGS, 0, 0, b"".join(_SETTING.pack(*setting) for setting in settings))
-            + frame(WINDOW_UPDATE, 0, 0, (WINDOW_GIVEN - WINDOW_DEFAULT).to_bytes(4, "big"))
+            + frame(WINDOW_UPDATE, 0, 0, (RECEIVE_WINDOW - WINDOW_DEFAULT).to_bytes(4, "big"))
         )
 
     def connection_lost(self, exc: Exception | None) -> None:
@@ -420,7 +420,7 @@ class Connection(asyncio.Protocol):
 
     def _acknowledge(self, received: int) -> None:
         self._unacknowledged += received
-        if self._unacknowledged > WINDOW_GIVEN // 2:
+        if self._unacknowledged > RECEIVE_WINDOW // 2:
             self._write(frame(WINDOW_UPDATE, 0, 0, self._unacknowledged.to_bytes(4, "big")))
             self._unacknowledged = 0
 
@@ -495,7 +495,7 @@ class Connection(asyncio.Protocol):
         elif name == "CANCEL" and call.deadline <= self.loop.time():  # the server also enforces the deadline
             call.expire()
         else:
-            call.end(classify(OF_RESET.get(name, "INTERNAL"), why, call.method))
+            call.end(classify(STATUS_BY_RESET_ERROR.get(name, "INTERNAL"), why, call.method))
         self._on_streams_freed()
 
     def _settings(self, flags: int, stream: int, payload: bytes) -> None:
@@ -528,7 +528,7 @@ class Connection(asyncio.Protocol):
     def _goaway(self, _flags: int, stream: int, payload: bytes) -> None:
         _require(not stream and len(payload) >= 8, "an invalid GOAWAY")
         last = int.from_bytes(payload[:4], "big") & STREAM_MAX
-        text = untrusted.line(payload[8:200].decode(errors="replace"))
+        text = untrusted.sanitise_line(payload[8:200].decode(errors="replace"))
         code = _error_name(int.from_bytes(payload[4:8], "big"))
         self._start_draining(f"the server closed the connection ({code}{text and ': '}{text})")
         for number in [number for number in reversed(self.calls) if number > last]:
@@ -564,4 +564,10 @@ def _http_error(status: str, method: str) -> WarrenError:
     """Return the error for a reply without grpc-status, based on its HTTP status and worded like gRPC's error."""
     if status == "200":
         return classify("UNKNOWN", "No status received", method)
-    return classify(OF_HTTP.get(status, "UNKNOWN"), f"Received http2 header with status: {status}", method)
+    return classify(STATUS_BY_HTTP_CODE.get(status, "UNKNOWN"), f"Received http2 header with status: {status}", method)
+
+
+# Deprecated aliases
+OF_RESET = STATUS_BY_RESET_ERROR
+OF_HTTP = STATUS_BY_HTTP_CODE
+WINDOW_GIVEN = RECEIVE_WINDOW

@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES, Growth
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
-from .search import size_text
+from .search import format_load_size
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -25,8 +25,8 @@ CAUSES = (
     *("crash", "replies", "refusals", "unreachable", "creates", "heartbeats", "nodes", "containers", "memory"),
     *("scheduler", "calls"),
 )
-OF_WORKERS = ("heartbeats", "nodes", "containers")
-NOT_FOR_LACK_OF_CPU = ("crash", "replies", "refusals", "memory", "creates")
+WORKER_CAUSES = ("heartbeats", "nodes", "containers")
+CPU_INDEPENDENT_CAUSES = ("crash", "replies", "refusals", "memory", "creates")
 CPU_WAIT_LIMIT = 20.0  # a process counts as starved if it waits for a CPU for more than this percentage of the time
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
@@ -63,7 +63,7 @@ def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
         excuse = f", while a manager waited {waited:.0f} % of the time for a CPU that other programs used"
         failures = [
             Failure(cause=one["cause"], of=CPU, evidence=one["evidence"] + excuse)
-            if one["of"] == WARREN and one["cause"] not in NOT_FOR_LACK_OF_CPU
+            if one["of"] == WARREN and one["cause"] not in CPU_INDEPENDENT_CAUSES
             else one
             for one in failures
         ]
@@ -108,28 +108,28 @@ def add_conclusions(search: Mapping[str, t.Any]) -> Data:
 
 def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None, root: Mapping[str, t.Any]) -> str:
     dimension = search["dimension"]
-    holds = size_text(held["size"], dimension) if held else ""
+    holds = format_load_size(held["size"], dimension) if held else ""
     if failed is None:
         return f"holds at least {holds}; nothing failed" if held else "no size was measured"
-    at = str(failed["size"]) if held else size_text(failed["size"], dimension)
+    at = str(failed["size"]) if held else format_load_size(failed["size"], dimension)
     if root["of"] == WARREN:
         return f"{f'holds {holds},' if held else 'holds no size that was tried, and'} fails at {at}: {root['evidence']}"
     bound = f"holds at least {holds}" if held else "Warren's limit is unknown"
     return f"{bound}; at {at} the limit was {LIMITED_BY[root['of']]}, not Warren: {root['evidence']}"
 
 
-def _capacity_measurement(name: str, found: Data, held: Data | None, failed: Data | None) -> Data:
+def _capacity_measurement(name: str, conclusions: Data, held: Data | None, failed: Data | None) -> Data:
     """Return the cluster's capacity in nodes, services or containers, as a measurement that objectives can check."""
     dimension, setting = TARGETS[name]
-    value = held[name] if held else found["holds"]
+    value = held[name] if held else conclusions["holds"]
     capacity: Data = {"value": value, "unit": name}
-    if found["dimension"] != dimension:
+    if conclusions["dimension"] != dimension:
         return capacity | {"capped": setting} if held else {"value": None, "unit": name}
-    if failed and found["fails_at"]:
-        return capacity | {"low": value, "high": failed[name] - 1, "coverage": f"limited by {found['cause']}"}
+    if failed and conclusions["fails_at"]:
+        return capacity | {"low": value, "high": failed[name] - 1, "coverage": f"limited by {conclusions['cause']}"}
     capacity |= {"low": value, "high": None, "at_least": True}
-    if found["holds"] == found["max_size"]:
-        capacity["coverage"] = f"the most that {found.get('capped_by') or 'warren_load_capacity_max'} allows"
+    if conclusions["holds"] == conclusions["max_size"]:
+        capacity["coverage"] = f"the most that {conclusions.get('capped_by') or 'warren_load_capacity_max'} allows"
     return capacity
 
 

@@ -41,7 +41,7 @@ class _WorkerProcess:
     node_ids: frozenset[str]
 
 
-class Fleets:
+class WorkerProcesses:
     """Manages the processes that run hollow (simulated) workers.
 
     ``stats_file`` is the statistics file of the hollow workers that the cluster already has, if any. ``command`` is the

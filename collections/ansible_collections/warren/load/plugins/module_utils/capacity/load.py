@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     service_name,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases import added_nodes, create
-from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, quiet
+from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, suppress_container_reports
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
 
 if t.TYPE_CHECKING:
@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-    from .fleets import Fleets
+    from .fleets import WorkerProcesses
     from .options import Options
 
 CREATES_AT_ONCE = 4
@@ -34,7 +34,7 @@ REMOVAL_TIMEOUT = 300.0
 
 
 @dataclasses.dataclass(frozen=True)
-class Shape:
+class LoadSize:
     """The load at one step of a capacity search: the numbers of services, replicas and nodes, and the call rate."""
 
     services: int
@@ -56,7 +56,7 @@ class Load:
     ``replicas`` maps each service name to its replica count, oldest first. ``nodes`` is the initial number of workers.
     """
 
-    def __init__(self, cluster: Cluster, options: Options, fleets: Fleets, nodes: int) -> None:
+    def __init__(self, cluster: Cluster, options: Options, fleets: WorkerProcesses, nodes: int) -> None:
         self.replicas: dict[str, int] = {}
         self.nodes = nodes
         self._cluster = cluster
@@ -65,7 +65,7 @@ class Load:
         self._replicas_per_service = options.replicas
         self._next_number = 1
 
-    async def resize(self, shape: Shape, reporter: Reporter) -> str:
+    async def resize(self, shape: LoadSize, reporter: Reporter) -> str:
         """Create or delete services and nodes to match ``shape``, without waiting for containers to start.
 
         Return an error message if services could not be created, or else "".
@@ -76,7 +76,7 @@ class Load:
         if len(kept) < len(self.replicas):
             self.replicas = {name: self.replicas[name] for name in kept}
             reporter.progress(0, 0, "", "deleting services and their container records", now=True)
-            async with quiet(self._options.hollow_workers):
+            async with suppress_container_reports(self._options.hollow_workers):
                 await self._cleanup(reporter).run()
         elif kept:
             # Start deleting the container records of earlier probe services, so that they do not accumulate.

@@ -55,7 +55,7 @@ def next_size(
     return next((size for size in target_sizes if largest_passed < size < smallest_failed), None)
 
 
-def size_text(size: int, dimension: str) -> str:
+def format_load_size(size: int, dimension: str) -> str:
     """Format a size with its unit: ``420 services``, ``1 node``, ``800 calls/s``."""
     unit = DIMENSIONS[dimension]
     return f"{size} {unit.removesuffix('s') if size == 1 and dimension != 'rate' else unit}"

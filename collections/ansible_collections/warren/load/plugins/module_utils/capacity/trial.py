@@ -14,7 +14,7 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
-from ansible_collections.warren.load.plugins.module_utils.objectives.validity import only_timeouts
+from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running, ready_workers
@@ -32,10 +32,10 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-    from .fleets import Fleets, Snapshot
-    from .load import Load, Shape
+    from .fleets import Snapshot, WorkerProcesses
+    from .load import Load, LoadSize
     from .options import Options
-    from .vitals import ResourceUsage, Vitals
+    from .vitals import ResourceMonitor, ResourceUsage
 
 Data = dict[str, t.Any]
 
@@ -73,7 +73,7 @@ class _PollResult:
         return self.unplaced + self.not_running + self.not_ready
 
 
-class Trials:
+class TrialRunner:
     """Tests a cluster at successive load sizes.
 
     Attributes:
@@ -82,7 +82,9 @@ class Trials:
         replies: The combined results of reply validation for all sizes so far.
     """
 
-    def __init__(self, cluster: Cluster, options: Options, load: Load, fleets: Fleets, vitals: Vitals) -> None:
+    def __init__(
+        self, cluster: Cluster, options: Options, load: Load, fleets: WorkerProcesses, vitals: ResourceMonitor
+    ) -> None:
         self.memory_limit: float | None = None
         self.near = False
         self.replies: ReplySummary | None = None
@@ -95,7 +97,7 @@ class Trials:
         self._observer = Observer(cluster)
         self._rows = [row for row in options.objective_rows() if any(map(row.reads, CAUSE_BY_MEASUREMENT))]
 
-    async def run(self, shape: Shape, reporter: Reporter, *, recovery: bool) -> Data:
+    async def run(self, shape: LoadSize, reporter: Reporter, *, recovery: bool) -> Data:
         """Test one load size, and return its measurements and ``failures``.
 
         The caller must discard the result if ``reporter`` was stopped during the test.
@@ -115,14 +117,16 @@ class Trials:
             reporter.event(EXCUSED, since=since, until=time.time(), services=None)
         return row
 
-    async def _try(self, shape: Shape, reporter: Reporter, recovery: bool) -> Data:
+    async def _try(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> Data:
         began = time.time()
         try:
             async with self._vitals.sampling():
                 refused = await self._load.resize(shape, reporter)
                 began = time.time()
                 failures = (
-                    [_failure("creates", refused)] if refused else await self._converge(shape, reporter, recovery)
+                    [_failure("creates", refused)]
+                    if refused
+                    else await self._wait_for_convergence(shape, reporter, recovery)
                 )
             if failures or reporter.stopped():
                 return self._row(began, time.time(), failures)
@@ -141,7 +145,7 @@ class Trials:
         figures = {name: use and round(getattr(use, name), 2) for name in ("memory", "cpu", "cpu_wait")}
         return {"started": started, "ended": ended, "failures": failures, **dict.fromkeys(FIGURES), **figures}
 
-    async def _poll(self, shape: Shape) -> _PollResult:
+    async def _poll(self, shape: LoadSize) -> _PollResult:
         wanted, ready = self._load.replicas, ready_workers(await self._observer.nodes())
         records = [one for one in await self._observer.containers() if one.desired_state == "running"]
         placed, running = (Counter(one.service_name for one in some) for some in (records, filter(is_running, records)))
@@ -154,7 +158,7 @@ class Trials:
     def _wall_seconds(self, warren_seconds: float) -> float:
         return max(MIN_STALL_TIMEOUT, warren_seconds / self._options.clock_factor)
 
-    async def _converge(self, shape: Shape, reporter: Reporter, recovery: bool) -> list[Failure]:
+    async def _wait_for_convergence(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> list[Failure]:
         """Wait until all containers run and the workers' calls succeed. Return the failures if progress stalls."""
         total, factor = sum(self._load.replicas.values()), self._options.clock_factor
         timeout = self._wall_seconds(STALL_TIMEOUT) * (RECOVERY_FACTOR if recovery else 1)
@@ -186,7 +190,7 @@ class Trials:
         return []
 
     def _worker_failures(
-        self, shape: Shape, state: _PollResult, before: Snapshot, after: Snapshot, when: str
+        self, shape: LoadSize, state: _PollResult, before: Snapshot, after: Snapshot, when: str
     ) -> list[Failure]:
         """Return the heartbeat, node, container and scheduling failures at one load size.
 
@@ -208,7 +212,7 @@ class Trials:
             ]
         return failures
 
-    async def _measure(self, shape: Shape, reporter: Reporter, step: str) -> tuple[Data, bool]:
+    async def _measure(self, shape: LoadSize, reporter: Reporter, step: str) -> tuple[Data, bool]:
         """Measure API latency at one load size. Return the result row and whether it shows a definite failure."""
         options = self._options
         seconds = min(options.seconds, MAX_OPEN_LOOP_CALLS / shape.rate)
@@ -235,11 +239,11 @@ class Trials:
         )
         row = self._row(timed["started"], timed["ended"], workers)
         row |= {name: _value(timed, path) for name, path in FIGURES.items()}
-        missed, certain = self._judge(timed, part.audit, row["memory"])
+        missed, certain = self._check_objectives(timed, part.audit, row["memory"])
         row["failures"] += missed
         return row, certain and not workers and all(one["of"] == WARREN for one in rank_failures(row)[:1])
 
-    def _judge(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
+    def _check_objectives(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
         """Check the objectives at one load size. Return (failures, whether any failure is statistically certain)."""
         options, probes = self._options, timed["probes"]
         measured = {
@@ -280,7 +284,7 @@ def _reply_failures(timed: Data) -> list[Failure]:
     if replies["wrong"]:
         text = f"{replies['wrong']} of {replies['checked']} replies were wrong: {replies['examples'][0]}"
         failures.append(_failure("replies", text))
-    if refused := {text: count for text, count in timed["errors"].items() if not only_timeouts({text: count})}:
+    if refused := {text: count for text, count in timed["errors"].items() if not are_all_timeouts({text: count})}:
         text = f"{sum(refused.values())} of {timed['calls']} calls failed: {next(iter(refused))}"
         failures.append(_failure("refusals", text))
     return failures

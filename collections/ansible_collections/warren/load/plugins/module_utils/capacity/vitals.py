@@ -53,7 +53,7 @@ class ResourceUsage(t.NamedTuple):
     cpu_wait: float
 
 
-class Vitals:
+class ResourceMonitor:
     """Samples the resource use of this process and of the managers on its host.
 
     ``managers`` specifies the manager processes, in the same format as for the ``sampler`` module. Processes that are

@@ -26,7 +26,7 @@ LOG_RESOLUTION = 50  # latency histogram resolution: each bucket is about 2 % (1
 SHARES = {"p50": 0.5, "p99": 0.99}
 
 
-class LiveFigures:
+class LiveMetrics:
     """Estimates response time percentiles from a sample of calls, for the progress line only (not the results)."""
 
     def __init__(self) -> None:

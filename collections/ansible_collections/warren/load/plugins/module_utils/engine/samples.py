@@ -14,7 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.files import replacing
-from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import cell
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import format_cell
 
 from .calls import BATCH
 
@@ -113,7 +113,7 @@ def _value(value: t.Any) -> str:
     return "" if value is None else _cell(str(value))
 
 
-_cell = functools.lru_cache(maxsize=1000)(cell)
+_cell = functools.lru_cache(maxsize=1000)(format_cell)
 
 
 def calls_into(table: Table, what: Callable[[int], str], before: str = "") -> Callable[[Recording], None]:

@@ -45,7 +45,7 @@ _FIGURES = (
 )
 
 
-def part_file(index: int) -> str:
+def results_file_name(index: int) -> str:
     """Return the name of a generator's compressed results file. ``index`` is the generator's zero-based index."""
     return f"shared-part-{index + 1}.json.gz"
 
@@ -59,7 +59,7 @@ def samples_file(step: str, index: int) -> str:
 
 
 @dataclasses.dataclass
-class Part:
+class GeneratorResults:
     """One load generator's results: the calls it recorded, the periods in which it stalled, and its health check."""
 
     recording: Recording
@@ -68,7 +68,7 @@ class Part:
     problems: list[str] = dataclasses.field(default_factory=list)
 
 
-def pack(part: Part) -> bytes:
+def pack(part: GeneratorResults) -> bytes:
     """Serialise a generator's results as gzipped JSON, including the replies that still have to be validated."""
     recording = part.recording
     document = {
@@ -86,20 +86,20 @@ def pack(part: Part) -> bytes:
     return gzip.compress(json.dumps(document).encode(), 1)
 
 
-def unpack(content: bytes, call_numbers: range) -> Part:
+def unpack(content: bytes, call_numbers: range) -> GeneratorResults:
     """Deserialise a generator's results from the output of pack().
 
     Raises ValueError if the data is corrupt, or does not cover exactly the call numbers in ``call_numbers``.
     """
     try:
-        return _parse_part(json.loads(untrusted.unpack(content, "the part", MAX_PART_BYTES)), call_numbers)
+        return _parse_part(json.loads(untrusted.decompress(content, "the part", MAX_PART_BYTES)), call_numbers)
     except _DAMAGED as error:
-        raise ValueError(f"its samples are damaged ({untrusted.line(str(error))})") from error
+        raise ValueError(f"its samples are damaged ({untrusted.sanitise_line(str(error))})") from error
 
 
-def _parse_part(document: Mapping[str, t.Any], numbers: range) -> Part:
+def _parse_part(document: Mapping[str, t.Any], numbers: range) -> GeneratorResults:
     recording = Recording()
-    texts = [untrusted.line(text) for text in document["texts"]]
+    texts = [untrusted.sanitise_line(text) for text in document["texts"]]
     for index, intended, ready, sent, done, outcome in zip(*(document[name] for name in _COLUMNS), strict=True):
         recording.add(index, intended, sent, done, texts[outcome] if outcome else None, ready)
     recording.unanswered = [(int(index), float(intended)) for index, intended in document["unanswered"]]
@@ -126,13 +126,13 @@ def _parse_part(document: Mapping[str, t.Any], numbers: range) -> Part:
         stalls.add(begin, end)
     audit = untrusted.clean(document["audit"])
     merge_audits({"": audit})  # called only to validate the audit: raises an exception if a field is missing
-    return Part(recording, stalls, audit, [untrusted.line(text) for text in document["problems"]])
+    return GeneratorResults(recording, stalls, audit, [untrusted.sanitise_line(text) for text in document["problems"]])
 
 
 class MergedRecording(Recording):
     """The calls of several generators as one recording, in order of completion."""
 
-    def __init__(self, parts: Sequence[Part]) -> None:
+    def __init__(self, parts: Sequence[GeneratorResults]) -> None:
         super().__init__()
         self._parts = parts
         recordings = [part.recording for part in parts]

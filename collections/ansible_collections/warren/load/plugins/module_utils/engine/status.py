@@ -67,7 +67,7 @@ class Status:
             "done": done,
             "total": total,
             "unit": unit,
-            "text": masked(untrusted.line(text)),
+            "text": masked(untrusted.sanitise_line(text)),
             "started": self._started,
             "updated": time_now,
             **({"asks": self.asks} if self.asks else {}),

@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Sequence
 
     from .recording import Recording
-    from .turns import Slots
+    from .turns import SendTimes
 
 READ_LEAD_TIME = 0.0005  # read the CPU time this many seconds before a call is due, so that the call is not delayed
 MIN_IDLE_FRACTION = 0.1  # background CPU use is estimated only if the manager is idle for this fraction of the time
@@ -34,7 +34,7 @@ Reading = tuple[float, float]  # (seconds since the schedule started, CPU second
 
 
 @contextlib.asynccontextmanager
-async def cpu_readings(slots: Slots, pid_file: str) -> AsyncIterator[list[Reading]]:
+async def cpu_readings(slots: SendTimes, pid_file: str) -> AsyncIterator[list[Reading]]:
     """Sample the manager's CPU time just before each call of either run, and yield the growing list of samples.
 
     While the context is active, the load generators of both runs are pinned to the same CPU, so that neither gets a
@@ -80,7 +80,7 @@ def cpu_costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Nu
     }
 
 
-def overlap_percent(slots: Slots, recording: Recording) -> Number:
+def overlap_percent(slots: SendTimes, recording: Recording) -> Number:
     """Return the percentage of calls that were still unanswered when the other run's next call was due."""
     late = sum(
         bisect.bisect(slots.other, due) != bisect.bisect(slots.other, done)

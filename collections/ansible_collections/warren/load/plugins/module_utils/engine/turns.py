@@ -25,7 +25,7 @@ if t.TYPE_CHECKING:
     from .reporter import Reporter
 
 SCHEDULE_NAME = "alternating"  # the name under which the results report this kind of call schedule
-FILE = "turns.json"  # if this file is in a run's folder, the run takes turns with another run
+SETTINGS_FILE = "turns.json"  # if this file is in a run's folder, the run takes turns with another run
 POLL_INTERVAL = 0.01  # seconds between checks of whether the other run is ready
 START_DELAY = 0.15  # seconds from the moment both runs are ready until the first call
 SYNC_TIMEOUT = 30.0  # maximum seconds to wait for the other run to be ready to send its calls
@@ -36,7 +36,7 @@ WRITE_RATE = 40.0  # create or delete calls per second that each run sends
 _LEFT = "left"
 
 
-class Slots(t.NamedTuple):
+class SendTimes(t.NamedTuple):
     """When the calls of this run and of the other run are due, in seconds after the monotonic time ``start``."""
 
     start: float
@@ -74,12 +74,12 @@ class Turns:
     @classmethod
     def load_for_run(cls, reporter: Reporter) -> Turns | None:
         """Load the turn-taking settings from the run's folder. Return None if the run does not take turns."""
-        path = reporter.run_dir / FILE
+        path = reporter.run_dir / SETTINGS_FILE
         return cls(**json.loads(path.read_bytes())) if path.is_file() else None
 
     def save(self, run_dir: Path) -> None:
         """Write these settings to ``run_dir``, so that the run's phases take turns with the other run."""
-        write_whole(run_dir / FILE, json.dumps(dataclasses.asdict(self)).encode())
+        write_whole(run_dir / SETTINGS_FILE, json.dumps(dataclasses.asdict(self)).encode())
 
     def arrive(self, point: str) -> float:
         """Signal to the other run that this run has reached the synchronisation point ``point``.
@@ -99,7 +99,7 @@ class Turns:
         """Return whether the other run is still active and has not yet reached the synchronisation point ``point``."""
         return Path(self.other).is_dir() and not (self._other_arrival(point) or self._other_arrival(_LEFT))
 
-    async def wait_for_slots(self, reporter: Reporter, rate: float, calls: int) -> Slots:
+    async def wait_for_slots(self, reporter: Reporter, rate: float, calls: int) -> SendTimes:
         """Wait until the other run is ready to send this step's calls, then return the send times of both runs.
 
         If the other run has failed, this run still sends only its own half of the calls.
@@ -110,7 +110,7 @@ class Turns:
             await reporter.pause(POLL_INTERVAL)
         start = max(arrived, self._other_arrival(point)) + START_DELAY
         offsets = alternating_offsets(rate, calls, self.seed)
-        return Slots(max(start, time.monotonic()), offsets[not self.first :: 2], offsets[self.first :: 2])
+        return SendTimes(max(start, time.monotonic()), offsets[not self.first :: 2], offsets[self.first :: 2])
 
     def _other_arrival(self, point: str) -> float:
         with contextlib.suppress(OSError):

@@ -30,7 +30,7 @@ def target_process(ask: FaultRequest) -> identity.Record:
             f"The pid changed: {ask.name} was process {ask.pid} when it was chosen and is {record.pid} now; it was "
             "restarted in the meantime, so run the playbook again."
         )
-    if record.running:
+    if record.is_running:
         return record
     if process_table.start_time(record.pid) is not None:
         raise FaultError(
@@ -43,7 +43,7 @@ def target_process(ask: FaultRequest) -> identity.Record:
     )
 
 
-def send(pid: int, start: str, signum: signal.Signals) -> bool:
+def signal_process(pid: int, start: str, signum: signal.Signals) -> bool:
     """Signal the process with this pid and start time, never a later process that reused the pid.
 
     Returns False if the process has ended. Raises OSError if permission is denied.
@@ -92,7 +92,7 @@ class _SignalFault(Kind):
         return {"name": ask.name, "pid": record.pid, "start_time": record.start_time}
 
     def apply(self, plan: Plan) -> None:
-        if not send(plan["pid"], plan["start_time"], self.number):
+        if not signal_process(plan["pid"], plan["start_time"], self.number):
             raise FaultError(
                 f"No such process: {plan['name']} (process {plan['pid']}) ended before the fault; run the playbook "
                 "again."
@@ -113,6 +113,6 @@ class Pause(_SignalFault):
 
     def undo(self, plan: Plan) -> str:
         # SIGCONT is harmless if the process was never stopped.
-        if send(plan["pid"], plan["start_time"], signal.SIGCONT):
+        if signal_process(plan["pid"], plan["start_time"], signal.SIGCONT):
             return f"{plan['name']} is running again"
         return f"{plan['name']} has ended meanwhile"

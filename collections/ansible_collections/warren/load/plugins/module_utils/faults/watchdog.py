@@ -106,7 +106,7 @@ def arm(
     active and ``allow_concurrent`` is false.
     """
     kind = create_kind(ask.kind)
-    check(fault_id, seconds, lease)
+    validate_arguments(fault_id, seconds, lease)
     with _fault_lock(folder):
         for other in states(folder):
             if not other.needs_undo:
@@ -385,7 +385,7 @@ def _error_message(error: BaseException, state: State) -> str:
     return str(error)
 
 
-def check(fault_id: str, seconds: float, lease: float) -> None:
+def validate_arguments(fault_id: str, seconds: float, lease: float) -> None:
     """Raise FaultError if the fault's id, duration or lease is invalid."""
     problem = state_folder.name_error("id", fault_id)
     if problem:

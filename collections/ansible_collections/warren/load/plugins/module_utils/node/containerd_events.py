@@ -24,12 +24,12 @@ from ansible_collections.warren.load.plugins.module_utils.node import csv_cells
 from . import containerd
 
 # containerd applies this event filter itself, so unwanted events cost the sampler nothing.
-EVENTS = 'namespace==warren,topic~="^/tasks/(start|exit|oom)$"'
+EVENT_FILTER = 'namespace==warren,topic~="^/tasks/(start|exit|oom)$"'
 RETRY_DELAY = 2.0  # seconds before retrying after containerd did not respond
 SUBSCRIBE_DELAY = 2.0  # seconds to wait for `ctr events` to subscribe, before listing the containers that already exist
 HANG_CHECK_INTERVAL = 5.0  # seconds between checks for a hung containerd
 MAX_EVENTS = 200_000  # maximum container events to record, so that a crash loop cannot fill the disk
-EVENT = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # a line of `ctr events`: time, namespace, topic, JSON
+EVENT_LINE = re.compile(r"(.+?) (\S+) (/\S+) (.*)")  # a line of `ctr events`: time, namespace, topic, JSON
 TIME = re.compile(r"(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d)(\.\d+)?(?:Z| ?([-+])(\d\d):?(\d\d)(?: \S+)?)")
 # Matches harmless ctr log messages, such as deprecation warnings.
 # A "cannot unmarshal" message is not harmless, because it means that an event was lost.
@@ -113,7 +113,7 @@ class EventRecorder(threading.Thread):
         containerd.run_ctr(address, "version")
         self._record_availability(True, "")
         self._process = subprocess.Popen(  # pylint: disable=ansible-bad-function
-            [sys.executable, "-I", "-c", DIE_WITH_PARENT, *containerd.ctr_command(address, "events", EVENTS)],
+            [sys.executable, "-I", "-c", DIE_WITH_PARENT, *containerd.ctr_command(address, "events", EVENT_FILTER)],
             stdin=subprocess.DEVNULL,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -174,7 +174,7 @@ class EventRecorder(threading.Thread):
     def _write_event(self, when: float, what: str, container: str, value: str) -> None:
         if what and self._line_count < MAX_EVENTS:
             self._line_count += 1
-            cells = map(csv_cells.cell, (what, container, str(value).replace("\n", " ")))
+            cells = map(csv_cells.format_cell, (what, container, str(value).replace("\n", " ")))
             self._write(f"{when:.3f},{','.join(cells)}\n")
             if self._line_count >= MAX_EVENTS:
                 self._write(f"{when:.3f},full,,\n")
@@ -247,7 +247,7 @@ def parse_event_line(line: str) -> tuple[float, str, str, str]:
 
 
 def _parse_event(line: str) -> tuple[float, str, str, str]:
-    found = EVENT.fullmatch(line)
+    found = EVENT_LINE.fullmatch(line)
     if found is None:
         raise ValueError("not an event")
     head, namespace, topic, raw = found.groups()

@@ -24,7 +24,7 @@ SHIM = re.compile(r"^\S*containerd-shim\S* .*-namespace warren( |$)")
 
 
 @dataclass(frozen=True)
-class Containers:
+class ContainerUsage:
     """The number of running containers, and the memory in bytes of their processes and of their shims.
 
     Shared pages are counted once.
@@ -35,18 +35,18 @@ class Containers:
     shims: int
 
 
-def measure_containers() -> Containers | None:
+def measure_containers() -> ContainerUsage | None:
     """Count Warren's containers on this host and measure their memory. Return None if there is no /proc."""
     if not process_table.has_proc():
         return None
-    processes = process_table.table()
+    processes = process_table.read_process_table()
     children = process_table.children(processes)
     found = _shims(processes)
     inside = [_with_descendants(children.get(shim, []), children) for shim in found]
-    return Containers(
+    return ContainerUsage(
         count=sum(bool(pids) for pids in inside),
-        memory=sum(memory(pid) for pids in inside for pid in pids),
-        shims=sum(memory(pid) for pid in found),
+        memory=sum(process_memory(pid) for pids in inside for pid in pids),
+        shims=sum(process_memory(pid) for pid in found),
     )
 
 
@@ -55,7 +55,7 @@ def shim_pids(ids: set[str]) -> dict[str, int]:
     if not process_table.has_proc():
         return {}
     found = {}
-    for pid, words in _shims(process_table.table()).items():
+    for pid, words in _shims(process_table.read_process_table()).items():
         container = _option_value(words, "-id")
         if container in ids:
             found[container] = pid
@@ -67,7 +67,7 @@ def running_by_container(address: str) -> dict[str, bool]:
 
     A container counts as running if its shim has a child process.
     """
-    processes = process_table.table()
+    processes = process_table.read_process_table()
     children = process_table.children(processes)
     return {
         _option_value(words, "-id"): pid in children
@@ -101,7 +101,7 @@ def _shims(processes: dict[int, tuple[str, int]]) -> dict[int, list[str]]:
     return {pid: words for pid, words in lines.items() if SHIM.match(" ".join(words))}
 
 
-def memory(pid: int) -> int:
+def process_memory(pid: int) -> int:
     """Return a process's proportional set size (PSS) in bytes, or its RSS if the PSS is not readable."""
     text = process_table.read_text(os.path.join(process_table.PROC, str(pid), "smaps_rollup"))
     found = re.search(r"^Pss:\s+(\d+) kB", text, re.MULTILINE)

@@ -17,7 +17,7 @@ _HARMLESS = re.compile(r"-|[+-]?(\d+\.?\d*|\.\d+)([eE][+-]?\d+)?", re.ASCII)
 _SPECIAL = re.compile(r'[,"\r\n]')
 
 
-def cell(text: str) -> str:
+def format_cell(text: str) -> str:
     """Return ``text`` as a CSV cell: prefixed with an apostrophe if it looks like a formula, and quoted if needed."""
     if _FORMULA.match(text) and not _HARMLESS.fullmatch(text):
         text = f"'{text}"
@@ -25,7 +25,7 @@ def cell(text: str) -> str:
 
 
 def parse_cell(written: str) -> str:
-    """Return the original text of a CSV cell, undoing the quoting and formula escaping of cell().
+    """Return the original text of a CSV cell, undoing the quoting and formula escaping of format_cell().
 
     For callers that split CSV lines themselves. Also accepts the unquoted cells of older files.
     """
@@ -35,5 +35,5 @@ def parse_cell(written: str) -> str:
 
 
 def unescape_formula(text: str) -> str:
-    """Remove the leading apostrophe that cell() adds to formula-like text. ``text`` must already be unquoted."""
+    """Remove the leading apostrophe that format_cell() adds to formula-like text. ``text`` must already be unquoted."""
     return text[1:] if text.startswith("'") and _FORMULA.match(text) else text

@@ -188,7 +188,7 @@ def _port_owner(port: int, pids: list[int]) -> str:
         socket.create_connection(("127.0.0.1", port), timeout=0.5).close()
     except OSError:
         return "free"
-    return "ours" if any(process_table.listens(pid, port) for pid in pids) else "other"
+    return "ours" if any(process_table.is_listening(pid, port) for pid in pids) else "other"
 
 
 def _tail(path: str) -> bytes:
@@ -311,7 +311,7 @@ def _page_urls(spec: dict[str, Any]) -> dict[str, str]:
 
 
 def _add_to_archive(archive: tarfile.TarFile, name: str, text: str) -> None:
-    content = masked(untrusted.lines(text)).encode("utf-8", "replace")
+    content = masked(untrusted.sanitise_text(text)).encode("utf-8", "replace")
     entry = tarfile.TarInfo(name)
     entry.size, entry.mtime, entry.mode = len(content), int(time.time()), 0o600
     archive.addfile(entry, io.BytesIO(content))

@@ -28,9 +28,9 @@ PPROF_TIMEOUT = 15.0  # timeout in seconds for a pprof request; a heap request w
 # Maximum size of a pprof response in bytes. The limit is high because the totals are at the end of a heap profile.
 MAX_PPROF_BYTES = 128 << 20
 # Number of garbage collections to force before measuring the heap. Go needs at least two to free pooled objects.
-COLLECTIONS = 3
+FORCED_GC_COUNT = 3
 # The name of each kind of profile, as used in warnings about parse errors.
-PROFILES = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
+PROFILE_LABELS = {"heap": "the heap profile", "goroutines": "the goroutine profile"}
 STATE = "warren.db"
 LOG = "raft-log.db"
 HEAP = re.compile(r"^# HeapAlloc = (\d+)\r?\n", re.MULTILINE)
@@ -45,7 +45,7 @@ NO_FREELIST = (1 << 64) - 1
 COUNT_OVERFLOW = 0xFFFF  # if a free list's header has this element count, the real count is in the list's first entry
 
 
-class Row(TypedDict):
+class ProcessFootprint(TypedDict):
     """The resources that one process holds. Sizes are in bytes; None means unknown."""
 
     name: str
@@ -71,13 +71,13 @@ class Row(TypedDict):
 class Footprint(TypedDict):
     """The resources that a host's processes hold at Unix time ``time``."""
 
-    rows: list[Row]
+    rows: list[ProcessFootprint]
     unavailable: list[str]
     unreadable: Sequence[Mapping[str, object]]
     time: float
 
 
-class Database(NamedTuple):
+class DatabaseStats(NamedTuple):
     """The statistics of a bbolt file: its size in bytes, the bytes in used pages, and its transaction count."""
 
     size: int
@@ -85,7 +85,7 @@ class Database(NamedTuple):
     transactions: int
 
 
-def database_stats(path: str) -> Database | None:
+def database_stats(path: str) -> DatabaseStats | None:
     """Return the statistics of a bbolt file, or None if it cannot be read or parsed.
 
     Makes up to three attempts, because the file may be in the middle of a write.
@@ -102,7 +102,7 @@ def database_stats(path: str) -> Database | None:
     return None
 
 
-def read(stream: IO[bytes]) -> Database | None:
+def read(stream: IO[bytes]) -> DatabaseStats | None:
     """Return the statistics of an open bbolt file, or None if it cannot be parsed. Does not retry."""
     size = os.fstat(stream.fileno()).st_size
     first = _read_meta(stream, 0)
@@ -123,7 +123,7 @@ def read(stream: IO[bytes]) -> Database | None:
         if not flags & FREELIST:
             return None
         free = struct.unpack("<Q", raw[PAGE.size :])[0] if count == COUNT_OVERFLOW else count
-    return Database(size, max(0, pages - free) * page_size, transaction)
+    return DatabaseStats(size, max(0, pages - free) * page_size, transaction)
 
 
 def _read_meta(stream: IO[bytes], offset: int) -> tuple[int, int, int, int] | None:
@@ -156,8 +156,8 @@ def measure_footprint(targets: list[sampling.Target]) -> Footprint:
     return {"rows": rows, "unavailable": unavailable, "unreadable": unreadable.rows(), "time": time.time()}
 
 
-def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> Row:
-    for _collection in range(COLLECTIONS - 1):
+def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> ProcessFootprint:
+    for _collection in range(FORCED_GC_COUNT - 1):
         _pprof_page(target, pid, "heap?gc=1")
     heap_page = _pprof_page(target, pid, "heap?gc=1&debug=1")
     goroutine_page = _pprof_page(target, pid, "goroutine?debug=1")
@@ -167,9 +167,9 @@ def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> Row:
     goroutines = metrics_page.GOROUTINES.match(goroutine_page)
     heap = _search_number(HEAP, heap_page)
     if heap_page and heap is None:
-        unreadable.add(PROFILES["heap"], heap_page[-1000:], target.name)
+        unreadable.add(PROFILE_LABELS["heap"], heap_page[-1000:], target.name)
     if goroutine_page and goroutines is None:
-        unreadable.add(PROFILES["goroutines"], goroutine_page[:1000], target.name)
+        unreadable.add(PROFILE_LABELS["goroutines"], goroutine_page[:1000], target.name)
     return {
         "name": target.name,
         "kind": target.kind,
@@ -194,7 +194,7 @@ def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> Row:
 
 def _pprof_page(target: sampling.Target, pid: int, query: str) -> str:
     """Fetch a pprof page of the process as text. Return "" on failure, or if the process serves no pprof pages."""
-    if not (target.metrics_url or target.pprof_url) or not sampling.owns_page(target, pid):
+    if not (target.metrics_url or target.pprof_url) or not sampling.serves_metrics_page(target, pid):
         return ""
     try:
         return metrics_page.get(f"{profiling.base_url(target)}/{query}", PPROF_TIMEOUT, largest=MAX_PPROF_BYTES)
@@ -207,9 +207,9 @@ def _search_number(pattern: re.Pattern[str], text: str) -> int | None:
     return int(found.group(1)) if found else None
 
 
-def _databases(pid: int) -> dict[str, Database]:
+def _databases(pid: int) -> dict[str, DatabaseStats]:
     """Return the statistics of Warren's bbolt files that the process has open, by file name."""
-    found: dict[str, Database] = {}
+    found: dict[str, DatabaseStats] = {}
     folder = os.path.join(process_table.PROC, str(pid), "fd")
     try:
         numbers = os.listdir(folder)

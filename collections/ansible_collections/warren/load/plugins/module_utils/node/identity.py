@@ -40,7 +40,7 @@ class Record:
     boot: str = ""
 
     @property
-    def running(self) -> bool:
+    def is_running(self) -> bool:
         """Whether the recorded process is still running. A later process that reused its pid does not count."""
         return process_table.is_running(self.pid, self.start_time, self.boot)
 
@@ -64,7 +64,7 @@ def running_record(pid_file: str) -> Record | None:
     Raises StateFolderError if other users can write to the file.
     """
     record = read_record(pid_file)
-    return record if record is not None and record.running else None
+    return record if record is not None and record.is_running else None
 
 
 def marker_environment(pid_file: str, argv: Sequence[str]) -> dict[str, str]:
@@ -86,7 +86,7 @@ def recover_record(pid_file: str, addresses: Sequence[str] = ()) -> Record | Non
     found = {pid for pid in process_table.pids() if _marked_pid_file(pid) == os.path.realpath(pid_file)}
     for address in addresses:
         host, _colon, port = address.rpartition(":")
-        pid = process_table.listener(int(port), host=host)
+        pid = process_table.listener_pid(int(port), host=host)
         if pid is not None and any(folder + os.sep in word for word in process_table.command_line(pid)):
             found.add(pid)
     for pid in sorted(found):
@@ -147,13 +147,13 @@ def find(
         matching = [pid for pid, line in lines.items() if pattern.search(line)]
         found = [pid for pid in matching if _is_plausible(pid, int(port or 0), host)]
         if len(found) > 1 and port:
-            found = [pid for pid in found if process_table.listens(pid, int(port), host)] or found
+            found = [pid for pid in found if process_table.is_listening(pid, int(port), host)] or found
         if len(found) == 1:
             return found[0], ""
         if found:
             return None, f"{len(found)} processes on the host match"
         if matching:
-            owner = " and ".join(sorted(map(state_folder.user_name, process_table.users(matching[0]))))
+            owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(matching[0]))))
             return None, (
                 f"process {matching[0]} has the expected command line, but belongs to {owner}, "
                 "not to root or the login user"
@@ -173,7 +173,7 @@ def _is_plausible(pid: int, port: int, host: str) -> bool:
     """
     if process_table.is_trusted(pid):
         return True
-    return bool(port and (process_table.listens(pid, port, host) or process_table.has_hidden_listener(port, host)))
+    return bool(port and (process_table.is_listening(pid, port, host) or process_table.has_hidden_listener(port, host)))
 
 
 def _running_pid(pid_file: str) -> int | None:

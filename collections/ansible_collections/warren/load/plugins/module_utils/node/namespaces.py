@@ -29,7 +29,8 @@ NOSUID, NODEV, NOEXEC, BIND, RECURSIVE, SLAVE = 2, 4, 8, 4096, 16384, 1 << 19
 DETACH = 2  # MNT_DETACH, the umount2() flag for a lazy unmount
 
 LABEL_VARIABLE = "WARREN_LOAD_NETNS"  # environment variable that marks a namespace's keep-alive process
-FOREVER = "2147483647"  # a practically endless sleep, in seconds; not every sleep command accepts "infinity"
+# A practically endless sleep, in seconds; not every sleep command accepts "infinity".
+SLEEP_FOREVER_SECONDS = "2147483647"
 
 
 class NamespaceError(Exception):
@@ -41,7 +42,7 @@ def create_namespaces(hostname: str, binds: Iterable[tuple[str, str]], label: st
 
     ``binds`` are the (source, target) pairs to bind-mount inside the namespaces. On return, all mounts are in place,
     but no network interface is up yet. Once the setup is complete, ``label`` is stored in the holder's environment,
-    so that holders() can find the process.
+    so that find_holder_pids() can find the process.
     """
     read_fd, write_fd = os.pipe()
     child = fork_without_gc()
@@ -72,7 +73,7 @@ def fork_without_gc() -> int:
     return child
 
 
-def holders(prefix: str) -> dict[str, int]:
+def find_holder_pids(prefix: str) -> dict[str, int]:
     """Return ``{label: pid}`` for the processes that keep our namespaces alive.
 
     Only labels that start with ``prefix`` are included.
@@ -104,7 +105,7 @@ def kill_holders(pids: Iterable[int], timeout: float = 60.0) -> list[int]:
     return list(left)
 
 
-def _fork_holder(hostname: str, binds: list[tuple[str, str]], mark: str, write_fd: int) -> None:
+def _fork_holder(hostname: str, binds: list[tuple[str, str]], label: str, write_fd: int) -> None:
     """Create new namespaces, and fork the process that keeps them alive. Runs in a forked child, and never returns.
 
     The second fork is needed because only children created after unshare() join the new pid namespace.
@@ -124,7 +125,11 @@ def _fork_holder(hostname: str, binds: list[tuple[str, str]], mark: str, write_f
                     os.set_inheritable(int(fd), False)
                 except OSError:
                     pass  # the descriptor that listdir() used is already closed
-        os.execvpe("sleep", ["sleep", FOREVER], {LABEL_VARIABLE: mark, "PATH": os.environ.get("PATH", os.defpath)})
+        os.execvpe(
+            "sleep",
+            ["sleep", SLEEP_FOREVER_SECONDS],
+            {LABEL_VARIABLE: label, "PATH": os.environ.get("PATH", os.defpath)},
+        )
     except BaseException as error:  # a forked child must never return into the caller's code
         os.write(write_fd, _error_text(error).encode())
     finally:

@@ -80,7 +80,7 @@ def down(directory: str, name: str, owner: str, check_mode: bool = False) -> Out
             network = None  # a network with a corrupt record must still be removable
         if network:
             check_owner(network, owner, name)
-        holders = resources.holders()
+        holders = resources.find_holder_pids()
         outcome = Outcome(
             removed=sorted((set(network.hosts) if network else set()) | set(holders) - {SWITCH}),
             network=SWITCH in holders or os.path.lexists(resources.folder) or resources.mountpoints_unused(),

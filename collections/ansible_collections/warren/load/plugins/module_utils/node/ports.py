@@ -53,8 +53,8 @@ def _bind_errno(address: str) -> int:
 
 def describe_listener(address: str) -> str:
     """Describe the process that listens on the address: `nginx (process 4711)`, or `another program` if unknown."""
-    pid = process_table.listener(int(address.rpartition(":")[2]), datagrams=address.startswith(UDP))
+    pid = process_table.listener_pid(int(address.rpartition(":")[2]), datagrams=address.startswith(UDP))
     words = process_table.command_line(pid) if pid is not None else []
     # Sanitise the process name, because it is untrusted input.
-    name = untrusted.line(os.path.basename(words[0]))[:MAX_NAME_LENGTH] if words else ""
+    name = untrusted.sanitise_line(os.path.basename(words[0]))[:MAX_NAME_LENGTH] if words else ""
     return f"{name} (process {pid})" if name else "another program"

@@ -130,7 +130,7 @@ def owner_alive(owner_machine: str, pid: int, start: str) -> bool | None:
     return may_be_running(pid, start) if pid and owner_machine == machine_id() else None
 
 
-def users(pid: int) -> set[int]:
+def user_ids(pid: int) -> set[int]:
     """Return all user ids of a process (real, effective and so on), or an empty set if it has exited.
 
     A setuid program such as `su` has two: root, and the user who started it.
@@ -143,13 +143,13 @@ def users(pid: int) -> set[int]:
 
 def is_trusted(pid: int) -> bool:
     """Return whether the process is trusted, meaning that each of its user ids is root or the current user."""
-    found = users(pid)
+    found = user_ids(pid)
     return bool(found) and found <= {0, os.geteuid()}
 
 
 def environment(pid: int) -> list[bytes]:
     """Return a process's initial environment; empty if it is unreadable or the process belongs to another user."""
-    if not has_proc() or users(pid) != {os.geteuid()}:
+    if not has_proc() or user_ids(pid) != {os.geteuid()}:
         return []
     try:
         with open(os.path.join(PROC, str(pid), "environ"), "rb") as stream:
@@ -188,7 +188,7 @@ def parent(pid: int) -> int | None:
     return int(row) if row and row.strip().isdecimal() else None
 
 
-def table() -> dict[int, tuple[str, int]]:
+def read_process_table() -> dict[int, tuple[str, int]]:
     """Return ``{pid: (name, parent's pid)}``, with names cut to 15 characters; empty without /proc."""
     found: dict[int, tuple[str, int]] = {}
     for pid in pids() if has_proc() else []:
@@ -202,7 +202,7 @@ def table() -> dict[int, tuple[str, int]]:
 def children(processes: dict[int, tuple[str, int]] | None = None) -> dict[int, list[int]]:
     """Map each pid to the pids of its children. ``processes`` defaults to the current process table."""
     found: dict[int, list[int]] = {}
-    for pid, (_name, parent_pid) in (table() if processes is None else processes).items():
+    for pid, (_name, parent_pid) in (read_process_table() if processes is None else processes).items():
         found.setdefault(parent_pid, []).append(pid)
     return found
 
@@ -257,7 +257,7 @@ def cpu_clock(pid: int) -> float | None:
         return None
 
 
-def runnable(pid: int) -> bool | None:
+def is_runnable(pid: int) -> bool | None:
     """Return whether any thread of the process is running or waiting for a CPU right now; None if unknown."""
     states = [stat.rpartition(") ")[2][:1] for stat in _read_thread_files(pid, "stat") if stat]
     return "R" in states if states else None
@@ -284,7 +284,7 @@ def _cpu_times() -> list[float]:
     return [int(word) / TICKS for word in words] if len(words) == 8 and all(map(str.isdecimal, words)) else []
 
 
-def open_files(pid: int) -> int | None:
+def count_open_files(pid: int) -> int | None:
     """Return the number of files that a process has open; None if access is denied or there is no /proc."""
     folder = os.path.join(PROC, str(pid), "fd")
     try:
@@ -294,7 +294,7 @@ def open_files(pid: int) -> int | None:
         return None
 
 
-def listens(pid: int, port: int, host: str = "") -> bool | None:
+def is_listening(pid: int, port: int, host: str = "") -> bool | None:
     """Return whether the process listens on a TCP port in our network namespace.
 
     Returns None if nothing listens on the port, or if the process's sockets cannot be read. If ``host`` is an IP
@@ -304,7 +304,7 @@ def listens(pid: int, port: int, host: str = "") -> bool | None:
     return _has_socket(pid, sockets) if sockets else None
 
 
-def listener(port: int, *, datagrams: bool = False, host: str = "") -> int | None:
+def listener_pid(port: int, *, datagrams: bool = False, host: str = "") -> int | None:
     """Return the pid of the process that listens on a port in our network namespace, or None if none is visible."""
     sockets = _listening_sockets(port, datagrams, host)
     return next((pid for pid in pids() if _has_socket(pid, sockets)), None) if sockets else None
@@ -312,7 +312,7 @@ def listener(port: int, *, datagrams: bool = False, host: str = "") -> int | Non
 
 def has_hidden_listener(port: int, host: str = "") -> bool:
     """Return whether the port has a listener whose process we lack permission to see."""
-    return bool(_listening_sockets(port, host=host)) and listener(port, host=host) is None
+    return bool(_listening_sockets(port, host=host)) and listener_pid(port, host=host) is None
 
 
 def _has_socket(pid: int, sockets: set[str]) -> bool | None:
@@ -349,7 +349,7 @@ def _usage_from_proc(pid: int) -> Usage | None:
         rss=resident,
         private=resident - shared,
         cpu=(int(fields[11]) + int(fields[12])) / TICKS,
-        open_files=open_files(pid),
+        open_files=count_open_files(pid),
         threads=int(fields[17]) or None,
         source="/proc",
     )

@@ -44,7 +44,7 @@ class ProgramError(Exception):
     """The program cannot be used. The message is one sentence for the user."""
 
 
-def architecture(path: str) -> str:
+def binary_architecture(path: str) -> str:
     """Return the architecture that the file was built for, such as amd64, or `any` if it is not an ELF file."""
     with open(path, "rb") as stream:
         head = stream.read(20)
@@ -55,7 +55,7 @@ def architecture(path: str) -> str:
     return MACHINES.get(number, f"machine {number}")
 
 
-def system(path: str) -> str:
+def binary_system(path: str) -> str:
     """Return the operating system that the file was built for, such as linux, or `any` for a script."""
     with open(path, "rb") as stream:
         head = stream.read(8)
@@ -66,7 +66,7 @@ def system(path: str) -> str:
     return "windows" if head.startswith(b"MZ") else ANY
 
 
-def build_advice(host_system: str, host_architecture: str) -> str:
+def build_instructions(host_system: str, host_architecture: str) -> str:
     """Return instructions for building Warren for the given platform."""
     if host_system == "linux" and host_architecture in ("amd64", "arm64"):
         command, result = f"make build-linux-{host_architecture}", f"bin/warren-linux-{host_architecture}"
@@ -78,11 +78,11 @@ def build_advice(host_system: str, host_architecture: str) -> str:
 
 def check_platform(path: str, host_system: str, host_architecture: str) -> None:
     """Raise ProgramError if the file was built for another system or architecture."""
-    for built, own in ((system(path), host_system), (architecture(path), host_architecture)):
+    for built, own in ((binary_system(path), host_system), (binary_architecture(path), host_architecture)):
         if ANY not in (built, own) and built != own:
             raise ProgramError(
                 f"{path} was built for {SYSTEMS.get(built, built)}, and this host is {SYSTEMS.get(own, own)}: "
-                f"{build_advice(host_system, host_architecture)}."
+                f"{build_instructions(host_system, host_architecture)}."
             )
 
 
@@ -106,7 +106,7 @@ def sha256(path: str) -> str:
     return digest.hexdigest()
 
 
-def features(path: str) -> Features:
+def detect_features(path: str) -> Features:
     """Detect a Warren binary's features from its help text.
 
     The version cannot be used for this, because every release reports "dev". Raises ProgramError if the file is not a
@@ -136,8 +136,8 @@ def features(path: str) -> Features:
 def detect_dialect(path: str) -> str:
     """Detect a Warren binary's API dialect by searching the file for RPC names.
 
-    Returns "" if none is found, as in a script or a compressed binary. Unlike features(), this works for a binary that
-    was built for another system.
+    Returns "" if none is found, as in a script or a compressed binary. Unlike detect_features(), this works for a
+    binary that was built for another system.
     """
     return next((dialect for dialect, name in LIST_RPCS.items() if _contains(path, name)), "")
 

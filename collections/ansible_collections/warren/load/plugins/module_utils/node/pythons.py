@@ -77,7 +77,7 @@ def library_folder(parent: str, libraries_id: str, python: Python) -> str:
     return os.path.join(parent, hashlib.sha256(name.encode()).hexdigest()[:16])
 
 
-def launcher(folder: str) -> str:
+def launcher_path(folder: str) -> str:
     """Return the path of the launcher script, which runs Python with the libraries in ``folder``.
 
     The script exists only once the installation is complete.
@@ -101,14 +101,14 @@ def install_libraries(archive: str, sha256: str, folder: str, python: Python) ->
             packed.extractall(staging)
             names = packed.namelist()
         _check_imports(staging, [name for name in names if name.endswith(".so")], python)
-        with open(launcher(staging), "w", encoding="utf-8") as script:
+        with open(launcher_path(staging), "w", encoding="utf-8") as script:
             # -S skips the host's site-packages, where an old protobuf could shadow ours.
             script.write(
                 f"#!/bin/sh\nPYTHONPATH={shlex.quote(folder)}\nexport PYTHONPATH\n"
                 f'exec {shlex.quote(python.path)} -S "$@"\n'
             )
-        os.chmod(launcher(staging), 0o700)
-        if not os.path.exists(launcher(folder)):  # a concurrent playbook may have installed the libraries first
+        os.chmod(launcher_path(staging), 0o700)
+        if not os.path.exists(launcher_path(folder)):  # a concurrent playbook may have installed the libraries first
             os.rename(staging, folder)
     finally:
         shutil.rmtree(staging, ignore_errors=True)
@@ -152,7 +152,7 @@ def _check_imports(folder: str, compiled: list[str], python: Python) -> None:
         timeout=IMPORT_TIMEOUT,
     )
     if done.returncode:
-        reason = untrusted.line((done.stderr.strip().splitlines() or ["no reason was given"])[-1])
+        reason = untrusted.sanitise_line((done.stderr.strip().splitlines() or ["no reason was given"])[-1])
         raise PythonError(
             f"The load engine's libraries do not run on {platform.node()} ({reason}): install what is missing there, "
             "or set warren_load_state_dir to a folder on a file system that allows execution."
@@ -171,5 +171,5 @@ def _remove_unused(parent: str, keep: str) -> None:
     }
     for name in os.listdir(parent):
         folder = os.path.join(parent, name)
-        if folder != keep and os.path.isfile(launcher(folder)) and folder not in used:
+        if folder != keep and os.path.isfile(launcher_path(folder)) and folder not in used:
             state_folder.remove(folder)

@@ -41,7 +41,7 @@ REMEDY = "Set warren_load_cluster to another name, or warren_load_state_dir to a
 MAX_SYMLINKS = 40  # maximum symlinks to follow in one path, the same limit as the kernel's
 OTHERS_WRITE = stat.S_IWGRP | stat.S_IWOTH
 # Flags for opening a folder. O_PATH needs no permission to list the folder, but macOS lacks it.
-LOOK = os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC | getattr(os, "O_PATH", os.O_RDONLY)
+OPEN_FOLDER_FLAGS = os.O_DIRECTORY | os.O_NOFOLLOW | os.O_CLOEXEC | getattr(os, "O_PATH", os.O_RDONLY)
 # The name of the file that stores pinned certificate fingerprints. The API client writes it even in an unmarked folder.
 PIN_FILE = "pin"
 
@@ -58,11 +58,11 @@ def is_root() -> bool:
     return os.geteuid() == 0 and (not os.path.exists("/var") or os.stat("/var").st_uid == 0)
 
 
-def write_error_message(what: str, place: str, error: Exception) -> str:
-    """Return the error message for a failed write to a state folder. ``what`` describes the data being written."""
+def write_error_message(description: str, place: str, error: Exception) -> str:
+    """Return the error message for a failed write to a state folder. ``description`` names the data."""
     reason = getattr(error, "strerror", None) or str(error)
     free = "free up space there, or " if getattr(error, "errno", None) in (errno.ENOSPC, errno.EDQUOT) else ""
-    return f"{what} cannot be written to {place} ({reason}): {free}set warren_load_state_dir to another folder."
+    return f"{description} cannot be written to {place} ({reason}): {free}set warren_load_state_dir to another folder."
 
 
 def name_error(variable: str, name: str) -> str:
@@ -98,7 +98,7 @@ def make(path: str, marked: bool = True) -> None:
         # Mark a legacy state folder as ours first: it is recognised by its layout, which a new subfolder could change.
         _migrate(path)
     os.close(_open_folder(path, make=True))
-    if marked and not _is_marked(path) and _holds_only_ours(path):
+    if marked and not _is_marked(path) and _contains_only_our_files(path):
         write(os.path.join(path, MARKER), MARKER_TEXT)
 
 
@@ -113,7 +113,7 @@ def created_by_us(path: str) -> bool:
     # Check for a marker file twice, because a concurrent task may add one while the folder's contents are inspected.
     if _in_marked(real) or _unmarked_state_folder(real) or _in_marked(real):
         return True
-    return _holds_only_ours(real) and bool(os.listdir(real))
+    return _contains_only_our_files(real) and bool(os.listdir(real))
 
 
 def check_removal(path: str) -> None:
@@ -176,14 +176,14 @@ def _open_folder(path: str, make: bool) -> int:
     if not os.path.isabs(path):
         raise StateFolderError(f"{path} is not an absolute path: start it with /.")
     names = _components(path)
-    handle, place, links = os.open("/", LOOK), "/", 0
+    handle, place, links = os.open("/", OPEN_FOLDER_FLAGS), "/", 0
     try:
         private = _check_permissions(place, os.fstat(handle), last=not names)
         while names:
             name = names.pop(0)
             where = os.path.normpath(os.path.join(place, name))
             try:
-                found = os.open(name, LOOK, dir_fd=handle)
+                found = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
             except FileNotFoundError:
                 if not make:
                     raise
@@ -193,7 +193,7 @@ def _open_folder(path: str, make: bool) -> int:
                     pass  # another process created the folder first; it is checked below like any other
                 except OSError as error:  # re-raise with the full path, because the error has only the last component
                     raise type(error)(error.errno, error.strerror, where) from error
-                found = os.open(name, LOOK, dir_fd=handle)
+                found = os.open(name, OPEN_FOLDER_FLAGS, dir_fd=handle)
             except OSError as error:
                 status = os.stat(name, dir_fd=handle, follow_symlinks=False)
                 if not stat.S_ISLNK(status.st_mode):
@@ -208,7 +208,7 @@ def _open_folder(path: str, make: bool) -> int:
                     ) from error
                 target = os.readlink(name, dir_fd=handle)
                 names = _components(target) + names
-                found = os.open("/" if os.path.isabs(target) else ".", LOOK, dir_fd=handle)
+                found = os.open("/" if os.path.isabs(target) else ".", OPEN_FOLDER_FLAGS, dir_fd=handle)
                 where = "/" if os.path.isabs(target) else place
             os.close(handle)
             handle, place = found, where
@@ -323,10 +323,10 @@ def _is_ours(entry: os.DirEntry[str]) -> bool:
     """
     if entry.is_dir(follow_symlinks=False):
         return _is_marked(entry.path)
-    return entry.name.startswith(MARKER) or (entry.name == PIN_FILE and _holds_pins(entry.path))
+    return entry.name.startswith(MARKER) or (entry.name == PIN_FILE and _is_pin_file(entry.path))
 
 
-def _holds_only_ours(path: str, depth: int = 2) -> bool:
+def _contains_only_our_files(path: str, depth: int = 2) -> bool:
     """Return whether this collection created everything in a folder, searching up to ``depth`` levels of subfolders.
 
     Such a folder is assumed to have been created by this collection too.
@@ -335,14 +335,18 @@ def _holds_only_ours(path: str, depth: int = 2) -> bool:
         with os.scandir(path) as entries:
             return all(
                 _is_ours(entry)
-                or (depth > 0 and entry.is_dir(follow_symlinks=False) and _holds_only_ours(entry.path, depth - 1))
+                or (
+                    depth > 0
+                    and entry.is_dir(follow_symlinks=False)
+                    and _contains_only_our_files(entry.path, depth - 1)
+                )
                 for entry in entries
             )
     except (OSError, ValueError):
         return False
 
 
-def _holds_pins(path: str) -> bool:
+def _is_pin_file(path: str) -> bool:
     """Return whether a JSON file contains only SHA-256 certificate fingerprints. Raises OSError or ValueError."""
     with open(path, encoding="utf-8") as stream:
         found = json.load(stream)

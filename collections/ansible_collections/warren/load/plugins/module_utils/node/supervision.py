@@ -39,7 +39,7 @@ MAX_PROCESSES = 10  # maximum number of processes that stop() terminates for one
 MIN_BUSY_CPU_SHARE = 0.1
 # If a program keeps using CPU while it starts up, its ready_timeout is extended by up to this factor.
 MAX_TIMEOUT_FACTOR = 10
-KEPT_LOGS = 9  # the number of rotated logs kept from earlier starts
+MAX_ROTATED_LOGS = 9  # the number of rotated logs kept from earlier starts
 TAIL_LINES = 20
 # Matches the usage text that Warren prints after any error.
 USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)
@@ -97,7 +97,7 @@ def start(program: Program) -> tuple[Record, float]:
     Returns (process record, startup time in seconds). Raises SupervisionError if the program fails to start, exits, or
     is not ready in time. In that case, nothing is left running.
     """
-    check_wipe(program.pid_file, program.wipe, [*program.unused, *program.files])
+    check_safe_to_delete(program.pid_file, program.wipe, [*program.unused, *program.files])
     validate_readiness_options(program)
     check_permissions(program)
     for port in dict.fromkeys([*program.ready_ports, *program.free_ports]):
@@ -121,7 +121,7 @@ def start(program: Program) -> tuple[Record, float]:
     for path, content in program.files.items():
         state_folder.write(path, content)
     began = time.monotonic()
-    child = _Unit(program) if program.unit and systemd.usable() else _Child(program)
+    child = _Unit(program) if program.unit and systemd.is_available() else _Child(program)
     record = Record(
         program.name,
         child.pid,
@@ -161,7 +161,7 @@ def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Seq
         killed = _terminate(record, timeout) or killed
         if record.unit:
             _forget_unit(record)
-        if record.running:
+        if record.is_running:
             raise SupervisionError(
                 f"{record.name} cannot be stopped: process {record.pid} survived SIGKILL; check what it is blocked on."
             )
@@ -184,14 +184,14 @@ def send_signal(pid_file: str, name: str) -> None:
         _signal(record.pid, number, group=False)
 
 
-def check_wipe(pid_file: str, paths: Sequence[str], later: Sequence[str] = ()) -> None:
+def check_safe_to_delete(pid_file: str, paths: Sequence[str], future_paths: Sequence[str] = ()) -> None:
     """Raise an error unless all ``paths`` are inside the pid file's directory and are safe to delete.
 
-    This prevents a misconfigured variable from deleting unrelated files. ``later`` lists paths that will be deleted
-    only if the program creates them. These are only checked for being inside the directory.
+    This prevents a misconfigured variable from deleting unrelated files. ``future_paths`` lists paths that will be
+    deleted only if the program creates them. These are only checked for being inside the directory.
     """
     home = os.path.realpath(os.path.dirname(pid_file))
-    for path in [*paths, *later]:
+    for path in [*paths, *future_paths]:
         real = os.path.realpath(path)
         if real != home and not real.startswith(home + os.sep):
             raise SupervisionError(f"wipe: {path} is not inside {home}, the directory of pid_file.")
@@ -256,7 +256,7 @@ def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
     except OSError:
         return []
     # Mask secrets before selecting the last lines, because a secret may span several lines.
-    return USAGE.sub("", masked(untrusted.lines(text))).splitlines()[-lines:]
+    return USAGE.sub("", masked(untrusted.sanitise_text(text))).splitlines()[-lines:]
 
 
 def _make_directories(paths: list[str]) -> None:
@@ -270,7 +270,7 @@ class _Child:
     unit = ""
 
     def __init__(self, program: Program) -> None:
-        _keep_old_logs(program)
+        _rotate_logs(program)
         environment = {**os.environ, **program.environment, **marker_environment(program.pid_file, program.argv)}
         try:
             with open(program.log_file, "ab") as log:  # append mode allows truncating the log while in use
@@ -309,7 +309,7 @@ class _Unit:
 
     def __init__(self, program: Program) -> None:
         self.unit = program.unit
-        _keep_old_logs(program)
+        _rotate_logs(program)
         with open(program.log_file, "wb"):
             os.chmod(program.log_file, 0o600)  # the log may contain tokens
         # Put the command and its secrets in a private script, because systemd units and the journal are world-readable.
@@ -342,9 +342,9 @@ class _Unit:
         """Do nothing: systemd supervises the running process."""
 
 
-def _keep_old_logs(program: Program) -> None:
+def _rotate_logs(program: Program) -> None:
     """Rotate the log instead of overwriting it, because a run also counts the errors logged before a restart."""
-    for number in reversed(range(KEPT_LOGS)):
+    for number in reversed(range(MAX_ROTATED_LOGS)):
         older = f"{program.log_file}.{number}" if number else program.log_file
         if os.path.exists(older):
             os.replace(older, f"{program.log_file}.{number + 1}")
@@ -398,17 +398,17 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
 
 def _terminate(record: Record, timeout: float) -> bool:
     """Stop a process with SIGTERM, and SIGKILL its group if it outlives the timeout. Return True if it was killed."""
-    if not record.running:
+    if not record.is_running:
         return False
     _signal(record.pid, signal.SIGTERM, group=False)
     deadline = time.monotonic() + timeout
     while time.monotonic() < deadline:
-        if not record.running:
+        if not record.is_running:
             return False
         time.sleep(POLL)
     _signal(record.pid, signal.SIGKILL, group=True)
     for _turn in range(100):
-        if not record.running:
+        if not record.is_running:
             break
         time.sleep(POLL)
     return True

@@ -13,7 +13,7 @@ import shlex
 import subprocess
 import time
 
-BOOTED = "/run/systemd/system"  # exists if the host was booted with systemd; see sd_booted(3)
+SYSTEMD_RUNTIME_DIR = "/run/systemd/system"  # exists if the host was booted with systemd; see sd_booted(3)
 START_TIMEOUT = 15.0  # seconds to wait for systemd to start the program
 NOFILE = 65536
 # Restart=no is set because Warren cannot restart on a data directory that it has already used.
@@ -29,9 +29,9 @@ class SystemdError(Exception):
         self.returncode = returncode
 
 
-def usable() -> bool:
+def is_available() -> bool:
     """Return whether the host runs systemd and we are root, so that we can start units."""
-    return os.path.isdir(BOOTED) and os.geteuid() == 0
+    return os.path.isdir(SYSTEMD_RUNTIME_DIR) and os.geteuid() == 0
 
 
 def start_script(argv: list[str], environment: dict[str, str], log_file: str) -> str:

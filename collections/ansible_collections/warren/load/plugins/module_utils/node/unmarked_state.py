@@ -73,7 +73,7 @@ def _proves_ownership(entry: os.DirEntry[str], cluster: str) -> bool:
         return bool(locks) and _require(_json_keys(locks[0]) == LOCK_KEYS)
     if entry.name == "runs":
         _require(all(_fits(each, folders=RUN_FOLDER) for each in inside))
-        return any(_has_pid_file(each.path) or _has_journal(each.path) for each in inside)
+        return any(_has_pid_file(each.path) or _has_matching_journal(each.path) for each in inside)
     if entry.name == "faults":
         _require(all(_fits(each, files="guard") or _is_fault(each) for each in inside))
         return any(_has_pid_file(each.path) for each in inside)
@@ -121,7 +121,7 @@ def _has_pid_file(folder: str) -> bool:
     return os.path.isfile(path) and _json_keys(path) - {"unit"} == PID_KEYS
 
 
-def _has_journal(run: str) -> bool:
+def _has_matching_journal(run: str) -> bool:
     """Return whether the journal in a run's folder names a service that belongs to that run."""
     path = os.path.join(run, "journal.jsonl")
     return os.path.isfile(path) and os.fsencode(f'"service": "wl-{os.path.basename(run)}-') in _head(path)

@@ -46,7 +46,7 @@ def group_by_cause(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
     In each group, the first objective is the cause and the rest are its symptoms. Root causes are listed first.
     """
     prefixes = [prefix for known in FAMILIES.values() for prefix in known]
-    if _overloaded(missed):
+    if _is_overloaded(missed):
         prefixes.insert(prefixes.index(FAMILIES["calls"][0]), "containers-running")
     groups: list[list[Judgement]] = []
     for entry in sorted(missed, key=lambda one: _rank(str(one["id"]), prefixes)):
@@ -68,7 +68,7 @@ def blocks_later_steps(entry: t.Mapping[str, object]) -> bool:
     return family(entry) in ("crash", "writes")
 
 
-def _overloaded(missed: t.Sequence[Judgement]) -> bool:
+def _is_overloaded(missed: t.Sequence[Judgement]) -> bool:
     """Return whether the manager is overloaded: containers are missing and the scheduler is slow."""
     return {"containers-running", "scheduler-latency"} <= {entry["id"] for entry in missed}
 
@@ -83,7 +83,7 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
         return True
     if kind == "crash":
         return other in _API_DEPENDENT
-    if kind == "containers" and _overloaded(missed):
+    if kind == "containers" and _is_overloaded(missed):
         return other in _API_DEPENDENT
     if kind == "writes":
         return other in ("replies", "cleanup") or entry["id"] == "leaked-services"

@@ -62,7 +62,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Mapping
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_tree
+from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
 from ansible_collections.warren.load.plugins.module_utils.units import (
     quantity,
     some,
@@ -80,7 +80,7 @@ from .limits import (
     level_of,
     limit_text,
 )
-from .measured import Measured, as_maximum, format_value, parse_measurement, quantile_of
+from .measured import Measured, format_value, parse_measurement, percentile_to_maximum, quantile_of
 from .model import JudgedRun, Judgement
 from .notes import explain, samples_needed, too_few_samples_note
 from .rows import Row, search
@@ -124,7 +124,7 @@ def judge(
     cases = [
         (*one, own_audit)
         for row in per_step.applicable_objectives(rows, scenario, ())
-        for own_row, own, own_audit in per_step.split_by_step(row, as_tree(measurements), audit, steps)
+        for own_row, own, own_audit in per_step.split_by_step(row, as_dict(measurements), audit, steps)
         for one in _split_by_method(own_row, own)
     ]
     rows = [row for row, _measurements, _audit in cases]
@@ -149,7 +149,7 @@ def _split_by_method(row: Row, measurements: Tree) -> t.Iterator[tuple[Row, Tree
     A per-RPC objective (one that sets ``each``) is yielded once for each matching RPC, with the latency measurements of
     that RPC alone.
     """
-    latency = as_tree(as_tree(measurements).get("latency"))
+    latency = as_dict(as_dict(measurements).get("latency"))
     methods = latency.get("methods")
     rpcs = [one for one in methods if isinstance(one, dict)] if isinstance(methods, list) else []
     wanted = [one for one in rpcs if bool(one.get("write")) == (row.each == "write")]
@@ -226,7 +226,7 @@ def _judge_row(
     check, undecided = LimitCheck(row, limits, fail_at), ""
     if measured.max is not None and row.direction == "below" and quantile_of(row.statistic):
         if measured.max <= measured.value or not check.fails(measured.max):
-            row, measured = as_maximum(row, measured)
+            row, measured = percentile_to_maximum(row, measured)
             judgement |= {"label": row.label, "statistic": row.statistic}
         elif not check.fails(measured.value):
             undecided = too_few_samples_note(row, measured)
@@ -240,16 +240,16 @@ def _judge_value(
     check: LimitCheck,
     measurements: Tree,
     audit: object,
-    undecided: str,
+    inconclusive_reason: str,
 ) -> Judgement:
-    """Fill in a judgement's value and verdict. If ``undecided`` gives a reason, the verdict is inconclusive."""
+    """Fill in a judgement's value and verdict. The verdict is inconclusive if ``inconclusive_reason`` is set."""
     judgement |= {"value": measured.value, "low": measured.low, "high": measured.high, "at_least": measured.at_least}
     judgement |= {"n": measured.n, "effective": measured.effective}
     judgement["shown"] = format_value(row, measured)
     judgement["level"] = level = check.level(measured.value)
     judgement["failing"] = check.fails(measured.value)
     verdict, judgement["by"] = check.verdict(measured)
-    verdict = "inconclusive" if undecided else verdict
+    verdict = "inconclusive" if inconclusive_reason else verdict
     if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
         # A rate that the user capped says nothing about Warren's maximum, so it is not judged and cannot fail the run.
         judgement.pop("required", None)
@@ -264,7 +264,7 @@ def _judge_value(
         if unanswered:
             judgement["required"] = True
         return judgement
-    judgement["note"] = undecided or explain(row, judgement, measured, verdict)
+    judgement["note"] = inconclusive_reason or explain(row, judgement, measured, verdict)
     invalid_reason = why_invalid(row, measurements, audit, check, measured, verdict)
     judgement["verdict"] = "invalid" if invalid_reason else verdict
     judgement["note"] = invalid_reason or judgement["note"]

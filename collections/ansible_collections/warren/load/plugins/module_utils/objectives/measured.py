@@ -34,7 +34,7 @@ class Measured:
     effective: int | None = None
     """The effective sample size: the number of independent samples that the ``n`` samples are equivalent to."""
     largest: float | None = None
-    """The largest sample. Set only if ``n`` samples are enough to bound the value but ``effective`` are too few."""
+    """The largest sample. Set only if the raw sample size allows an upper bound, but the effective size does not."""
     at_least: bool = False
     coverage: str = ""
     complete: bool = True
@@ -106,7 +106,7 @@ def parse_measurement(found: object, row: Row) -> Measured | str:
     )
 
 
-def as_maximum(row: Row, measured: Measured) -> tuple[Row, Measured]:
+def percentile_to_maximum(row: Row, measured: Measured) -> tuple[Row, Measured]:
     """Return copies of a percentile objective and its measurement, with the percentile replaced by the maximum.
 
     This is used when there are too few samples to judge the percentile.

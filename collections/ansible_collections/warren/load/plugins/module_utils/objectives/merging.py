@@ -12,7 +12,7 @@ from __future__ import annotations
 import difflib
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_tree
+from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS, convert
 
 from .rows import REQUIRED, ObjectiveError
@@ -54,13 +54,13 @@ def merge(rows: t.Sequence[object], changes: object) -> list[object]:
         entry = {key: value for key, value in change.items() if key != "disabled"}
         if name not in merged:
             _check_new(name, entry, built_in, disabled=disabled)
-        row = _apply_change(_convert_unit(as_tree(merged[name]), entry), entry) if name in merged else entry
+        row = _apply_change(_convert_unit(as_dict(merged[name]), entry), entry) if name in merged else entry
         merged[name] = {**row, "disabled": True} if disabled else row
     return list(merged.values())
 
 
 def _error(change: object, problem: str) -> ObjectiveError:
-    given = as_tree(change)
+    given = as_dict(change)
     return ObjectiveError(f"{given['origin']}: {problem}" if "origin" in given else problem)
 
 
@@ -117,10 +117,10 @@ def _apply_change(row: Tree, change: Tree) -> Tree:
         whole.pop("junit_name", None)
     for key in _MERGED_KEYS:
         if isinstance(row.get(key), dict) and isinstance(change.get(key), dict):
-            whole[key] = as_tree(row[key]) | as_tree(change[key])
+            whole[key] = as_dict(row[key]) | as_dict(change[key])
     known, given = row.get("scales"), change.get("scales") or {}
     if isinstance(known, dict) and isinstance(given, dict):
-        everywhere = as_tree(change.get("limits"))
+        everywhere = as_dict(change.get("limits"))
         scales = {
             scale: {level: limit for level, limit in limits.items() if level not in everywhere}
             for scale, limits in known.items()

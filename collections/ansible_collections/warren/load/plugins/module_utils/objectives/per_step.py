@@ -9,7 +9,7 @@ import dataclasses
 import typing as t
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_tree
+from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
 
 from .rows import ObjectiveError, Row
 
@@ -59,15 +59,15 @@ def split_by_step(
     if not own:
         yield row, measurements, audit
         return
-    measured, audits = as_tree(measurements.get("steps")), as_tree(audit.get("steps"))
+    measured, audits = as_dict(measurements.get("steps")), as_dict(audit.get("steps"))
     for step in own:
         found = measured.get(step["key"])
         # A throughput step keeps its latency measurements under the key "planned".
-        view = {key: as_tree(found).get("planned", found) if key == "latency" else found for key in step["stands_for"]}
+        view = {key: as_dict(found).get("planned", found) if key == "latency" else found for key in step["stands_for"]}
         seen: Tree = {"steps": {**measured, named: found}} if named else view
         shared = {name: part for name, part in audit.items() if name != "steps"}
         yield (
             row.of_step(step["key"]) if len(own) > 1 else row,
             measurements | seen,
-            shared | as_tree(audits.get(step["key"])),
+            shared | as_dict(audits.get(step["key"])),
         )

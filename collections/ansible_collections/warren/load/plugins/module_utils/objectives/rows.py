@@ -109,7 +109,7 @@ class ObjectiveError(Exception):
     """Raised for an invalid objective. The error message names the objective and says how to fix it."""
 
     def __init__(self, sentence: str) -> None:
-        super().__init__(untrusted.line(sentence))  # sanitize the message, which quotes user input
+        super().__init__(untrusted.sanitise_line(sentence))  # sanitize the message, which quotes user input
 
 
 @dataclasses.dataclass(frozen=True)

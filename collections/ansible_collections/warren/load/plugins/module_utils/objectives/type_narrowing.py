@@ -8,6 +8,6 @@ from __future__ import annotations
 Tree = dict[str, object]
 
 
-def as_tree(value: object) -> Tree:
+def as_dict(value: object) -> Tree:
     """Return the value if it is a dictionary, or else an empty one."""
     return value if isinstance(value, dict) else {}

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_tree
+from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
 from ansible_collections.warren.load.plugins.module_utils.units import (
     dimension,
 )
 
 from .limits import LimitCheck
-from .measured import Measured, as_maximum, format_value, parse_measurement
+from .measured import Measured, format_value, parse_measurement, percentile_to_maximum
 from .rows import Row, search
 
 # A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
@@ -70,7 +70,7 @@ def why_invalid(
         return ""
     best = parse_measurement(search(row.best, measurements), row) if row.best else ""
     if isinstance(best, Measured) and row.statistic == "max":
-        best = as_maximum(row, best)[1]
+        best = percentile_to_maximum(row, best)[1]
     if row.best.startswith("create.") or ".reads." in row.best:
         audit = {}  # the generator's self-check covers only the latency phase, not creates or concurrent reads
     if verdict == "pass":
@@ -93,14 +93,14 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
     for phase in (phase for part, phase in _CPU_SHORTAGE_PHASES.items() if part in row.path):
         if shortage := search(f"{phase}.cpu_shortage", measurements):
             return str(shortage)
-    managers = as_tree(as_tree(audit).get("managers"))
+    managers = as_dict(as_dict(audit).get("managers"))
     counts_answers = row.path == "latency.ok"
     starved = search("latency.response_time.max.starved", measurements) if counts_answers else measured.starved
     waited = managers.get("disturbed") if starved is None else starved
     if not waited or not isinstance(waited, (int, float)):
         return ""
     if counts_answers:
-        explained = only_timeouts(search("latency.errors", measurements)) and (
+        explained = are_all_timeouts(search("latency.errors", measurements)) and (
             starved is None or waited >= _TIMEOUT_EXCUSE_SHARE
         )
     else:
@@ -112,7 +112,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
     return f"for {waited:.0%} of that time, a manager waited for a CPU that other programs or the hypervisor took"
 
 
-def only_timeouts(errors: object) -> bool:
+def are_all_timeouts(errors: object) -> bool:
     """Return whether all the errors are timeouts or cancellations, as opposed to refusals or wrong replies."""
     texts = errors if isinstance(errors, dict) else ()
     return all("DEADLINE_EXCEEDED" in text or text.startswith("cut off") for text in texts)
@@ -124,12 +124,12 @@ def _is_cpu_sensitive(row: Row) -> bool:
     return kind == "time" or (kind == "rate" and row.direction == "above")
 
 
-def _without_cpu_wait(row: Row, measured: Measured, waited: float) -> Measured:
+def _without_cpu_wait(row: Row, measured: Measured, wait_fraction: float) -> Measured:
     """Estimate what a duration or rate would have been if the managers had never waited for a CPU.
 
-    ``waited`` is the fraction of the time that they spent waiting.
+    ``wait_fraction`` is the fraction of the time that they spent waiting.
     """
-    left = max(1e-6, 1 - waited)
+    left = max(1e-6, 1 - wait_fraction)
     factor = left if row.direction == "below" else 1 / left
     names = ("value", "low", "high", "largest")
     known = {name: value for name in names if (value := getattr(measured, name)) is not None}

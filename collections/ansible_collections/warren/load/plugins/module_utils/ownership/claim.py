@@ -12,10 +12,10 @@ from __future__ import annotations
 import dataclasses
 import time
 
-RENEWAL = 20.0  # seconds between renewals of a run's claim (reservation) on the cluster
+RENEWAL_INTERVAL = 20.0  # seconds between renewals of a run's claim (reservation) on the cluster
 # A run counts as dead if it has not renewed its claim on the cluster for this many seconds.
 # The timeout allows for the time between phases, during which the claim is not renewed.
-SILENCE = 90.0
+CLAIM_TIMEOUT = 90.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -60,3 +60,8 @@ class Claim:
         Both clocks may be wrong, so callers must still respect an expired claim that is being renewed.
         """
         return machine != self.machine and min(now, time.time()) > self.since + self.seconds
+
+
+# Deprecated aliases
+RENEWAL = RENEWAL_INTERVAL
+SILENCE = CLAIM_TIMEOUT

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import mess
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import Stop
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, nanoseconds
 
-from .claim import RENEWAL, Claim
+from .claim import RENEWAL_INTERVAL, Claim
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Collection, Iterable
@@ -150,7 +150,7 @@ async def renewing(cluster: Cluster, run_id: str | None) -> AsyncIterator[None]:
                 request = message("GetServiceRequest")(name=claim_name(run_id))
                 claim = (await cluster.read("GetService", request, timeout=RENEWAL_DEADLINE)).service
                 await cluster.write("UpdateService", message("UpdateServiceRequest")(id=claim.id), RENEWAL_DEADLINE)
-            await stop.pause(RENEWAL)
+            await stop.pause(RENEWAL_INTERVAL)
 
     task = asyncio.create_task(renew())
     try:

@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 
 # A lock held from another machine becomes stale if its lease is not renewed for this many seconds.
 # The timeout is long because the lease is not renewed while the cluster starts up.
-SILENCE = 600.0
+LEASE_TIMEOUT = 600.0
 
 LEASE_WATCH_SECONDS = 2.5  # seconds to watch a lease file; a live owner renews its lease within this time
 
@@ -50,16 +50,16 @@ class Lock:
     expires: float
     machine: str = ""
     clock: float = 0.0
-    silence: float = SILENCE
+    silence: float = LEASE_TIMEOUT
     # Identifies the owner's process, which can be checked only on the owner's machine.
     controller: dict[str, Any] | None = None
 
-    def stale_reason(self, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
+    def stale_reason(self, now: float, runs_dir: str | None = None, ended_run_id: str | None = None) -> str | None:
         """Return why the lock is stale, or None if it is still valid. ``now`` is the uptime in seconds.
 
         A local owner keeps the lock for as long as its process runs. A remote owner shows that it is alive by renewing
-        its run's lease under ``runs_dir``, if given. ``dead`` is the id of a run that the controller knows to have
-        ended.
+        its run's lease under ``runs_dir``, if given. ``ended_run_id`` is the id of a run that the controller knows to
+        have ended.
         """
         if self.machine != process_table.machine_id() and self.machine.partition(" ")[0] != process_table.boot_id():
             return "the machine has been restarted since"
@@ -67,7 +67,7 @@ class Lock:
         if alive is not None:
             return None if alive else f"its owner {self.owner} has ended"
         lease = os.path.join(runs_dir, self.run_id, "lease") if runs_dir else ""
-        if self.run_id == dead or (lease and os.path.lexists(lease) and not os.path.exists(lease)):
+        if self.run_id == ended_run_id or (lease and os.path.lexists(lease) and not os.path.exists(lease)):
             return f"its owner {self.owner} has ended"
         overdue = now - self.clock - (self.expires - self.since)
         silent = min(now - self.clock, _age(lease))
@@ -113,7 +113,9 @@ def uptime() -> float:
     return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
 
 
-def new_lock(cluster: str, run_id: str, expiry: float, now: float, pid: int | None, silence: float = SILENCE) -> Lock:
+def new_lock(
+    cluster: str, run_id: str, expiry: float, now: float, pid: int | None, silence: float = LEASE_TIMEOUT
+) -> Lock:
     """Return a new lock, owned by the current user and the Ansible controller process ``pid``.
 
     ``pid`` is None if the controller is on another machine. ``now`` is the result of uptime(). ``expiry`` and

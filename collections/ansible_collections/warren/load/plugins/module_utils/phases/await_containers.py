@@ -20,7 +20,14 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
 from .await_pace import ProgressMonitor
-from .await_report import TickRow, add_tick_intervals, adjust_for_polling, explain_missing, scheduler_ticks, ticks
+from .await_report import (
+    TickRow,
+    add_tick_intervals,
+    adjust_for_polling,
+    container_timeline,
+    explain_missing,
+    scheduler_ticks,
+)
 from .container_ids import service_histories
 from .create import CAP, CAPPED
 from .early_sightings import PollResults, from_journal
@@ -38,7 +45,7 @@ if t.TYPE_CHECKING:
 
 POLL_INTERVAL_FACTOR = 20  # wait at least this many times a poll's duration between polls, to keep the polling load low
 DECODE_SECONDS = 7.4e-6  # CPU seconds that a manager spends on each polled record (measured with Warren's own decoder)
-NODES_EVERY = 10.0  # seconds between polls of the node list
+NODE_POLL_INTERVAL = 10.0  # seconds between polls of the node list
 # Give up after this many seconds without a ready worker. Warren takes 40 s to mark a worker as down.
 NO_WORKER_TIMEOUT = 60.0
 # The allowance for clock skew, in seconds: a container's measured duration may exceed the total wait by this much.
@@ -203,7 +210,7 @@ class _WorkerMonitor:
     async def poll(self) -> str | None:
         """Poll the nodes if due. Return a reason to give up if no worker has been ready for too long, else None."""
         now = time.monotonic()
-        if now - self._last_poll >= NODES_EVERY:
+        if now - self._last_poll >= NODE_POLL_INTERVAL:
             self._last_poll = now
             try:
                 nodes = await self._observer.nodes()
@@ -382,7 +389,7 @@ def _timeline_rows(
     created = [((stamp - first) / 1e9, wanted[name].replicas) for name, stamp in stamps.items()]
     records = sightings.records.values()
     assigned = [(nanoseconds(one.created_at) - first) / 1e9 for one in records if one.node_id]
-    return ticks(created, assigned, [at - sent for at in sightings.running_at.values()])
+    return container_timeline(created, assigned, [at - sent for at in sightings.running_at.values()])
 
 
 def _scheduler_summary(
@@ -528,3 +535,4 @@ LOOK_SHARE = POLL_INTERVAL_FACTOR
 DECODE = DECODE_SECONDS
 HOPELESS = NO_WORKER_TIMEOUT
 CLOCKS = MAX_CLOCK_SKEW
+NODES_EVERY = NODE_POLL_INTERVAL

@@ -26,8 +26,9 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord, NodeRecord
 
 ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
-QUIET = 10.0  # report a node's heartbeat as late after this many seconds
-RECENT = 5.0  # the scheduler is considered busy for this many seconds after it last created a container record
+LATE_HEARTBEAT_SECONDS = 10.0  # report a node's heartbeat as late after this many seconds
+# The scheduler is considered busy for this many seconds after it last created a container record.
+SCHEDULER_BUSY_SECONDS = 5.0
 MAX_ROWS = 200  # maximum number of timeline rows; in a longer wait, each row covers more time
 MAX_NODES = 3  # maximum number of nodes that are reported individually
 PAUSE = 1.0  # a gap of more than this many seconds between placements starts a new scheduler tick
@@ -59,7 +60,7 @@ class SchedulerTicks(t.TypedDict):
     rows: list[TickRow]
 
 
-def tick_length(seconds: float) -> float:
+def seconds_per_row(seconds: float) -> float:
     """Return the seconds per row for a timeline that spans ``seconds``.
 
     The result is the smallest multiple of ROW_SECONDS that keeps the timeline within MAX_ROWS rows.
@@ -67,7 +68,9 @@ def tick_length(seconds: float) -> float:
     return ROW_SECONDS * max(1, math.ceil(seconds / ROW_SECONDS / MAX_ROWS))
 
 
-def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], running: Sequence[float]) -> list[Row]:
+def container_timeline(
+    created: Sequence[tuple[float, int]], assigned: Sequence[float], running: Sequence[float]
+) -> list[Row]:
     """Return a timeline of cumulative container counts, as rows of ``{t, created, assigned, running}``.
 
     All times, including ``t``, are in seconds since the first service was created. ``created`` has a (time, replicas)
@@ -75,7 +78,7 @@ def ticks(created: Sequence[tuple[float, int]], assigned: Sequence[float], runni
     Warren creates its record. ``running`` has the time at which each container was first seen running.
     """
     last = max((0.0, *(moment for moment, _count in created), *assigned, *running))
-    step = tick_length(last)
+    step = seconds_per_row(last)
     rows = []
     for index in range(1, max(1, math.ceil(last / step)) + 1):
         end = index * step
@@ -218,7 +221,7 @@ def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) ->
     what = f"{many(count, 'container')} without a record"
     if ready == []:
         return f"{what}: no worker is ready, and Warren creates no containers without one."
-    if silent > RECENT:
+    if silent > SCHEDULER_BUSY_SECONDS:
         return f"{what}: the scheduler has created none for {silent:.0f} s."
     return f"{what}: the scheduler was still creating them."
 
@@ -232,7 +235,7 @@ def _describe_node(node: NodeRecord | None, known: bool, now: float) -> str:
     age = now - nanoseconds(node.last_heartbeat) / 1e9
     if node.status != "ready":
         return f": the node is {node.status}, and its last heartbeat was {age:.0f} s ago"
-    if age > QUIET:
+    if age > LATE_HEARTBEAT_SECONDS:
         return f": its last heartbeat was {age:.0f} s ago, so Warren may not know what runs there"
     return ", though its last heartbeat is recent"
 
@@ -264,3 +267,7 @@ MOST_NODES = MAX_NODES
 by_ticks = add_tick_intervals
 by_looks = adjust_for_polling
 missing = explain_missing
+QUIET = LATE_HEARTBEAT_SECONDS
+RECENT = SCHEDULER_BUSY_SECONDS
+tick_length = seconds_per_row
+ticks = container_timeline

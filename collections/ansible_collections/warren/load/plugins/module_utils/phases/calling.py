@@ -29,7 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.stats import stalls as server_stalls
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary, number, summary
 
-from .methods import DEFAULT, WRITES, Mix, interleaved, joined, parse_mix, requests
+from .methods import DEFAULT, WRITES, Mix, join_method_names, parse_mix, requests, shuffled_methods
 from .observing import check_positive, check_run_id, most_frequent
 
 if t.TYPE_CHECKING:
@@ -174,7 +174,7 @@ class Calls:
 
     def __init__(self, mix: Mix, calls: int, seed: int, encoded: dict[str, list[bytes]]) -> None:
         self.mix = mix
-        self.plan = interleaved(mix, calls, seed)
+        self.plan = shuffled_methods(mix, calls, seed)
         self.reply_bytes = 0
         self.streams = 0
         self.closed = Counter[str]()
@@ -239,7 +239,7 @@ class Calls:
         for name in self.mix:
             method_calls = recording.only(lambda index, name=name: self.plan[index] == name)  # type: ignore[misc]
             if seconds is None:
-                times = totals(method_calls, counts[name], timeout=options.timeout, planned=False)
+                times = summarize_calls(method_calls, counts[name], timeout=options.timeout, planned=False)
             else:
                 times = summarize_open_loop(
                     method_calls, counts[name], _covered_seconds(recording, seconds), options, stalls
@@ -260,7 +260,9 @@ class Calls:
         for name, span in itertools.product(self.mix, spans):
             due = range(bisect.bisect_left(offsets, span.begin), bisect.bisect_left(offsets, span.end))
             wanted = {index for index in due if self.plan[index] == name}
-            times = totals(recording.only(wanted.__contains__), len(wanted), timeout=options.timeout, stalls=stalls)
+            times = summarize_calls(
+                recording.only(wanted.__contains__), len(wanted), timeout=options.timeout, stalls=stalls
+            )
             row = {"method": name, "low": span.low, "high": span.high, "seconds": span.end - span.begin}
             found.append(row | {key: times[key] for key in _BREAKDOWN_KEYS})
         return found
@@ -297,7 +299,7 @@ def summarize_open_loop(
     ends = [start + wait / 1e3 for start, wait in zip(starts, waits, strict=True)]
     cycle = server_stalls.cycle(server_stalls.stalls(starts, ends), seconds, periods(options.clock_factor))
     regular = cycle.calls if cycle is not None and cycle.steady else ()
-    found = totals(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
+    found = summarize_calls(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
     # Divide by at least the planned duration, because the last call is sent before the schedule ends.
     if recording.sending:
         found["rate_achieved"] = number(found["ok"] / max(recording.sending, seconds), "1/s", found["ok"])
@@ -370,7 +372,7 @@ def _covered_seconds(recording: Recording, seconds: float) -> float:
     return max(recording.due(), default=0.0) if recording.left_out else seconds
 
 
-def totals(
+def summarize_calls(
     recording: Recording,
     calls: int,
     *,
@@ -441,9 +443,9 @@ def shortfall(recording: Recording, offsets: Sequence[float]) -> str:
     return ""
 
 
-def mix_facts(calls: Calls) -> dict[str, t.Any]:
+def describe_mix(calls: Calls) -> dict[str, t.Any]:
     """Return the called methods, their weights and the reply size, for the results."""
-    return {"method": joined(calls.mix), "mix": calls.mix, "reply_bytes": calls.reply_bytes}
+    return {"method": join_method_names(calls.mix), "mix": calls.mix, "reply_bytes": calls.reply_bytes}
 
 
 # Deprecated aliases
@@ -451,3 +453,5 @@ HOPELESS = GIVE_UP_FRACTION
 LATE = LATE_SLACK_SECONDS
 of_plan = summarize_open_loop
 hopeless = give_up_predicate
+totals = summarize_calls
+mix_facts = describe_mix

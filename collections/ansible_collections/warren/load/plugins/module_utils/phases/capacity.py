@@ -22,12 +22,12 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.answer import
     bracketing_rows,
     rank_failures,
 )
-from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import Fleets
-from ansible_collections.warren.load.plugins.module_utils.capacity.load import Load, Shape
+from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses
+from ansible_collections.warren.load.plugins.module_utils.capacity.load import Load, LoadSize
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
-from ansible_collections.warren.load.plugins.module_utils.capacity.search import next_size, size_text
-from ansible_collections.warren.load.plugins.module_utils.capacity.trial import Trials
-from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import Vitals
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import format_load_size, next_size
+from ansible_collections.warren.load.plugins.module_utils.capacity.trial import TrialRunner
+from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import ResourceMonitor
 from ansible_collections.warren.load.plugins.module_utils.units import clock, some
 
 from .expected_services import EXCUSED
@@ -58,9 +58,11 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
             "would not run; use a cluster without other services, or choose another dimension"
         )
     stats_file = Path(options.hollow_workers).with_name("stats.json") if options.hollow_workers else None
-    fleets = Fleets(stats_file, options.hollow_command, options.run_id, reporter.work_dir)
+    fleets = WorkerProcesses(stats_file, options.hollow_command, options.run_id, reporter.work_dir)
     load = Load(cluster, options, fleets, nodes)
-    trials = Trials(cluster, options, load, fleets, Vitals(options.processes, options.seconds / READINGS_PER_WINDOW))
+    trials = TrialRunner(
+        cluster, options, load, fleets, ResourceMonitor(options.processes, options.seconds / READINGS_PER_WINDOW)
+    )
     search = _Search(options, load, trials, reporter)
     try:
         ended = await search.run()
@@ -81,7 +83,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
 
 
 class _Search:
-    def __init__(self, options: Options, load: Load, trials: Trials, reporter: Reporter) -> None:
+    def __init__(self, options: Options, load: Load, trials: TrialRunner, reporter: Reporter) -> None:
         self.rows: list[Data] = []
         self._options = options
         self._load = load
@@ -102,7 +104,7 @@ class _Search:
                 if (row := await self._try_size(held["size"], recovery=True)) is None:
                     return self._reporter.stopped() or spent
                 if row["failures"]:
-                    at = size_text(held["size"], options.dimension)
+                    at = format_load_size(held["size"], options.dimension)
                     return f"the cluster did not recover at {at}: {rank_failures(row)[0]['evidence']}"
             if (row := await self._try_size(size, recovery=False)) is None:
                 return self._reporter.stopped() or spent
@@ -126,7 +128,7 @@ class _Search:
         options, began = self._options, time.monotonic()
         if self._deadline - began < options.seconds or self._reporter.stopped():
             return None
-        base = Shape(options.services, options.replicas, self._load.nodes, options.rate)
+        base = LoadSize(options.services, options.replicas, self._load.nodes, options.rate)
         shape = dataclasses.replace(base, **{options.dimension: size})
         step = f"{self._reporter.step}-{len(self.rows) + 1}"
         part = self._reporter.part(step, self._label(size, recovery), self._deadline - began)
@@ -142,7 +144,7 @@ class _Search:
     def _label(self, size: int, recovery: bool) -> str:
         held, failed = bracketing_rows(self.rows)
         known = [f"{word} {row['size']}" for word, row in (("holds", held), ("fails at", failed)) if row]
-        text = f"{'back at ' if recovery else ''}{size_text(size, self._options.dimension)}"
+        text = f"{'back at ' if recovery else ''}{format_load_size(size, self._options.dimension)}"
         return f"{text} ({', '.join(known)}): " if known else f"{text}: "
 
     def _objective_sizes(self) -> list[int]:

@@ -36,7 +36,7 @@ from .purge import (
     STOPPING,
     WRITE_DEADLINE,
     Cleanup,
-    quiet,
+    suppress_container_reports,
     why_left,
 )
 from .purge import POLL_INTERVAL_FACTOR as LOOK_SHARE
@@ -69,6 +69,7 @@ __all__ = [
     "Owner",
     "quiet",
     "run",
+    "suppress_container_reports",
     "why_left",
 ]
 
@@ -191,7 +192,7 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, journaled_at: float
 
 async def _remove(cleanup: Cleanup, options: Options, reporter: Reporter) -> None:
     """Run the cleanup, then count what is left."""
-    async with quiet(options.hollow_workers):
+    async with suppress_container_reports(options.hollow_workers):
         cleanup.until = time.monotonic() + (DISCARD_TIMEOUT if options.discard else math.inf)
         await cleanup.run()
     timed_out = time.monotonic() >= cleanup.until
@@ -272,3 +273,7 @@ def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
         "first_delete": cleanup.first_delete,
         "last_gone": None if cleanup.left else cleanup.last_gone,
     }
+
+
+# Deprecated aliases
+quiet = suppress_container_reports

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import claims_among, leaders_time
 
-from .observing import Observer, by_run, check_positive, foreign_service_names, nanoseconds, ready_workers
+from .observing import Observer, check_positive, count_by_run, foreign_service_names, nanoseconds, ready_workers
 from .record_watch import ENDED
 from .retries import Query, Retries
 
@@ -113,7 +113,7 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         "orphans": sum(one.service_id not in service_ids for one in containers),
         "services": len(services),
         "services_foreign": foreign_service_names(services),
-        "leftovers": by_run(services, containers),
+        "leftovers": count_by_run(services, containers),
         "claims": [dataclasses.asdict(claim) for claim in claims],
         "time": leaders_time(nodes),
         "container_records": len(containers),

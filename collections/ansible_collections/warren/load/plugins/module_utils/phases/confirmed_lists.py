@@ -15,9 +15,9 @@ import typing as t
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable
 
-    from .messages import Identified
+    from .messages import HasId
 
-    _Item = t.TypeVar("_Item", bound=Identified)
+    _Item = t.TypeVar("_Item", bound=HasId)
 
 MAX_READS = 4
 

@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
     open_loop,
 )
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
-from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
 from ansible_collections.warren.load.plugins.module_utils.engine.turns import Turns
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
@@ -44,7 +44,7 @@ COLUMNS = ("origin_unix_s", "service", "sent_s", "done_s", "status", "attempts",
 LEAST_DEADLINE = 0.1
 CAP = "warren_load_create_rate"
 CAPPED = "capped"  # journal event: the create rate was limited by the user's setting, not by Warren
-ON_PLAN = 1.05  # service creation is on schedule if it takes at most this multiple of the planned duration
+SCHEDULE_TOLERANCE = 1.05  # service creation is on schedule if it takes at most this multiple of the planned duration
 DRAIN = 30.0  # seconds to wait for in-flight creates after the last one is sent
 
 
@@ -134,7 +134,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         rows.append(_Row(name, sent, done, created.status, created.attempts, service_id, error))
         table.append(lines([(start_wall, *rows[-1])]))
 
-    figures, counted = LiveFigures(), ""
+    figures, counted = LiveMetrics(), ""
 
     def progress(_done: int) -> None:
         nonlocal counted
@@ -241,7 +241,7 @@ def _kept_up(rows: list[_Row], rate: float) -> bool:
         return False
     elapsed = max(row.done for row in rows) - min(row.sent for row in rows)
     fastest = min(row.done - row.sent for row in rows) if len(rows) > 1 else 0.0
-    return elapsed <= max(ON_PLAN * len(rows) / rate, ON_PLAN * (len(rows) - 1) / rate + fastest)
+    return elapsed <= max(SCHEDULE_TOLERANCE * len(rows) / rate, SCHEDULE_TOLERANCE * (len(rows) - 1) / rate + fastest)
 
 
 def _summarize_times(times: list[float], sent: int) -> dict[str, Number]:
@@ -254,3 +254,7 @@ def _summarize_times(times: list[float], sent: int) -> dict[str, Number]:
         for one in spread.values():
             one |= {"complete": False, "coverage": f"{len(times)} of {sent} creates"}
     return spread
+
+
+# Deprecated aliases
+ON_PLAN = SCHEDULE_TOLERANCE

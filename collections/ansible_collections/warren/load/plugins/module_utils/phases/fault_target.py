@@ -35,7 +35,7 @@ WORKERS_LEFT = 1
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 
 
-class Chosen(t.TypedDict):
+class TargetSelection(t.TypedDict):
     """The targets of a fault, and the cluster's state when they were chosen."""
 
     targets: list[str]
@@ -178,7 +178,7 @@ def _choose_workers(found: ClusterView, options: Options) -> Choice:
     return Choice(targets, refusals, notes)
 
 
-async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> Chosen:
+async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> TargetSelection:
     """Choose the fault's targets, and return the module's result. Raise ValueError if the fault is refused."""
     if options.beside:
         await _wait_until_due(Path(options.beside), options.after)

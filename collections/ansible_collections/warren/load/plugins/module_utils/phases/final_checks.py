@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import invariants, lost_writes, read_checks
-from .observing import ELECTION, nanoseconds
+from .observing import ELECTION_SECONDS, nanoseconds
 from .record_watch import Changes
 
 if t.TYPE_CHECKING:
@@ -58,7 +58,7 @@ class FinalChecks:
         _check_container_specs(records, unedited)
         await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, self.polled_at)
         try:
-            _name, leader = await self._cluster.leader(max(1.0, min(ELECTION, self._reporter.time_left() / 2)))
+            _name, leader = await self._cluster.leader(max(1.0, min(ELECTION_SECONDS, self._reporter.time_left() / 2)))
         except WarrenError as error:
             self._reporter.problems.append(f"the read RPCs were not checked ({error})")
         else:

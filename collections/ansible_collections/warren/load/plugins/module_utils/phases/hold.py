@@ -18,7 +18,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of, service_name
-from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, quiet
+from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, suppress_container_reports
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
@@ -33,7 +33,7 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord
 
-LOOK_SHARE = 50  # polling uses at most 1/50 of the time
+POLL_INTERVAL_FACTOR = 50  # polling uses at most 1/50 of the time
 ROWS = 120
 MAX_SAMPLES = 20_000  # number of recent samples kept for percentiles
 GRACE_PERIOD = 60.0  # seconds allowed for replacing a deleted service, and for a new service's containers to start
@@ -159,7 +159,7 @@ class _Hold:
         while not self.over():
             began = time.monotonic()
             await self.look()
-            pause = max(self._options.interval, LOOK_SHARE * self._observer.last_time)
+            pause = max(self._options.interval, POLL_INTERVAL_FACTOR * self._observer.last_time)
             left = self._options.seconds - self.elapsed
             await self._reporter.pause(min(pause - (time.monotonic() - began), max(0.1, left)))
 
@@ -306,7 +306,7 @@ class _Hold:
         began = time.monotonic()
         names = [service.name for service in purge.services.values()]
         self.leaving.update(dict.fromkeys(names, began + PURGE_GRACE))
-        async with quiet(self._options.hollow_workers):
+        async with suppress_container_reports(self._options.hollow_workers):
             await purge.run()
         self.purge_time = time.monotonic() - began
         self.leaving.update(dict.fromkeys(names, began + min(self.purge_time, PURGE_GRACE)))
@@ -407,3 +407,4 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 # Deprecated aliases
 YOUNG = GRACE_PERIOD
 KEPT = MAX_SAMPLES
+LOOK_SHARE = POLL_INTERVAL_FACTOR

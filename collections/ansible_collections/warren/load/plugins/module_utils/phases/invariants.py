@@ -161,10 +161,10 @@ class _History:
         return found
 
 
-def check(events: Iterable[Mapping[str, t.Any]], wanted: Mapping[str, int], at: float) -> Invariants:
+def check(events: Iterable[Mapping[str, t.Any]], desired_counts: Mapping[str, int], at: float) -> Invariants:
     """Count the invariant violations in a run's journal.
 
-    ``wanted`` maps each service id to its number of containers with desired state "running" at Unix time ``at``.
+    ``desired_counts`` maps each service id to the number of containers that should run at Unix time ``at``.
     """
     history = _History(events)
     totals: Counter[str] = Counter()
@@ -176,7 +176,7 @@ def check(events: Iterable[Mapping[str, t.Any]], wanted: Mapping[str, int], at: 
             continue
         came = sum(not history.is_excused(service_id, when) for when in service.came.values())
         replicas = service.replicas if service.scaled_to is None else service.scaled_to
-        surplus = 0 if history.is_excused(service_id, at) else wanted.get(service_id, 0) - replicas
+        surplus = 0 if history.is_excused(service_id, at) else desired_counts.get(service_id, 0) - replicas
         own = history.downtime_changes(service_id)
         drops += own
         ended = max(history.count_unexpected_ends(service_id), sum(change for _at, change in own if change > 0))

@@ -16,10 +16,10 @@ from ansible_collections.warren.load.plugins.module_utils.engine.answers import 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Share, closed_loop, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
-from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
-from ansible_collections.warren.load.plugins.module_utils.engine.turns import SCHEDULE_NAME, Slots, Turns
+from ansible_collections.warren.load.plugins.module_utils.engine.turns import SCHEDULE_NAME, SendTimes, Turns
 
 from .calibration import calibrate
 from .calling import (
@@ -28,13 +28,13 @@ from .calling import (
     CallOptions,
     Calls,
     describe,
+    describe_mix,
     encoded_requests,
     find_manager,
     give_up_predicate,
-    mix_facts,
     shortfall,
+    summarize_calls,
     summarize_open_loop,
-    totals,
 )
 from .methods import parse_mix
 from .observing import check_positive
@@ -112,7 +112,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 await warm_up.closed(options.concurrency)
             with frozen_gc():
                 async with turns.during(offsets, rate) as offsets:
-                    await sender.until_start()
+                    await sender.wait_for_start()
                     with Audit() as audit:
                         started = time.time()
                         async with probes.during(seconds, options.drawn_from):
@@ -146,12 +146,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     calls.tally(recording, judged=True)
     await calls.settle(reporter, warmed, recording)
     found = {
-        **mix_facts(calls),
+        **describe_mix(calls),
         "manager": manager,
         "started": started,
         "ended": ended,
         **(
-            totals(recording, options.calls, timeout=options.timeout, planned=False)
+            summarize_calls(recording, options.calls, timeout=options.timeout, planned=False)
             if seconds is None
             else summarize_open_loop(recording, options.calls, seconds, options, audit.stalls)
         ),
@@ -180,7 +180,7 @@ class _TurnTaking:
 
     def __init__(self, turns: Turns | None, sender: Sender, reporter: Reporter) -> None:
         self._turns, self._sender, self._reporter = turns, sender, reporter
-        self._slots = Slots(0.0, [], [])
+        self._slots = SendTimes(0.0, [], [])
         self._readings: list[turn_costs.Reading] = []
 
     @contextlib.asynccontextmanager
@@ -212,7 +212,7 @@ async def _send(
     keep: Callable[[Recording], None],
     sender: Sender,
 ) -> Recording:
-    figures = LiveFigures()
+    figures = LiveMetrics()
     count = len(sender.own_offsets(offsets)) if sender.shared else options.calls
     keep = figures.update_callback(keep)
 

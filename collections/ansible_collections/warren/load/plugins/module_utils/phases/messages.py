@@ -23,7 +23,7 @@ class Timestamp(t.Protocol):
     nanos: int
 
 
-class Identified(t.Protocol):
+class HasId(t.Protocol):
     """A message that has an id."""
 
     id: str

@@ -59,12 +59,12 @@ def parse_mix(words: Iterable[str]) -> Mix:
     return mix
 
 
-def joined(mix: Iterable[str]) -> str:
+def join_method_names(mix: Iterable[str]) -> str:
     """Join the method names of a mix with ``+``."""
     return "+".join(mix)
 
 
-def interleaved(mix: Mix, calls: int, seed: int) -> list[str]:
+def shuffled_methods(mix: Mix, calls: int, seed: int) -> list[str]:
     """Return the method name for each call, in random order. Each method's share follows its weight in the mix."""
     total = sum(mix.values())
     ends = [calls * part // total for part in itertools.accumulate(mix.values())]
@@ -86,3 +86,8 @@ def requests(run_id: str, services: Sequence[ServiceRecord]) -> dict[str, list[b
         "DeleteSecret": [message("DeleteSecretRequest")(id=f"wl-{run_id}-no-secret").SerializeToString()],
     }
     return {name: special.get(name, [b""]) for name in METHODS}
+
+
+# Deprecated aliases
+joined = join_method_names
+interleaved = shuffled_methods

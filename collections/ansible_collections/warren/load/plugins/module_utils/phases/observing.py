@@ -35,7 +35,7 @@ except ImportError:
     grpc = None  # the Ansible modules check for grpc before they use this file
 
 LEADER_PATIENCE = 1.0  # seconds to search for the leader before reading from another manager
-ELECTION = 10.0  # seconds to allow for a leader election
+ELECTION_SECONDS = 10.0  # seconds to allow for a leader election
 MIN_READ_TIMEOUT = 1.0  # minimum read timeout in seconds; lets cleanup count what remains even after the deadline
 SCHEDULABLE_ROLES = ("worker", "hybrid")
 
@@ -163,7 +163,7 @@ class Observer:
 
     async def _managers_to_try(self) -> list[str]:
         if self._leader_only:
-            return [(await self._cluster.leader(self._clamp_timeout(ELECTION)))[0]]
+            return [(await self._cluster.leader(self._clamp_timeout(ELECTION_SECONDS)))[0]]
         if self._preferred_manager is None:
             try:
                 self._preferred_manager, _client = await self._cluster.leader(LEADER_PATIENCE)
@@ -191,7 +191,7 @@ def ready_workers(nodes: list[NodeRecord]) -> list[str]:
     return sorted(node.id for node in nodes if node.role in SCHEDULABLE_ROLES and node.status == "ready")
 
 
-def by_run(services: list[ServiceRecord], containers: list[ContainerRecord]) -> dict[str, dict[str, int]]:
+def count_by_run(services: list[ServiceRecord], containers: list[ContainerRecord]) -> dict[str, dict[str, int]]:
     """Count the services and containers of each run, as ``{run id: {"services": n, "containers": n}}``."""
     runs: dict[str, dict[str, int]] = {}
     names = [("services", service.name) for service in services]
@@ -211,3 +211,5 @@ def foreign_service_names(services: list[ServiceRecord]) -> list[str]:
 # Deprecated aliases
 LEAST = MIN_READ_TIMEOUT
 foreign = foreign_service_names
+ELECTION = ELECTION_SECONDS
+by_run = count_by_run

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.ownership.claims impor
 
 from .cluster_info import read_state
 from .observing import check_positive, check_run_id
-from .preflight_checks import Wanted, findings, memory_needed, no_leader_message, refusals, unreachable_message
+from .preflight_checks import Requirements, findings, memory_needed, no_leader_message, refusals, unreachable_message
 from .retries import Query, Retries
 
 if t.TYPE_CHECKING:
@@ -28,7 +28,7 @@ if t.TYPE_CHECKING:
 
 
 @dataclasses.dataclass(frozen=True)
-class Options(Wanted):
+class Options(Requirements):
     """The options of the ``preflight`` module: the run's requirements, and how to reserve the cluster.
 
     ``leader_timeout`` is in seconds. If ``run_id`` is given, the cluster is reserved (claimed) for that run, so

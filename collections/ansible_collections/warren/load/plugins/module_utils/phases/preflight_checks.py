@@ -27,12 +27,12 @@ if t.TYPE_CHECKING:
     from .cluster_view import ClusterView, ManagerRow
 
 MAX_NAMES_LISTED = 5  # maximum number of items to name in one message
-TARGET = 256  # a manager's memory target in Warren's load testing guide, in MB
+MANAGER_MEMORY_MB = 256  # a manager's memory target in Warren's load testing guide, in MB
 MAX_CLOCK_OFFSET = 1.0  # a clock offset above this many seconds is reported
-DISK = 100  # disk space in MB for a manager's Raft log and snapshots, at any load
-DISK_EACH = 0.01  # extra disk space in MB per container, because every heartbeat rewrites its record
-LOG = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
-FILES = 64  # open files that a process needs besides its connections
+BASE_DISK_MB = 100  # disk space in MB for a manager's Raft log and snapshots, at any load
+DISK_MB_PER_CONTAINER = 0.01  # extra disk space in MB per container, because every heartbeat rewrites its record
+LOG_MB_PER_WRITE = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
+BASE_OPEN_FILES = 64  # open files that a process needs besides its connections
 
 
 class MemoryNeed(t.TypedDict, total=False):
@@ -44,7 +44,7 @@ class MemoryNeed(t.TypedDict, total=False):
 
 
 @dataclasses.dataclass(frozen=True)
-class Wanted:
+class Requirements:
     """The run's requirements for the cluster.
 
     ``workers`` is the expected number of ready workers, and ``to_spare`` is how many of them may be missing.
@@ -72,10 +72,12 @@ def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
 
     Snapshots limit the Raft log to about 30 000 entries of 2 KB, but the manager's log file grows without limit.
     """
-    return DISK + DISK_EACH * containers + LOG * (containers + workers) / HEARTBEAT * hold
+    return (
+        BASE_DISK_MB + DISK_MB_PER_CONTAINER * containers + LOG_MB_PER_WRITE * (containers + workers) / HEARTBEAT * hold
+    )
 
 
-def refusals(found: ClusterView, wanted: Wanted) -> list[str]:
+def refusals(found: ClusterView, wanted: Requirements) -> list[str]:
     """Return every reason why the load test must not start, each with its remedy."""
     return [
         *_workers(found, wanted),
@@ -86,7 +88,7 @@ def refusals(found: ClusterView, wanted: Wanted) -> list[str]:
     ]
 
 
-def findings(found: ClusterView, wanted: Wanted, run_id: str | None = None) -> list[str]:
+def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None) -> list[str]:
     """Return warnings about the cluster and its hosts. Services of the current run are not reported as leftovers."""
     return [
         *_left_behind(found, run_id),
@@ -97,7 +99,7 @@ def findings(found: ClusterView, wanted: Wanted, run_id: str | None = None) -> l
     ]
 
 
-def memory_needed(found: ClusterView, wanted: Wanted) -> MemoryNeed:
+def memory_needed(found: ClusterView, wanted: Requirements) -> MemoryNeed:
     """Return the memory needed and available, in MB, on the real worker that will run the containers; {} if unknown.
 
     Placement is not known before the load, so this assumes the worst case: Warren v1.6.0 puts all containers on the
@@ -139,7 +141,7 @@ def no_leader_message(found: ClusterView, waited: float) -> str:
     )
 
 
-def _workers(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _workers(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     ready = found["workers_ready"]
     if ready and len(ready) >= wanted.workers - wanted.to_spare:
         return
@@ -161,7 +163,7 @@ def _workers(found: ClusterView, wanted: Wanted) -> Iterator[str]:
         )
 
 
-def _missing_workers_suffix(ready: list[str], wanted: Wanted) -> str:
+def _missing_workers_suffix(ready: list[str], wanted: Requirements) -> str:
     """Return a message suffix that names the missing workers.
 
     Return "" if none is missing, or if all are, which suggests that the cluster's node names differ from the
@@ -173,7 +175,7 @@ def _missing_workers_suffix(ready: list[str], wanted: Wanted) -> str:
     return f" ({some(missing)} {'is' if len(missing) == 1 else 'are'} missing)"
 
 
-def _membership_errors(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _membership_errors(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     """Yield an error message for each manager in the inventory that is not a member of the cluster."""
     if not wanted.listed:
         return
@@ -202,7 +204,7 @@ def _membership_errors(found: ClusterView, wanted: Wanted) -> Iterator[str]:
             )
 
 
-def _services(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _services(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     names = found["services_foreign"]
     if names and not wanted.allow_foreign:
         yield (
@@ -214,7 +216,7 @@ def _services(found: ClusterView, wanted: Wanted) -> Iterator[str]:
         yield wrong
 
 
-def _host_resource_errors(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _host_resource_errors(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     """Yield an error message for each host whose free disk space or open-file limit is too low for the run."""
     # Each real worker needs its own connection. Hollow workers in one process share one, as do concurrent calls.
     connected = wanted.workers - sum(_is_hollow(name, wanted) for name in found["workers_ready"])
@@ -224,9 +226,10 @@ def _host_resource_errors(found: ClusterView, wanted: Wanted) -> Iterator[str]:
             continue
         host = answer["host"]
         limit = host["open_files_limit"]
-        if host["kind"] == "generator" and limit is not None and limit < FILES:
+        if host["kind"] == "generator" and limit is not None and limit < BASE_OPEN_FILES:
             yield (
-                f"The generator {host['name']} is limited to {limit} open files, but needs about {FILES}: raise its "
+                f"The generator {host['name']} is limited to {limit} open files, "
+                f"but needs about {BASE_OPEN_FILES}: raise its "
                 "limit (ulimit -n)."
             )
         for process in answer["processes"]:
@@ -245,7 +248,7 @@ def _host_resource_errors(found: ClusterView, wanted: Wanted) -> Iterator[str]:
                     f"{wanted.containers} containers may need {needed} MB there: free some space, or lower "
                     "warren_load_services or warren_load_replicas."
                 )
-            limit, files = process["open_files_limit"], FILES + 2 * max(0, connected)
+            limit, files = process["open_files_limit"], BASE_OPEN_FILES + 2 * max(0, connected)
             if limit is not None and limit < files:
                 yield (
                     f"{process['name']} is limited to {limit} open files, but {many(connected, 'worker')} need "
@@ -253,7 +256,7 @@ def _host_resource_errors(found: ClusterView, wanted: Wanted) -> Iterator[str]:
                 )
 
 
-def _memory(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _memory(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     there = memory_needed(found, wanted)
     if there and there["available"] < there["needed"]:
         yield (
@@ -264,7 +267,7 @@ def _memory(found: ClusterView, wanted: Wanted) -> Iterator[str]:
         )
 
 
-def _even_spread_hint(found: ClusterView, wanted: Wanted) -> str:
+def _even_spread_hint(found: ClusterView, wanted: Requirements) -> str:
     """Return a hint that the containers would fit in memory if spread evenly over the workers, or "" if not."""
     ready = set(found["workers_ready"])
     each = math.ceil(wanted.containers / len(ready))
@@ -295,7 +298,7 @@ def _left_behind(found: ClusterView, own: str | None) -> Iterator[str]:
         yield f"The cluster has {many(others, 'container record')} that no load test created. They are left alone."
 
 
-def _managers_seen(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _managers_seen(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     for manager in found["managers"]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
@@ -319,7 +322,7 @@ def _managers_seen(found: ClusterView, wanted: Wanted) -> Iterator[str]:
             yield f"The certificate of {manager['name']} was trusted on first use: sha256:{manager['pin']}."
 
 
-def _workers_beside(found: ClusterView, wanted: Wanted) -> Iterator[str]:
+def _workers_beside(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     ready = len(found["workers_ready"])
     if ready < wanted.workers:
         yield (
@@ -332,7 +335,7 @@ def _workers_beside(found: ClusterView, wanted: Wanted) -> Iterator[str]:
         yield f"{ready} workers are ready, {more} more than the inventory and warren_load_workers specify."
 
 
-def _hosts_seen(wanted: Wanted) -> Iterator[str]:
+def _hosts_seen(wanted: Requirements) -> Iterator[str]:
     programs: dict[str, list[str]] = {}
     for answer in wanted.hosts:
         if answer.get("unreachable"):
@@ -348,16 +351,20 @@ def _hosts_seen(wanted: Wanted) -> Iterator[str]:
         for process in managers:
             if process["program"]:
                 programs.setdefault(process["program"]["sha256"], []).append(process["name"])
-        free, needed = host["memory_available"], TARGET * max(len(managers), 1)
+        free, needed = host["memory_available"], MANAGER_MEMORY_MB * max(len(managers), 1)
         if free is not None and free < needed:
-            what = f"{many(len(managers), 'manager')} of the guide's {TARGET} MB" if managers else "sending the load"
+            what = (
+                f"{many(len(managers), 'manager')} of the guide's {MANAGER_MEMORY_MB} MB"
+                if managers
+                else "sending the load"
+            )
             yield f"{host['name']} has {free} MB of memory left, which is low for {what}: the host may swap."
     if len(programs) > 1:
         told = "; ".join(f"{some(names)}: {digest[:12]}" for digest, names in programs.items())
         yield f"The managers run {len(programs)} different programs ({told})."
 
 
-def _clock_warnings(wanted: Wanted) -> Iterator[str]:
+def _clock_warnings(wanted: Requirements) -> Iterator[str]:
     """Yield a warning for each host whose clock offset from the load generator is too large, allowing for error."""
     hosts = [answer["host"] for answer in wanted.hosts if "host" in answer and "clock_offset" in answer["host"]]
     base = next((host["clock_offset"] for host in hosts if host["kind"] == "generator"), {"low": 0.0, "high": 0.0})
@@ -375,7 +382,7 @@ def _is_voter(manager: ManagerRow, found: ClusterView) -> bool:
     return manager["name"] in found["voters"] or manager["raft_address"] in found["voter_addresses"].values()
 
 
-def _is_hollow(name: str, wanted: Wanted) -> bool:
+def _is_hollow(name: str, wanted: Requirements) -> bool:
     prefix = wanted.hollow_prefix
     return bool(prefix) and name.startswith(prefix) and name[len(prefix) :].isdigit()
 
@@ -389,3 +396,9 @@ nobody = unreachable_message
 leaderless = no_leader_message
 CLOCKS = MAX_CLOCK_OFFSET
 NAMED = MAX_NAMES_LISTED
+TARGET = MANAGER_MEMORY_MB
+DISK = BASE_DISK_MB
+DISK_EACH = DISK_MB_PER_CONTAINER
+LOG = LOG_MB_PER_WRITE
+FILES = BASE_OPEN_FILES
+Wanted = Requirements

@@ -28,7 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.engine import calls as engine
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
-from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into, lines
 from ansible_collections.warren.load.plugins.module_utils.stats.outages import (
@@ -54,7 +54,7 @@ if t.TYPE_CHECKING:
 WRITE, READ, VIEW = "DeleteSecret", "ListNodes", "GetClusterInfo"
 STREAMS = (WRITE, READ, VIEW)
 MIN_POLL_RATE = 10.0  # minimum polls per second, for a resolution of 100 ms or better
-ATTEMPT_EVERY = 0.1  # seconds between connection attempts
+RECONNECT_INTERVAL = 0.1  # seconds between connection attempts
 CONNECT_TIMEOUT = 1.0  # timeout of a connection attempt, in seconds
 END = "probe-end"  # creating a file with this name in work_dir ends the phase
 MAX_RESULT_ROWS = 100  # maximum length of each list in the results: outages, leader terms and reported leader changes
@@ -140,9 +140,9 @@ class ManagerConnection:
                 attempt = asyncio.create_task(self._attempt())
                 attempts.add(attempt)
                 attempt.add_done_callback(attempts.discard)
-                await asyncio.wait({attempt}, timeout=ATTEMPT_EVERY)
+                await asyncio.wait({attempt}, timeout=RECONNECT_INTERVAL)
                 if self._client is None and attempt.done():
-                    await asyncio.sleep(ATTEMPT_EVERY)  # the attempt failed immediately, so wait before the next
+                    await asyncio.sleep(RECONNECT_INTERVAL)  # the attempt failed immediately, so wait before the next
         finally:
             for attempt in set(attempts):
                 attempt.cancel()
@@ -162,7 +162,7 @@ class ManagerConnection:
             await client.__aexit__()
 
 
-class Views:
+class LeaderTracker:
     """Tracks which leader each manager reports, and when that changes."""
 
     def __init__(self, by_raft_address: dict[str, str]) -> None:
@@ -184,7 +184,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     for name in await _unreachable_managers(cluster, reporter):
         reporter.problems.append(f"{name} did not answer when the polls began, so it was not polled")
     managers = [manager for name, manager in cluster.managers.items() if name in cluster.resolved]
-    views = Views({one.raft_address: one.name for one in cluster.managers.values() if one.raft_address})
+    views = LeaderTracker({one.raft_address: one.name for one in cluster.managers.values() if one.raft_address})
     encoded = requests(options.run_id, [])
     streams = [(manager.name, method) for manager in managers for method in STREAMS]
     width = len(streams)
@@ -204,7 +204,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             if method == VIEW:
                 views.see(clock() - start, line.name, reply)
 
-        figures = LiveFigures()
+        figures = LiveMetrics()
 
         def progress(done: int) -> None:
             # The total number of polls is unknown (0), because a concurrent step decides when polling stops.
@@ -246,7 +246,7 @@ async def _unreachable_managers(cluster: Cluster, reporter: Reporter) -> list[st
 
 
 def _measurements(
-    recording: Recording, streams: list[tuple[str, str]], views: Views, options: Options, began: float
+    recording: Recording, streams: list[tuple[str, str]], views: LeaderTracker, options: Options, began: float
 ) -> dict[str, t.Any]:
     width = len(streams)
     until = max(recording.sent, default=0.0)
@@ -353,3 +353,5 @@ COARSEST = MIN_POLL_RATE
 MOST = MAX_RESULT_ROWS
 ATTEMPT_LIFE = CONNECT_TIMEOUT
 Line = ManagerConnection
+ATTEMPT_EVERY = RECONNECT_INTERVAL
+Views = LeaderTracker

@@ -148,7 +148,7 @@ class ProbeServices:
                 one.stalled = stalls.within(one.sent, one.done) - stalled_midway(stalls.within, one.sent, one.done)
         return measurements(self._probes)
 
-    async def repeat(self, end: float, slow_create: float | None) -> float:
+    async def keep_probing(self, end: float, slow_create: float | None) -> float:
         """Keep creating and deleting probe services while Warren is profiled, until the monotonic time ``end``.
 
         Call this after finish(). These probes are excluded from the measurements. If ``slow_create`` is None, only

@@ -90,7 +90,7 @@ class CleanupOptions(t.Protocol):
 
 
 @contextlib.asynccontextmanager
-async def quiet(pid_file: str | None) -> AsyncIterator[None]:
+async def suppress_container_reports(pid_file: str | None) -> AsyncIterator[None]:
     """Make the hollow workers leave container states out of their heartbeats during the block.
 
     Otherwise each heartbeat would set the records back to "running", and so undo the purge.
@@ -483,3 +483,4 @@ def _journaled_ids(events: Iterable[dict[str, t.Any]], options: CleanupOptions) 
 # Deprecated aliases
 Known = ContainerRef
 Owner = CleanupOptions
+quiet = suppress_container_reports

@@ -40,7 +40,7 @@ if t.TYPE_CHECKING:
 ROUNDS = 3
 ROUNDS_TIME_LIMIT = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
 TIMEOUT = 5.0  # seconds for one call
-CONTROL_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
+LIVENESS_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
 ATTEMPTS = 2  # stop retrying a read after this many consecutive timeouts or lost connections
 MAX_UNANSWERED = 3  # stop after this many RPCs in a row get no answer, because the manager is then overloaded
 ABSENT = "wl-no-such-name"
@@ -155,7 +155,7 @@ async def _call_or_count_as_hung(leader: Client, read: _Read) -> Sequence[object
 async def _is_responsive(leader: Client, read: _Read) -> bool:
     control = _CONTROL_OF.get(read.method, "ListNodes")
     try:
-        await leader.call(control, message(METHODS[control].request)(), CONTROL_TIMEOUT)
+        await leader.call(control, message(METHODS[control].request)(), LIVENESS_TIMEOUT)
     except WarrenError:
         return False
     return True

@@ -35,8 +35,9 @@ if t.TYPE_CHECKING:
     from .messages import ContainerRecord
 
 ENDED = ("complete", "failed")
-SHARE = 100  # polling uses at most 1/100 of the time
-SLICE = 50  # number of records to process before yielding to the event loop, so that timed calls are not delayed
+POLL_INTERVAL_FACTOR = 100  # polling uses at most 1/100 of the time
+# Number of records to process before yielding to the event loop, so that timed calls are not delayed.
+RECORDS_PER_BATCH = 50
 
 
 class Changes:
@@ -116,16 +117,16 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
             return
         records = decode_reply("ListContainers", reply).containers
         replies.append((at, reply))
-        for start in range(0, len(records), SLICE):
+        for start in range(0, len(records), RECORDS_PER_BATCH):
             await asyncio.sleep(0)
-            changes.roll.take(ours(records[start : start + SLICE]), at)
+            changes.roll.take(ours(records[start : start + RECORDS_PER_BATCH]), at)
 
     async def poll() -> None:
         while True:
             with contextlib.suppress(WarrenError):  # if the manager is failing, the timed calls will report that
                 reply = await observer.reply("ListContainers")
                 await keep(time.time(), reply)
-            await asyncio.sleep(max(HEARTBEAT, SHARE * observer.last_time))
+            await asyncio.sleep(max(HEARTBEAT, POLL_INTERVAL_FACTOR * observer.last_time))
 
     polling = asyncio.create_task(poll())
     began = time.monotonic()
@@ -148,3 +149,5 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
 # Deprecated aliases
 of_journal = container_times
 watched = watch_records
+SHARE = POLL_INTERVAL_FACTOR
+SLICE = RECORDS_PER_BATCH

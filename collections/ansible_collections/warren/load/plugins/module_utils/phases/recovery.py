@@ -47,14 +47,14 @@ if t.TYPE_CHECKING:
 FAULT_OVER = journal.FAULT_OVER  # a deprecated alias, kept for existing imports
 
 LOAD_OVER, HIT = "load-over", journal.FAULT_MARKER_PREFIX
-LOOK_SHARE = 20  # polling uses at most 1/20 of the time
+POLL_INTERVAL_FACTOR = 20  # polling uses at most 1/20 of the time
 # Seconds after a fault until Warren v1.6.0 marks an unresponsive worker as down.
 # The cluster does not count as recovered until Warren has had time to detect an unresponsive worker.
 DETECTION_TIME = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
 # Give up after this many seconds without a ready worker. The value is scaled by Warren's clock speed.
 NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK
 DETECTION_TIMEOUT = 240.0  # maximum seconds to wait for Warren to mark an unresponsive worker as down
-UNCHANGED = 60.0  # give up if the containers and ready workers do not change for this many seconds
+STALL_TIMEOUT = 60.0  # give up if the containers and ready workers do not change for this many seconds
 MARKER_DELAY = 5.0  # maximum seconds between injecting a fault and writing its marker file
 MAX_STATUS_CHANGES = 200  # maximum number of node status changes in the results
 
@@ -135,7 +135,7 @@ class FaultProgress:
         self.last_hit = max(self.hit.values(), default=time.time())
 
 
-class Sightings:
+class RecoveryTracker:
     """The state of the nodes and containers, accumulated over all polls. All times are Unix times."""
 
     def __init__(self, run_id: str) -> None:
@@ -152,9 +152,8 @@ class Sightings:
         self.changes: list[tuple[float, str, str]] = []  # (time, node, new status) for changes after the first poll
         self.ready: set[str] = set()
         self.ready_most = 0
-        self._intervals: deque[float] = deque(
-            maxlen=MAX_STATUS_CHANGES
-        )  # recent intervals between a node's heartbeats, in seconds
+        # Recent intervals between a node's heartbeats, in seconds.
+        self._intervals: deque[float] = deque(maxlen=MAX_STATUS_CHANGES)
         self._heartbeats: dict[str, tuple[int, float]] = {}  # each node's last heartbeat, and when it was first seen
         self.ready_at = self.changed_at = time.time()
         self._last_state: tuple[object, ...] = ()
@@ -228,7 +227,7 @@ class Sightings:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measurements:
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
-        sightings, over = Sightings(options.run_id), FaultProgress()
+        sightings, over = RecoveryTracker(options.run_id), FaultProgress()
         found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over)
         if over.hit:
             until = time.time() if found["settled"] else None
@@ -250,14 +249,19 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         return found
 
 
-def _affected_services(sightings: Sightings, over: FaultProgress) -> list[str]:
+def _affected_services(sightings: RecoveryTracker, over: FaultProgress) -> list[str]:
     """Return the ids of the services with a container on a worker that was hit or went down."""
     nodes = {*over.hit, *sightings.down(over.lost)}
     return sorted({one.service_id for one in sightings.ever.values() if one.node_id in nodes})
 
 
 async def _watch(
-    cluster: Cluster, options: Options, reporter: Reporter, changes: Changes, sightings: Sightings, over: FaultProgress
+    cluster: Cluster,
+    options: Options,
+    reporter: Reporter,
+    changes: Changes,
+    sightings: RecoveryTracker,
+    over: FaultProgress,
 ) -> Measurements:
     polls = Observer(cluster)
     folder, factor = Path(options.beside), options.clock_factor
@@ -289,8 +293,8 @@ async def _watch(
             no_worker = max(NO_WORKER / factor, 2 * sightings.heartbeat)
             if detected and not sightings.ready and now - sightings.ready_at >= no_worker:
                 why = "no worker is ready, and none came back"
-            elif detected and now - sightings.changed_at >= UNCHANGED:
-                why = f"nothing has changed for {UNCHANGED:.0f} s"
+            elif detected and now - sightings.changed_at >= STALL_TIMEOUT:
+                why = f"nothing has changed for {STALL_TIMEOUT:.0f} s"
         reporter.progress(count, expected, "containers", text, now=settled or bool(why))
         if settled or why:
             break
@@ -298,7 +302,9 @@ async def _watch(
             reporter.end_early()
             why = reporter.stopped() or "it was stopped"
             break
-        await reporter.pause(max(options.interval, LOOK_SHARE * polls.last_time) - (time.monotonic() - poll_started))
+        await reporter.pause(
+            max(options.interval, POLL_INTERVAL_FACTOR * polls.last_time) - (time.monotonic() - poll_started)
+        )
     return {
         "started": round(started, 3),
         "ended": round(time.time(), 3),
@@ -311,7 +317,7 @@ async def _watch(
     }
 
 
-def _detection_over(sightings: Sightings, over: FaultProgress, now: float, factor: float) -> bool:
+def _detection_over(sightings: RecoveryTracker, over: FaultProgress, now: float, factor: float) -> bool:
     """Return whether Warren has had time to detect every failed worker.
 
     This is true once each worker is either marked down or sending heartbeats, or once the detection timeout
@@ -339,7 +345,7 @@ def _expected_replicas(folder: Path, run_id: str) -> dict[str, int]:
     return acknowledged
 
 
-def _measurements(sightings: Sightings, wanted: dict[str, int], over: FaultProgress) -> _Effects:
+def _measurements(sightings: RecoveryTracker, wanted: dict[str, int], over: FaultProgress) -> _Effects:
     down = sightings.down(over.lost)
     records: dict[str, list[ContainerRecord]] = defaultdict(list)
     for one in sightings.ever.values():
@@ -382,3 +388,6 @@ def _measurements(sightings: Sightings, wanted: dict[str, int], over: FaultProgr
 KNOWN = DETECTION_TIME
 MOST = MAX_STATUS_CHANGES
 Over = FaultProgress
+LOOK_SHARE = POLL_INTERVAL_FACTOR
+UNCHANGED = STALL_TIMEOUT
+Sightings = RecoveryTracker

@@ -105,7 +105,7 @@ class ReplyTally:
         self._checked += sum(len(reply.calls) for reply in replies)
         times = _CallTimes(recording)
         wrong: dict[int, str] = {}
-        for reply, defects in _defects(replies, times, expected, lag):
+        for reply, defects in _find_defects(replies, times, expected, lag):
             for row in times.rows(reply) if defects else ():
                 sent, done = times.of(row)
                 found = [one for one in defects if one.after < sent and done < one.before]
@@ -198,7 +198,7 @@ class _CallTimes:
         return recording.origin + first + CLOCK_SLACK, recording.origin + last - CLOCK_SLACK
 
 
-def _defects(
+def _find_defects(
     replies: Sequence[Reply], times: _CallTimes, expected: ExpectedServices, lag: float
 ) -> Iterator[tuple[Reply, list[Defect]]]:
     """Check the replies, and yield each with its list of defects."""

@@ -33,7 +33,7 @@ if t.TYPE_CHECKING:
 
 COLUMNS = ("origin_unix_s", "time_s", "desired", "running", "updated", "stopping", "fewest_of_a_service")
 CONCURRENCY = 16  # maximum number of requests in flight
-POLL_SHARE = 10  # the poll interval is at least this multiple of the duration of the last poll
+POLL_INTERVAL_FACTOR = 10  # the poll interval is at least this multiple of the duration of the last poll
 REQUEST_TIMEOUT = 30.0
 
 
@@ -211,7 +211,7 @@ class Rollout:
         return f"no container has changed for {idle:.0f} s" if idle >= timeout else None
 
     async def _pause(self) -> None:
-        await self._reporter.pause(max(self._interval, (POLL_SHARE - 1) * self._observer.last_time))
+        await self._reporter.pause(max(self._interval, (POLL_INTERVAL_FACTOR - 1) * self._observer.last_time))
 
 
 def _totals(targets: Sequence[Target]) -> tuple[int, int, int, int, int]:

@@ -176,7 +176,7 @@ def _guarded(module: AnsibleModule, body: Callable[[Stop], t.Any], log: Path | N
     try:
         return run(body)
     except (WarrenError, ValueError, state_folder.StateFolderError) as error:
-        return module.fail_json(msg=untrusted.lines(error_message(error)), **getattr(error, "returned", {}))
+        return module.fail_json(msg=untrusted.sanitise_text(error_message(error)), **getattr(error, "returned", {}))
     except Exception as error:
         where = ""
         if log is not None:

@@ -27,18 +27,18 @@ from ansible_collections.warren.load.plugins.module_utils.engine import samples
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import LEAD, Share, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
-from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
     OUTCOME,
     READY,
     SENT,
     START,
+    GeneratorResults,
     MergedRecording,
-    Part,
     merge_audits,
     pack,
-    part_file,
+    results_file_name,
     samples_file,
     unpack,
 )
@@ -60,7 +60,7 @@ if t.TYPE_CHECKING:
 
     from .reply_checks import ReplyChecks
 
-POLL = 0.05  # seconds between checks for an answer from the Ansible controller
+POLL_INTERVAL = 0.05  # seconds between checks for an answer from the Ansible controller
 GC_PAUSE = 0.25  # seconds between the warm-up and the start, reserved for garbage collection
 
 
@@ -92,7 +92,7 @@ class Sender:
         await self._reporter.pause(start - GC_PAUSE - self._options.warm_up - time.monotonic())
         await warm_up.planned(rate, self.share._replace(start=None), start - GC_PAUSE - time.monotonic())
 
-    async def until_start(self) -> None:
+    async def wait_for_start(self) -> None:
         """Wait until the first call of the schedule is nearly due."""
         if self.share.start is not None:
             await self._reporter.pause(self.share.start - LEAD - time.monotonic())
@@ -101,11 +101,13 @@ class Sender:
         """Return the scheduled times of the calls that this generator sends."""
         return offsets[self.share.place :: self.share.of] if self.shared else offsets
 
-    def own_results(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> Part:
+    def own_results(self, recording: Recording, audit: Audit, offsets: Sequence[float]) -> GeneratorResults:
         """Return this load generator's results: its recorded calls, the times it stalled, and its health report."""
         own = self.own_offsets(offsets)
         short = shortfall(recording, own) if own else ""
-        return Part(recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short))
+        return GeneratorResults(
+            recording, audit.stalls, audit.report(recording.own_lag(), self._options.shares_host_with, short)
+        )
 
     async def merge(
         self, recording: Recording, audit: Audit, offsets: Sequence[float], calls: Calls, checks: ReplyChecks
@@ -121,7 +123,9 @@ class Sender:
             offset = status.get("clock_offset")
             row: dict[str, t.Any] = {"name": name, "calls": len(numbers), "clock_offset": offset, "lost": None}
             try:
-                part = self._read_part(place, numbers, status) if place else self.own_results(recording, audit, offsets)
+                part = (
+                    self._read_results(place, numbers, status) if place else self.own_results(recording, audit, offsets)
+                )
             except ValueError as error:
                 self._lost.append(f"generator {name} was lost with its {len(numbers)} calls: {error}")
                 rows.append(row | {"lost": str(error), "sent": 0, "ok": 0, "response_time": None, "audit": None})
@@ -163,11 +167,11 @@ class Sender:
             table.close()
             self._reporter.problems += [table.error] if table.error else []
 
-    def _read_part(self, place: int, numbers: range, status: dict[str, t.Any]) -> Part:
+    def _read_results(self, place: int, numbers: range, status: dict[str, t.Any]) -> GeneratorResults:
         """Read and delete another generator's result file. Raise ValueError with the reason if it is unavailable."""
         if status.get("lost"):
             raise ValueError(status["lost"])
-        path = self._reporter.work_dir / part_file(place)
+        path = self._reporter.work_dir / results_file_name(place)
         try:
             content = path.read_bytes()
             path.unlink()
@@ -186,7 +190,7 @@ class Sender:
                     path.unlink()
                     return answer
                 self._reporter.progress(0, 0, "calls", text)
-                await self._reporter.pause(POLL)
+                await self._reporter.pause(POLL_INTERVAL)
         return None
 
 
@@ -218,14 +222,14 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     encoded = await retries(lambda: encoded_requests(client, options.run_id, mix))
     calls = Calls(mix, options.calls, options.drawn_from, encoded)
     offsets = schedule(options.arrivals, options.rate, options.calls, options.drawn_from)
-    sender, figures = Sender(options.generators, options.place, options, reporter), LiveFigures()
+    sender, figures = Sender(options.generators, options.place, options, reporter), LiveMetrics()
     count = len(sender.own_offsets(offsets))
     with sender.samples(calls) as keep:
         async with calls.through(client, options.timeout, retries) as call:
             warm_up = WarmUp(call, options.calls, options, reporter)
             await sender.warm_up(warm_up, manager, options.rate, options.calls)
             with frozen_gc():
-                await sender.until_start()
+                await sender.wait_for_start()
                 with Audit() as audit:
                     recording = await open_loop(
                         call,
@@ -249,7 +253,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     part.problems = [*reporter.problems, *calls.closings()]
     if recording.left_out and not recording.gave_up:
         part.problems.append(f"it stopped early, as {reporter.stopped()}")
-    path = reporter.work_dir / part_file(options.place)
+    path = reporter.work_dir / results_file_name(options.place)
     try:
         write_whole(path, pack(part))
     except OSError as error:

@@ -41,7 +41,7 @@ if t.TYPE_CHECKING:
 
 MAX_ROUNDS = 3  # maximum profiling rounds; enough to catch a stall that recurs every 30 s
 MIN_SLOW_CALLS = 3  # minimum number of slow calls that triggers profiling
-DEVIATIONS = 3  # profile only if the slow call count exceeds the allowed count by this many standard deviations
+MIN_SIGMAS = 3  # profile only if the slow call count exceeds the allowed count by this many standard deviations
 
 
 def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
@@ -78,7 +78,7 @@ class SlowCalls:
             now = time.monotonic()
             self._slow[share] += 1
             recurs = now - ms / 1e3 >= self._first_ended.setdefault(share, now)
-            allowed = share * self._calls + DEVIATIONS * math.sqrt(self._calls * share * (1 - share))
+            allowed = share * self._calls + MIN_SIGMAS * math.sqrt(self._calls * share * (1 - share))
             if recurs and self._slow[share] >= max(MIN_SLOW_CALLS, allowed):
                 self.request_capture()
                 return
@@ -119,7 +119,7 @@ async def profile_if_slow(
         end = time.monotonic() + CAPTURE_LEAD + seconds
         slowest, longest_wait = await asyncio.gather(
             _repeat(client, calls, rate, (end - seconds, end), options, reporter),
-            probes.repeat(end, slow_create) if by_probes else asyncio.sleep(0, math.inf),
+            probes.keep_probing(end, slow_create) if by_probes else asyncio.sleep(0, math.inf),
         )
         await reporter.pause(max(0.0, end - time.monotonic()))
         wait_recurred = "containers" not in by_probes or longest_wait >= reporter.limits["scheduler-latency"]
@@ -136,7 +136,7 @@ async def profile_probes_if_slow(probes: ProbeServices, probed: Mapping[str, t.A
     if families and not reporter.stopped() and reporter.time_left() > 2 * (CAPTURE_LEAD + CAPTURE_SECONDS):
         reporter.request_capture(*families)
         end = time.monotonic() + CAPTURE_LEAD + CAPTURE_SECONDS
-        await probes.repeat(end, slow_create)
+        await probes.keep_probing(end, slow_create)
         await reporter.pause(max(0.0, end - time.monotonic()))
 
 

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.answers import 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share, schedule, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording, closed_loop, merged, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit, Share
-from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, rate_number
@@ -38,13 +38,13 @@ from .calling import (
     CallOptions,
     Calls,
     describe,
+    describe_mix,
     encoded_requests,
     find_manager,
     give_up_predicate,
-    mix_facts,
     shortfall,
+    summarize_calls,
     summarize_open_loop,
-    totals,
 )
 from .methods import parse_mix
 from .observing import check_positive
@@ -54,7 +54,7 @@ from .reply_checks import ReplyChecks
 from .retries import Retries
 from .sharing import Sender
 from .slow_calls import profile_if_slow
-from .warming import MOST_CALLS, WarmUp
+from .warming import MAX_CALLS, WarmUp
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Sequence
@@ -75,7 +75,7 @@ GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by 
 BUSY = 90.0  # the generator is saturated if its CPU use plus CPU wait time reaches this percentage
 # The generator's host is reported as the bottleneck if the generator's CPU wait time reaches this percentage.
 # A server on the same host as the generator is probably starved of CPU too when the generator has to wait for it.
-WAITED = 20.0
+CPU_WAIT_LIMIT_PERCENT = 20.0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -129,7 +129,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         best = max(wider or loops, key=_Loop.achieved_rate)
         highest = best.achieved_rate()
         result: dict[str, t.Any] = {
-            **mix_facts(kept.calls),
+            **describe_mix(kept.calls),
             "manager": manager,
             "started": began,
             "warm_up": test.warmed,
@@ -198,7 +198,7 @@ class _Loop:
     def to_measurements(self) -> dict[str, t.Any]:
         """Return this closed loop's measurements, without the metrics that only apply to an open loop."""
         made = len(self.recording) if self.name == "wider" else len(self.calls.plan)
-        found = totals(self.recording, made, timeout=0.0, planned=False)
+        found = summarize_calls(self.recording, made, timeout=0.0, planned=False)
         for name in ("rate_achieved", "response_time", "server_time", "send_lag", "withheld"):
             del found[name]
         waited = None if self.share.waited is None else number(self.share.waited, "%")
@@ -215,7 +215,7 @@ def _find_bottleneck(best: _Loop, loops: Sequence[_Loop], *, grew: bool) -> dict
     used, waited = best.share.used, best.share.waited or 0.0
     widest = max(loops, key=lambda loop: loop.outstanding)
     streams = widest.calls.streams
-    if used + waited >= BUSY or waited >= WAITED:
+    if used + waited >= BUSY or waited >= CPU_WAIT_LIMIT_PERCENT:
         what = f", and waited for a CPU {waited:.0f} % of the time" if waited >= 1 else ", and cannot use more than one"
         return {"of": "generator", "because": f"the generator used {used:.0f} % of a CPU{what}"}
     if streams <= widest.outstanding and (grew or streams <= loops[0].outstanding):
@@ -253,7 +253,7 @@ class _ThroughputTest:
         # `_done` is the number of calls in finished loops. `_reported` is the count last shown as progress.
         self._done = self._reported = 0
         self._total = options.calls + options.clients * options.calls_each
-        self._figures = LiveFigures()  # live statistics of the loop that is running
+        self._figures = LiveMetrics()  # live statistics of the loop that is running
         self._checked = table.tell()  # the position in the samples file up to which replies have been checked
         self.left_out = 0
         self.sender = Sender(options.generators, 0, options, reporter)
@@ -283,7 +283,7 @@ class _ThroughputTest:
             with Share() as share:
                 recording = await self._run_closed_loop(
                     lambda index: call(index % count),
-                    count if fixed_count else MOST_CALLS,
+                    count if fixed_count else MAX_CALLS,
                     concurrency,
                     progress,
                     keep,
@@ -291,7 +291,7 @@ class _ThroughputTest:
                 )
         await self._check(recording, method, name)
         calls.tally(recording)
-        self._count_part(recording, whole=fixed_count)
+        self._add_to_progress(recording, fixed_count=fixed_count)
         return _Loop(name, concurrency, calls, recording, share)
 
     async def run_parallel_clients(self) -> _Loop:
@@ -316,7 +316,7 @@ class _ThroughputTest:
                 recording = merged(await asyncio.gather(*loops), each, time.monotonic() - started)
         await self._check(recording, calls.plan.__getitem__, "parallel")
         calls.tally(recording)
-        self._count_part(recording)
+        self._add_to_progress(recording)
         return _Loop("parallel", options.clients, calls, recording, share)
 
     async def ramp_up_concurrency(self, best: _Loop) -> tuple[list[_Loop], bool]:
@@ -351,7 +351,7 @@ class _ThroughputTest:
             warm_up = WarmUp(call, len(offsets), options, reporter)
             await sender.warm_up(warm_up, self._manager, rate, len(offsets))
             with frozen_gc():
-                await sender.until_start()
+                await sender.wait_for_start()
                 with Audit() as audit:
                     async with probes.during(seconds, options.drawn_from):
                         recording = await open_loop(
@@ -374,7 +374,7 @@ class _ThroughputTest:
             self._rewrite(recording, calls.plan.__getitem__, "planned")
         else:
             await self._check(recording, calls.plan.__getitem__, "planned")
-        self._count_part(recording, whole=not recording.gave_up)
+        self._add_to_progress(recording, fixed_count=not recording.gave_up)
         text = f"{len(recording)} of {len(offsets)} calls planned at {rate:.0f}/s{final_text(recording)}"
         reporter.progress(self._done, max(self._done, self._total), "calls", text, now=True)
         missing_load = shortfall(recording, offsets)
@@ -389,7 +389,7 @@ class _ThroughputTest:
             profile_if_slow, self._client, calls, recording, rate, probes, probed, options, reporter
         )
         return {
-            **mix_facts(calls),
+            **describe_mix(calls),
             "manager": self._manager,
             **summarize_open_loop(recording, len(offsets), seconds, options, audit.stalls),
             "rate_planned": rate,
@@ -446,14 +446,14 @@ class _ThroughputTest:
             describe=describe,
         )
 
-    def _count_part(self, recording: Recording, *, whole: bool = True) -> None:
+    def _add_to_progress(self, recording: Recording, *, fixed_count: bool = True) -> None:
         """Add a finished loop's calls to the progress count.
 
         Pass ``whole=False`` if the loop did not send a predetermined number of calls. The expected total is then set to
         the number of calls sent so far.
         """
         self._done += len(recording)
-        if whole:
+        if fixed_count:
             self.left_out += recording.left_out
         else:
             self._total = self._done
@@ -463,7 +463,7 @@ class _ThroughputTest:
 
         This holds even if concurrent callers report their progress out of order.
         """
-        self._figures = LiveFigures()
+        self._figures = LiveMetrics()
 
         def report(done: int) -> None:
             self._reported = max(self._reported, self._done + done)
@@ -477,3 +477,4 @@ class _ThroughputTest:
 # Deprecated aliases
 WIDER = CONCURRENCY_FACTOR
 MOST_PLANNED = MAX_OPEN_LOOP_CALLS
+WAITED = CPU_WAIT_LIMIT_PERCENT

@@ -49,7 +49,7 @@ STOP_POLL = 0.1  # seconds between checks for a stop request while waiting for t
 # If the writes are fast, only a few reads are timed, so a single stall of the host could determine the median.
 # To outweigh such a stall, a slow read extends the measurement to at least MIN_SECONDS and MIN_READS.
 # Taking extra reads cannot mask a consistently slow server, because the extra reads would be slow too.
-SLOW = 0.05  # threshold for a slow read, in seconds: the median latency target in Warren's load testing guide
+SLOW_READ = 0.05  # threshold for a slow read, in seconds: the median latency target in Warren's load testing guide
 MIN_SECONDS, MIN_READS = 1.0, 10
 
 
@@ -68,9 +68,9 @@ def read_offsets(rate: float, source: random.Random) -> Iterator[float]:
         yield (slot + source.random()) / rate
 
 
-def needs_more(longest: float, seconds: float, reads: int) -> bool:
+def needs_more_reads(longest: float, seconds: float, reads: int) -> bool:
     """Return whether to keep reading after the last write. ``longest`` is the slowest read so far, in seconds."""
-    return longest > SLOW and (seconds < MIN_SECONDS or reads < MIN_READS)
+    return longest > SLOW_READ and (seconds < MIN_SECONDS or reads < MIN_READS)
 
 
 def summarize(recording: Recording, stalls: Stalls, rate: float, skipped: int = 0) -> dict[str, t.Any]:
@@ -175,7 +175,7 @@ class TimedReads:
     def _needs_more(self) -> bool:
         now = self._clock()
         longest = math.inf if self._pending else self._longest  # a pending read may yet turn out slow
-        return needs_more(longest, now - self._recording.began, self._planned)
+        return needs_more_reads(longest, now - self._recording.began, self._planned)
 
     async def _connect(self) -> Callable[[bytes], Awaitable[bytes]] | None:
         """Connect to the leader, warm up, and choose the read rate. Return a function that sends a read.

@@ -35,7 +35,7 @@ if t.TYPE_CHECKING:
 
     Call = Callable[[int], Awaitable[object]]
 
-MOST_CALLS = 10_000_000  # effectively unlimited, because the closed loop's time limit always ends it first
+MAX_CALLS = 10_000_000  # effectively unlimited, because the closed loop's time limit always ends it first
 
 
 class WarmUp:
@@ -81,7 +81,7 @@ class WarmUp:
         self._sending = asyncio.create_task(
             closed_loop(
                 self._call,
-                MOST_CALLS,
+                MAX_CALLS,
                 concurrency,
                 drain=options.timeout,
                 ended=lambda: self._reporter.stopped() or time.monotonic() >= until,
@@ -108,3 +108,7 @@ class WarmUp:
             "error_count": recording.failed,
             "service_time": summary(recording.service_time(), "ms"),
         }
+
+
+# Deprecated aliases
+MOST_CALLS = MAX_CALLS

@@ -61,7 +61,7 @@ _CLASSES = {
     "s": r"\t\n\f\r ",
     "w": "0-9A-Z_a-z",
 }
-_LAST_LETTER = 0x33480  # all higher code points are assumed to be in the same Unicode category
+_LAST_SCANNED_CODE_POINT = 0x33480  # all higher code points are assumed to be in the same Unicode category
 _WORD = re.compile(r"\w", re.ASCII).match
 _ASSERTIONS: dict[str, Test] = {
     "^": lambda before, after: not before,
@@ -320,10 +320,10 @@ def _ranges(name: str) -> str:
             return wanted == "Any" or unicodedata.category(character).startswith(wanted)
 
     parts = []
-    for inside, run in itertools.groupby(range(_LAST_LETTER), lambda code: bool(belongs(chr(code)))):
+    for inside, run in itertools.groupby(range(_LAST_SCANNED_CODE_POINT), lambda code: bool(belongs(chr(code)))):
         if inside == (wanted == name):
             codes = list(run)
-            last = codes[-1] if codes[-1] < _LAST_LETTER - 1 else sys.maxunicode
+            last = codes[-1] if codes[-1] < _LAST_SCANNED_CODE_POINT - 1 else sys.maxunicode
             parts.append(f"\\U{codes[0]:08x}-\\U{last:08x}")
     if not parts:
         raise re.error(f"the class {wanted} is not supported")

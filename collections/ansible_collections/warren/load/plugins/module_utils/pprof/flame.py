@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import number
 
 from .profile import ProfileError
 from .sampling import changes
-from .views import origin, shortened
+from .views import origin, strip_import_path
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping, Sequence
@@ -33,7 +33,7 @@ if t.TYPE_CHECKING:
 NARROWEST = 0.001  # frames narrower than this fraction of the total width (about one pixel) are omitted
 SIGNIFICANT_SIGMAS = 3.0  # a difference is coloured if it exceeds this many standard deviations of the sampling error
 ROW = 19  # height of a row of frames, in pixels
-UNREADABLE = 0.015  # frames narrower than this fraction of the total width get no label
+MIN_LABEL_WIDTH = 0.015  # frames narrower than this fraction of the total width get no label
 
 
 class Node:
@@ -217,9 +217,9 @@ def _frame(node: Node, root: Node, kind: ValueType, at: tuple[int, float], compa
     else:
         colour, style = ("ours" if ours and node.name.startswith(ours) else origin(node.name)), ""
         text += f"{kind.text(node.value)}, {width:.2%}"
-    classes = f"f {colour}" + (" n" if width < UNREADABLE else "")
+    classes = f"f {colour}" + (" n" if width < MIN_LABEL_WIDTH else "")
     style += f"left:{left:.4%};width:{width:.4%};top:{depth * ROW}px"
-    shown = html.escape(shortened(node.name))
+    shown = html.escape(strip_import_path(node.name))
     return f'<div class="{classes}" style="{style}" title="{html.escape(text)}">{shown}</div>'
 
 
@@ -323,3 +323,4 @@ _SCRIPT = """
 
 # Deprecated aliases
 SURE = SIGNIFICANT_SIGMAS
+UNREADABLE = MIN_LABEL_WIDTH

@@ -138,7 +138,7 @@ def placeholder_name(file: str) -> str:
     return f"[{file.rpartition('/')[2]}]" if file else UNKNOWN
 
 
-def pruned(profile: Profile) -> Profile:
+def prune_frames(profile: Profile) -> Profile:
     """Return the profile without the frames that match its ``drop`` regular expression, and without their callees.
 
     A matching frame is kept if it also matches the ``keep`` expression, or if it is at the root of the stack or has
@@ -273,3 +273,4 @@ def expression(text: str) -> re.Pattern[str]:
 # Deprecated aliases
 nameless = placeholder_name
 without = drop_matching_samples
+pruned = prune_frames

@@ -23,9 +23,11 @@ LARGEST = untrusted.MAX_PROFILE_BYTES  # a deprecated alias of the size limit fo
 GZIP = b"\x1f\x8b"
 LAYERS = 3  # maximum nested gzip layers: the server compresses a profile, and a proxy may compress it again
 # The first bytes of the text formats that Go's pprof endpoint returns for ?debug=1 and ?debug=2.
-TEXTS = re.compile(rb"(goroutine|heap|threadcreate|allocs) profile: |--- (contention|mutex|heap)|goroutine \d+ \[")
+TEXT_FORMAT_PREFIX = re.compile(
+    rb"(goroutine|heap|threadcreate|allocs) profile: |--- (contention|mutex|heap)|goroutine \d+ \["
+)
 # Other file formats that users may pass by mistake: their magic bytes, and the advice to give.
-OTHERS = (
+OTHER_FORMATS = (
     (b"\x28\xb5\x2f\xfd", "packed with zstd, which pprof does not read: unpack it first, with zstd -d"),
     (b"\xfd7zXZ\0", "packed with xz, which pprof does not read: unpack it first, with xz -d"),
     (b"BZh", "packed with bzip2, which pprof does not read: unpack it first, with bzip2 -d"),
@@ -86,7 +88,7 @@ def parse(data: bytes, name: str = "the profile") -> Profile:
 def _unpacked(data: bytes, name: str) -> bytes:
     limit = untrusted.profile_limit(len(data))
     try:
-        return untrusted.unpack(data, f"{name} is not a profile: it", limit, "capture it again")
+        return untrusted.decompress(data, f"{name} is not a profile: it", limit, "capture it again")
     except untrusted.TooLarge as error:
         raise ProfileError(str(error)) from error
     except EOFError as error:
@@ -97,13 +99,13 @@ def _unpacked(data: bytes, name: str) -> bytes:
 
 def _reject_other_formats(data: bytes, name: str) -> None:
     """Raise a specific ProfileError if ``data`` is another known format, or a text or HTML response from a server."""
-    for beginning, sentence in OTHERS:
+    for beginning, sentence in OTHER_FORMATS:
         if data.startswith(beginning):
             raise ProfileError(f"{name} is {sentence}.")
     if TRACE.match(data):
         raise ProfileError(f"{name} is an execution trace, not a profile: open it with go tool trace.")
     begin = data[:512].lstrip()
-    if TEXTS.match(begin):
+    if TEXT_FORMAT_PREFIX.match(begin):
         raise ProfileError(f"{name} is a profile in text format, not binary: capture it without debug= in the URL.")
     if begin.startswith(b"<"):
         raise ProfileError(f"{name} is a web page, not a profile: the address is not a Go pprof endpoint.")
@@ -149,13 +151,13 @@ def _fields(data: bytes, most: int = untrusted.MAX_PROFILE_FIELDS) -> list[tuple
             tag = data[at]
             at += 1
             if tag > 127:
-                tag, at = untrusted.varint(data, at - 1)
+                tag, at = untrusted.read_varint(data, at - 1)
             kind = tag & 7
             if kind in (VARINT, BYTES):
                 value = data[at]
                 at += 1
                 if value > 127:
-                    value, at = untrusted.varint(data, at - 1)
+                    value, at = untrusted.read_varint(data, at - 1)
                 if kind == VARINT:
                     fields.append((tag >> 3, kind, value))
                 else:
@@ -172,7 +174,7 @@ def _fields(data: bytes, most: int = untrusted.MAX_PROFILE_FIELDS) -> list[tuple
     return fields
 
 
-def _numbers(data: bytes) -> dict[int, int]:
+def _decode_varint_fields(data: bytes) -> dict[int, int]:
     """Decode a protobuf message whose fields are all varints into ``{field number: value}``."""
     plain = _varints(data)
     tags = plain[::2]
@@ -205,15 +207,15 @@ def _decode_profile(data: bytes) -> Profile:
         elif number == 4:
             raw_locations.append(value)
         elif number == 5:
-            raw_functions.append(_numbers(value))
+            raw_functions.append(_decode_varint_fields(value))
         elif number == 6:
-            texts.append(untrusted.line(value.decode("utf-8", "replace")))
+            texts.append(untrusted.sanitise_line(value.decode("utf-8", "replace")))
         elif number == 3:
-            raw_mappings.append(_numbers(value))
+            raw_mappings.append(_decode_varint_fields(value))
         elif number == 1:
-            raw_types.append(_numbers(value))
+            raw_types.append(_decode_varint_fields(value))
         elif number == 11:
-            period = _numbers(value)
+            period = _decode_varint_fields(value)
 
     if not texts or texts[0]:
         raise _Malformed("no string table")
@@ -285,7 +287,7 @@ def _decode_location(raw: bytes) -> tuple[int, int, int, list[tuple[int, int]]]:
         if kind == VARINT:
             single[number] = value
         elif number == 4:
-            line = _numbers(value)
+            line = _decode_varint_fields(value)
             found.append((line[1], line.get(2, 0)))
     return single[1], single.get(2, 0), single.get(3, 0), found
 
@@ -369,9 +371,14 @@ def _labels(rest: bytes, texts: list[str]) -> tuple[Label, ...]:
     for field, kind, value in _fields(rest):
         if field != 3 or kind != BYTES:
             continue
-        numbers = _numbers(value)
+        numbers = _decode_varint_fields(value)
         if numbers.get(2):
             labels.append((texts[numbers.get(1, 0)], texts[numbers[2]], ""))
         elif numbers.get(3) or numbers.get(4):
             labels.append((texts[numbers.get(1, 0)], _signed(numbers.get(3, 0)), texts[numbers.get(4, 0)]))
     return tuple(sorted(labels, key=lambda label: label[0]))
+
+
+# Deprecated aliases
+TEXTS = TEXT_FORMAT_PREFIX
+OTHERS = OTHER_FORMATS

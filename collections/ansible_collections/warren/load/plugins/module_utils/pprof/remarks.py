@@ -28,8 +28,8 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, num
 
 from ..stats.slopes import slope
 from .profile import ValueType
-from .sampling import growth, leaks, live, smallest_detectable_leak
-from .views import by_stack, frames, origin, shortened
+from .sampling import estimate_heap_use, growth, leaks, smallest_detectable_leak
+from .views import by_stack, frames, origin, strip_import_path
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
@@ -44,7 +44,7 @@ FINE_SAMPLING_RATE = 4096  # a heap sampling rate (bytes per sample) fine enough
 DOMINANT_CALLEE_SHARE = 0.6  # mention a callee if it accounts for at least this fraction of its caller's CPU samples
 MAX_REMARKS = 5  # maximum number of remarks of each kind
 # A decrease in one function of at least this fraction of another's growth suggests that the memory only moved.
-MOVED = 0.5
+MOVED_FRACTION = 0.5
 MAX_NAMED_PROCESSES = 3  # a remark names at most this many processes, and gives only a count of the rest
 Known = t.Sequence[tuple[str, str]]
 
@@ -57,7 +57,7 @@ class Remark(t.NamedTuple):
     because: str = ""
 
 
-def place(stack: Sequence[Frame], ours: str = "") -> str:
+def attributed_function(stack: Sequence[Frame], ours: str = "") -> str:
     """Return the function to attribute a stack to: the innermost one that matches the regular expression ``ours``.
 
     If none matches, use the innermost function outside Go's standard library and runtime. Failing that, use the
@@ -74,7 +74,7 @@ def places(ours: str = "") -> Callable[[Sample], Iterable[str]]:
     """Return a callback that names the function to which a profile sample is attributed."""
 
     def of(sample: Sample) -> Iterable[str]:
-        return (place(frames(sample), ours),)
+        return (attributed_function(frames(sample), ours),)
 
     return of
 
@@ -88,7 +88,7 @@ class Part(t.NamedTuple):
     high: float
 
 
-def of_cpu(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
+def cpu_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
     """Yield remarks on the functions that use a large share of a process's CPU, allowing for sampling error.
 
     ``profiles`` is keyed by process name. Nearly idle processes are skipped.
@@ -109,11 +109,11 @@ def of_cpu(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()
     for where, found in sorted(parts.items(), key=lambda item: (-max(part.share for part in item[1]), item[0]))[
         :MAX_REMARKS
     ]:
-        sentence = f"{shortened(where)} holds {_format_shares(found, 'CPU')}"
+        sentence = f"{strip_import_path(where)} holds {_format_shares(found, 'CPU')}"
         helper, part = max(helpers.get(where, {"": 0}).items(), key=lambda item: item[1])
         # Skip a callee with the same method name: it is only a delegate, so naming it adds nothing.
         if part >= DOMINANT_CALLEE_SHARE * counts[where] and helper.rpartition(".")[2] != where.rpartition(".")[2]:
-            sentence += f", most of it in {shortened(helper)}"
+            sentence += f", most of it in {strip_import_path(helper)}"
         yield Remark("profile-cpu", sentence + ".", _reason(known, where, helper))
 
 
@@ -131,7 +131,7 @@ def _samples_by_function(profile: Profile, ours: str, callees: dict[str, dict[st
     counts: dict[str, int] = {}
     for sample in profile.samples:
         stack = frames(sample)
-        where = place(stack, ours)
+        where = attributed_function(stack, ours)
         counts[where] = counts.get(where, 0) + sample.values[column]
         depth = next((number for number, frame in enumerate(stack) if frame.function == where), 0)
         if depth:
@@ -161,11 +161,11 @@ def _format_shares(found: list[Part], what: str) -> str:
     return join_with_and(texts)
 
 
-def of_heap(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
+def heap_remarks(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = ()) -> Iterator[Remark]:
     """Yield remarks on the functions that hold a large share of a process's heap, allowing for sampling error."""
     parts: dict[str, list[tuple[str, Estimate, float]]] = {}
     for process, profile in profiles.items():
-        found = live(profile, places=places(ours))
+        found = estimate_heap_use(profile, places=places(ours))
         total = sum(each.value for each in found.values())
         for where, each in found.items():
             if each.low >= max(MIN_HEAP_BYTES, MIN_SHARE * total):
@@ -187,10 +187,12 @@ def of_heap(profiles: Mapping[str, Profile], *, ours: str = "", known: Known = (
             if len(ordered) > MAX_NAMED_PROCESSES
             else ""
         )
-        yield Remark("profile-heap", f"{shortened(where)} holds {join_with_and(texts)}{more}.", _reason(known, where))
+        yield Remark(
+            "profile-heap", f"{strip_import_path(where)} holds {join_with_and(texts)}{more}.", _reason(known, where)
+        )
 
 
-def of_growth(
+def growth_remarks(
     captures: Sequence[Profile],
     services: int = 0,
     *,
@@ -208,7 +210,9 @@ def of_growth(
     kind = captures[-1].types[captures[-1].column("inuse_space")]
     found = leaks(captures, places=places(ours))
     for each in found[:MAX_REMARKS]:
-        sentence = f"{shortened(each.place)}{f' of {process}' if process else ''} holds {kind.text(each.value)} more "
+        sentence = (
+            f"{strip_import_path(each.place)}{f' of {process}' if process else ''} holds {kind.text(each.value)} more "
+        )
         sentence += f"than before ({_range(each, kind.text)})"
         if services or hours:
             share_of = each.per(services or hours)
@@ -227,10 +231,11 @@ def _moved_caveat(captures: Sequence[Profile], grown: Growth, ours: str, kind: V
     Return "" unless another function's memory shrank enough to explain it.
     """
     least = min(growth(captures[0], captures[-1], places=places(ours), alarm=0), key=lambda each: each.value)
-    if least.high >= 0 or -least.value < MOVED * grown.value:
+    if least.high >= 0 or -least.value < MOVED_FRACTION * grown.value:
         return ""
     return (
-        f", while {shortened(least.place)} holds {kind.text(-least.value)} less: the memory may only have moved "
+        f", while {strip_import_path(least.place)} holds {kind.text(-least.value)} less: "
+        "the memory may only have moved "
         "between functions"
     )
 
@@ -305,13 +310,13 @@ def stacks(captures: Sequence[Profile], ours: str = "") -> list[Stack]:
     for at, profile in enumerate(captures):
         for group in by_stack(profile):
             if group.stack:
-                key = (place(group.stack, ours), group.stack[-1].function)
+                key = (attributed_function(group.stack, ours), group.stack[-1].function)
                 counts.setdefault(key, [0] * len(captures))[at] += group.value
     found = [Stack(*key, tuple(each)) for key, each in counts.items()]
     return sorted((each for each in found if each.more > 0), key=lambda each: (-each.more, each.place, each.begun))
 
 
-def of_goroutines(
+def goroutine_remarks(
     captures: Sequence[Profile],
     services: int = 0,
     *,
@@ -328,9 +333,9 @@ def of_goroutines(
     whose = f" of {process}" if process else ""
     reported = (each for each in stacks(captures, ours) if each.more >= least or each.leaks(services))
     for each in itertools.islice(reported, MAX_REMARKS):
-        begun = f"; started as {shortened(each.begun)}" if each.begun != each.place else ""
+        begun = f"; started as {strip_import_path(each.begun)}" if each.begun != each.place else ""
         more = f"{many(each.more, 'goroutine')}{whose} more than before {'is' if each.more == 1 else 'are'}"
-        sentence = f"{more} in {shortened(each.place)} ({each.counts[-1]} now, {each.counts[0]} before{begun})"
+        sentence = f"{more} in {strip_import_path(each.place)} ({each.counts[-1]} now, {each.counts[0]} before{begun})"
         if services:
             value, low, high = each.per(services)
             span = "" if low is None or high is None else f" ({number(low)} to {number(high)})"
@@ -375,3 +380,9 @@ NAMED = MAX_NAMED_PROCESSES
 FINE = FINE_SAMPLING_RATE
 share = wilson_interval
 listed = join_with_and
+MOVED = MOVED_FRACTION
+place = attributed_function
+of_cpu = cpu_remarks
+of_heap = heap_remarks
+of_growth = growth_remarks
+of_goroutines = goroutine_remarks

@@ -172,7 +172,9 @@ def estimate(value: float, count: float, confidence: float = 0.95, step: float =
     )
 
 
-def live(profile: Profile, sample_type: str = "inuse_space", places: Places = flat) -> dict[t.Any, Estimate]:
+def estimate_heap_use(
+    profile: Profile, sample_type: str = "inuse_space", places: Places = flat
+) -> dict[t.Any, Estimate]:
     """Estimate the heap use of each code location, with 95 % confidence intervals.
 
     Raises ProfileError if the profile is not a heap profile.
@@ -427,3 +429,4 @@ def _gamma_cdf(x: float, shape: float) -> float:
 # Deprecated aliases
 STILL = LATE_GROWTH_ALPHA
 smallest = smallest_detectable_leak
+live = estimate_heap_use

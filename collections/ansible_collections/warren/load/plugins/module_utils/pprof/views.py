@@ -126,7 +126,7 @@ class _Graph(t.Generic[Key]):
             if parent is not None:
                 self.flat[parent] = self.flat.get(parent, 0) + value
 
-    def present(self) -> list[Key]:
+    def nonzero_nodes(self) -> list[Key]:
         """Return the graph's nodes that have a non-zero flat or cumulative cost."""
         return [key for key, cum in self.cum.items() if cum or self.flat.get(key)]
 
@@ -151,7 +151,7 @@ def innermost(keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Itera
     return lambda sample: keys(sample.stack[0])[:1] if sample.stack else []
 
 
-def anywhere(keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Iterable[Key]]:
+def all_frame_keys(keys: Callable[[Location], list[Key]]) -> Callable[[Sample], Iterable[Key]]:
     """Return a callback that maps a sample to the keys of all its frames, for cumulative values."""
     return lambda sample: {key for location in sample.stack for key in keys(location)}
 
@@ -177,7 +177,7 @@ def top(profile: Profile, sample_type: str = "", by_cum: bool = False) -> list[R
     return _sorted(
         (
             Row(key, graph.flat.get(key, 0), graph.cum[key], names.get(frozenset(ways.get(key, ())), ""))
-            for key in graph.present()
+            for key in graph.nonzero_nodes()
         ),
         by_cum,
     )
@@ -186,7 +186,7 @@ def top(profile: Profile, sample_type: str = "", by_cum: bool = False) -> list[R
 def by_package(profile: Profile, sample_type: str = "", by_cum: bool = False) -> list[Row]:
     """Return a row for every package. A function without a package is listed under its own name."""
     graph = _Graph(profile, profile.column(sample_type), packages)
-    return _sorted((Row(key, graph.flat.get(key, 0), graph.cum[key]) for key in graph.present()), by_cum)
+    return _sorted((Row(key, graph.flat.get(key, 0), graph.cum[key]) for key in graph.nonzero_nodes()), by_cum)
 
 
 def package(function: str) -> str:
@@ -205,7 +205,7 @@ def origin(function: str) -> str:
     return "own" if home == "main" or "." in home.partition("/")[0] else "library"
 
 
-def shortened(function: str) -> str:
+def strip_import_path(function: str) -> str:
     """Strip the import path from a function name: example.org/store.(*Store).Get → store.(*Store).Get."""
     return HOST_AND_PATH.sub("", function)
 
@@ -231,9 +231,9 @@ def peek(profile: Profile, function: str, sample_type: str = "") -> list[Neighbo
 def by_line(profile: Profile, function: str, sample_type: str = "") -> list[Routine]:
     """Return the per-line costs of the functions that match a regular expression (`-list`), sorted by name and file."""
     graph = _Graph(profile, profile.column(sample_type), lines)
-    wanted = matching(function, {name for name, _file, _line in graph.present()})
+    wanted = matching(function, {name for name, _file, _line in graph.nonzero_nodes()})
     routines: dict[tuple[str, str], dict[int, tuple[int, int]]] = {}
-    for key in graph.present():
+    for key in graph.nonzero_nodes():
         name, file, line = key
         if name in wanted:
             found = routines.setdefault((name, file), {})
@@ -279,3 +279,5 @@ def _largest(edges: list[Edge]) -> tuple[Edge, ...]:
 
 # Deprecated aliases
 whole = stack_key
+anywhere = all_frame_keys
+shortened = strip_import_path

@@ -22,14 +22,14 @@ if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterator, Sequence
 
 MIN_SEGMENT_LENGTH = 10  # the minimum number of values needed to search a segment for a change
-SHORTEST = 3  # minimum number of values on each side of a change
-SMALLEST = 0.02  # relative changes smaller than this are not reported
+MIN_SIDE_LENGTH = 3  # minimum number of values on each side of a change
+MIN_RELATIVE_CHANGE = 0.02  # relative changes smaller than this are not reported
 CLIP = 2.5  # clip a value at this many standard deviations from the median of its neighbours
 WHOLE_SERIES_SHARE = 0.85  # fraction of the false alarm rate allotted to the whole series; the windows share the rest
 _MAX_EXACT_STEPS = 20_000  # maximum steps for an exact rank test; beyond that, the normal approximation is used
 _BIAS_PER_CHANGE = 5  # autocorrelation bias per fitted change point, multiplied by n; found by simulation
 # A position is in a change's 95 % confidence interval if twice its log-likelihood ratio is within this threshold.
-_PLAUSIBLE = 7.35
+_LIKELIHOOD_RATIO_LIMIT = 7.35
 
 
 class Change(t.NamedTuple):
@@ -140,7 +140,9 @@ def variance_explained(values: Sequence[float]) -> dict[int, float]:
     centred = [value - mean for value in values]
     total = math.fsum(value * value for value in centred) if min(values) < max(values) else math.inf
     sums = list(itertools.accumulate(centred, initial=0.0))
-    return {k: min(1.0, sums[k] ** 2 * n / (k * (n - k) * total)) for k in range(SHORTEST, n - SHORTEST + 1)}
+    return {
+        k: min(1.0, sums[k] ** 2 * n / (k * (n - k) * total)) for k in range(MIN_SIDE_LENGTH, n - MIN_SIDE_LENGTH + 1)
+    }
 
 
 def split_p_value(share: float, n: int) -> float:
@@ -155,7 +157,9 @@ def split_p_value(share: float, n: int) -> float:
         cosines = (math.cos(angle * (step + 0.5) / steps) for step in range(steps))
         return angle / steps * math.fsum(max(0.0, 1 - share / cosine**2) ** ((n - 3) / 2) for cosine in cosines)
 
-    angles = (math.acos(math.sqrt(k * (n - k - 1) / ((k + 1) * (n - k)))) for k in range(SHORTEST, n - SHORTEST))
+    angles = (
+        math.acos(math.sqrt(k * (n - k - 1) / ((k + 1) * (n - k)))) for k in range(MIN_SIDE_LENGTH, n - MIN_SIDE_LENGTH)
+    )
     return min(1.0, 2 / math.pi * (integral(math.pi / 2, 64) + math.fsum(integral(angle / 2, 4) for angle in angles)))
 
 
@@ -169,7 +173,7 @@ def _clip_outliers(values: Sequence[float]) -> list[float]:
 
     A level shift that lasts for three or more values is preserved.
     """
-    size = 2 * SHORTEST - 1
+    size = 2 * MIN_SIDE_LENGTH - 1
     medians = [sorted(values[start : start + size])[size // 2] for start in range(len(values) - size + 1)]
     medians = [medians[0]] * (size // 2) + medians + [medians[-1]] * (size // 2)
     clipped = list(values)
@@ -221,7 +225,7 @@ def _ranks_agree(values: Sequence[float], split: int, alpha: float) -> bool:
     ranks = (bisect.bisect_left(ordered, value) + bisect.bisect_right(ordered, value) - n for value in values)
     sums = list(itertools.accumulate(ranks, initial=0))
     other = max(
-        (edge for edge in range(n + 1) if abs(edge - split) >= SHORTEST),
+        (edge for edge in range(n + 1) if abs(edge - split) >= MIN_SIDE_LENGTH),
         key=lambda edge: (sums[edge] - sums[split]) ** 2 / (abs(edge - split) * (n - abs(edge - split))),
     )
     start, end = sorted((split, other))
@@ -236,7 +240,7 @@ def _test_best_split(values: Sequence[float], noise: float) -> tuple[float, int]
     n, shares = len(values), variance_explained(values)
     split = max(shares, key=shares.__getitem__)
     before, after = values[:split], values[split:]
-    if abs(statistics.median(after) - statistics.median(before)) < math.log1p(SMALLEST):
+    if abs(statistics.median(after) - statistics.median(before)) < math.log1p(MIN_RELATIVE_CHANGE):
         return 1.0, split
     between = (statistics.fmean(after) - statistics.fmean(before)) ** 2 * split * (n - split) / n
     share = min(shares[split], between / (between + (n - 2) * noise**2))
@@ -263,7 +267,7 @@ def _retest_change_points(values: Sequence[float], edges: list[int], alpha: floa
 def _plausible_splits(values: Sequence[float]) -> list[int]:
     """Return the plausible positions of the single level shift in ``values``, most likely first."""
     shares = variance_explained(values)
-    most = (1 - max(shares.values())) * math.exp(_PLAUSIBLE / (len(values) - 2))
+    most = (1 - max(shares.values())) * math.exp(_LIKELIHOOD_RATIO_LIMIT / (len(values) - 2))
     return sorted((split for split in shares if 1 - shares[split] <= most), key=shares.__getitem__, reverse=True)
 
 
@@ -274,3 +278,5 @@ fewest = min_series_length
 chance = split_p_value
 rank_chance = rank_p_value
 explained = variance_explained
+SHORTEST = MIN_SIDE_LENGTH
+SMALLEST = MIN_RELATIVE_CHANGE

@@ -18,7 +18,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Collection, Sequence
 
 # An estimate of a correlated series' effective sample size is unreliable if it is below this number.
-FEWEST_CORRELATED = 20
+MIN_RELIABLE_SIZE = 20
 MAX_SERIES_LENGTH = 5000  # a series with more values than this is averaged in blocks before computing autocorrelations
 # Estimating an autocorrelation time T from n samples gives a relative bias of about -BIAS_FACTOR * T / n.
 BIAS_FACTOR = 8.0
@@ -103,3 +103,4 @@ def effective_size_beyond(
 # Deprecated aliases
 MOST = MAX_SERIES_LENGTH
 UNSEEN = BIAS_FACTOR
+FEWEST_CORRELATED = MIN_RELIABLE_SIZE

@@ -25,10 +25,10 @@ if t.TYPE_CHECKING:
 
 EXPONENTS = [step / 20 for step in range(10, 61)]  # candidate exponents, 0.5 to 3
 # Candidate values (0.01 to 100) for the ratio of a curve's quadratic term to its linear term at the largest size.
-MIXTURES = [10 ** (step / 10) for step in range(-20, 21)]
+QUADRATIC_RATIOS = [10 ** (step / 10) for step in range(-20, 21)]
 MIN_SIZES = 4  # minimum number of distinct sizes: three for the fit's parameters, and one to estimate the error
 MIN_ERROR = 0.01  # floor for the relative error, because a few points can fit a curve by chance
-LINEAR = 1.1  # the highest exponent that still counts as linear
+MAX_LINEAR_EXPONENT = 1.1  # the highest exponent that still counts as linear
 MIN_RISE = 1.5  # factor by which a measurement must have grown to be called superlinear
 
 
@@ -80,7 +80,7 @@ class Growth:
         freedom = len(sizes) - 3
         self._error = quantile(0.975, freedom) * max(MIN_ERROR, math.sqrt(self._best.residual / freedom))
         self._plausible = [curve for curve in curves if curve.residual <= self._best.residual + self._error**2]
-        mixtures = (_fit_curve(sizes, values, 1.0, ratio / max(sizes)) for ratio in MIXTURES)
+        mixtures = (_fit_curve(sizes, values, 1.0, ratio / max(sizes)) for ratio in QUADRATIC_RATIOS)
         self._mixtures = [curve for curve in mixtures if curve.residual <= self._best.residual + self._error**2]
 
     @property
@@ -92,7 +92,7 @@ class Growth:
     def superlinear(self) -> bool:
         """Whether the measurement grew noticeably, and significantly faster than linearly."""
         first, last = (self._best.at(size) for size in self._ends)
-        return self.exponent[1] > LINEAR and last >= MIN_RISE * first
+        return self.exponent[1] > MAX_LINEAR_EXPONENT and last >= MIN_RISE * first
 
     def at(self, size: float) -> tuple[float, float, float]:
         """Predict the measurement at ``size``, with its interval: ``(value, low, high)``."""

@@ -10,7 +10,7 @@ import math
 import statistics
 import typing as t
 
-from .correlation import FEWEST_CORRELATED, effective_size, effective_size_beyond
+from .correlation import MIN_RELIABLE_SIZE, effective_size, effective_size_beyond
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -18,7 +18,7 @@ if t.TYPE_CHECKING:
 MIN_EFFECTIVE_SIZE = 6  # minimum effective sample size for a confidence interval
 
 
-def student(probability: float, freedom: float) -> float:
+def student_quantile(probability: float, freedom: float) -> float:
     """Approximate a quantile of Student's t (Cornish-Fisher), within 1 % for 5 or more degrees of freedom."""
     z = statistics.NormalDist().inv_cdf(probability)
     first = (z**3 + z) / 4
@@ -41,9 +41,9 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
     # This effective size depends only on whether each sample is above or below the median.
     usual = effective_size_beyond(values, statistics.median(values))
     effective = min(effective_size(values), usual)
-    if effective < MIN_EFFECTIVE_SIZE or usual < min(FEWEST_CORRELATED, n / 2):
+    if effective < MIN_EFFECTIVE_SIZE or usual < min(MIN_RELIABLE_SIZE, n / 2):
         return mean, None, None
-    spread, reach = statistics.stdev(values, mean), student((1 + confidence) / 2, effective - 1)
+    spread, reach = statistics.stdev(values, mean), student_quantile((1 + confidence) / 2, effective - 1)
     half = reach * spread / math.sqrt(effective)
     if min(values) < 0 or not spread:
         return mean, mean - half, mean + half
@@ -55,3 +55,4 @@ def mean_interval(values: Sequence[float], confidence: float = 0.95) -> tuple[fl
 
 # Deprecated aliases
 FEWEST = MIN_EFFECTIVE_SIZE
+student = student_quantile

@@ -10,18 +10,18 @@ import math
 import statistics
 import typing as t
 
-from .means import student
+from .means import student_quantile
 from .quantiles import quantile
 from .summaries import Number, number
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
-FEWEST_EVENTS = 8
-FEWEST_TICKS = 3
+MIN_EVENTS = 8
+MIN_TICKS = 3
 MAX_TICKS = 2000  # give up the search if the events span more timer ticks than this
 # Accept a period only if the events' phase coherence reaches this value (1: aligned; 0.75: spread over 40 % of it).
-COHERENCE = 0.75
+MIN_COHERENCE = 0.75
 FALSE_ALARM_EXPONENT = 4.0  # random events appear periodic with a probability of at most about exp(-this value)
 # Candidate frequencies are 1 / (STEPS * span) apart, where span is the time from the first event to the last.
 STEPS = 16
@@ -37,7 +37,7 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
     """
     count = len(moments)
     unknown = number(None, "s", count)
-    if count < FEWEST_EVENTS:
+    if count < MIN_EVENTS:
         return unknown
     first = min(moments)
     times = [moment - first for moment in moments]
@@ -53,14 +53,16 @@ def timer_period(moments: Sequence[float], waits: Sequence[float]) -> Number:
     candidates = (lowest + step / (STEPS * span) for step in range(math.ceil(STEPS * cycles) + 1))
     frequency = max(candidates, key=lambda each: abs(phasor(each)))
     coherence, phase = cmath.polar(phasor(frequency))
-    if coherence < COHERENCE or count * coherence**2 < math.log1p(cycles) + FALSE_ALARM_EXPONENT:
+    if coherence < MIN_COHERENCE or count * coherence**2 < math.log1p(cycles) + FALSE_ALARM_EXPONENT:
         return unknown
     ticks = [round(time * frequency - phase / math.tau) for time in times]
     distinct = len(set(ticks))
-    if distinct < FEWEST_TICKS:
+    if distinct < MIN_TICKS:
         return unknown
     period, offset = statistics.linear_regression(ticks, times)
     residuals = math.fsum((time - offset - period * tick) ** 2 for tick, time in zip(ticks, times, strict=True))
     # Events in the same tick share that tick's delay, so only distinct ticks count as independent samples.
-    reach = student(0.975, distinct - 2) * math.sqrt(residuals / (distinct - 2) / count / statistics.pvariance(ticks))
+    reach = student_quantile(0.975, distinct - 2) * math.sqrt(
+        residuals / (distinct - 2) / count / statistics.pvariance(ticks)
+    )
     return number(period, "s", count, max(0.0, period - reach), period + reach)

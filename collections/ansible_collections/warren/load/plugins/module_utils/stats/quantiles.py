@@ -16,7 +16,7 @@ import functools
 import math
 import typing as t
 
-from .correlation import FEWEST_CORRELATED, effective_size_beyond
+from .correlation import MIN_RELIABLE_SIZE, effective_size_beyond
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Sequence
@@ -26,7 +26,7 @@ CONFIDENCE = 0.95
 # A tail quantile's effective sample size is capped at this multiple of the median's effective sample size.
 TAIL = 2.0
 # The minimum confidence at which the largest sample may stand in for a missing 95 % upper bound.
-LEAST_CONFIDENCE = 0.90
+MIN_CONFIDENCE = 0.90
 
 
 class Ranks(t.NamedTuple):
@@ -103,7 +103,7 @@ def quantile_interval(
         return Interval(None, None, 0)
     usual = effective_size_beyond(values, quantile(ordered, 0.5), regular)
     effective = int(effective_size_beyond(values, quantile(ordered, q), regular, TAIL * usual))
-    if usual < min(FEWEST_CORRELATED, n / 2):
+    if usual < min(MIN_RELIABLE_SIZE, n / 2):
         return Interval(None, None, effective)
     low, high = interval_ranks(effective, q)
     stretch = (n + 1) / (effective + 1)
@@ -111,7 +111,7 @@ def quantile_interval(
         low = max(1, math.floor(low * stretch))
     if high is not None:
         high = min(n, math.ceil(high * stretch))
-    elif n >= samples_to_bound(q) and q**effective <= 1 - LEAST_CONFIDENCE:
+    elif n >= samples_to_bound(q) and q**effective <= 1 - MIN_CONFIDENCE:
         high = n
     return Interval(None if low is None else ordered[low - 1], None if high is None else ordered[high - 1], effective)
 
@@ -120,3 +120,7 @@ def samples_to_bound(q: float, confidence: float = CONFIDENCE, *, one_sided: boo
     """Return how many samples are needed for an upper confidence bound on quantile ``q``, such as 368 for p99."""
     tail = (1 - confidence) if one_sided else (1 - confidence) / 2
     return math.ceil(math.log(tail) / math.log(q))
+
+
+# Deprecated aliases
+LEAST_CONFIDENCE = MIN_CONFIDENCE

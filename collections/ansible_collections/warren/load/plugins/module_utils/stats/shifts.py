@@ -49,9 +49,9 @@ def welch(base: Sequence[float], new: Sequence[float], min_stdev: float = 0.0) -
     return Shift(statistics.fmean(new) - statistics.fmean(base), math.sqrt(sum(parts)), freedom)
 
 
-def mean(values: Sequence[float], least_spread: float = 0.0) -> Shift:
+def mean(values: Sequence[float], min_stdev: float = 0.0) -> Shift:
     """Return the mean of two or more values, with its standard error."""
-    spread = max(statistics.stdev(values), least_spread)
+    spread = max(statistics.stdev(values), min_stdev)
     return Shift(statistics.fmean(values), spread / math.sqrt(len(values)), len(values) - 1)
 
 

@@ -25,14 +25,14 @@ MIN_STALL_LATENCY = 0.02  # a call is part of a stall only if it takes longer th
 TIMES_MEDIAN = 10.0  # a stalled call must also take longer than this multiple of the median latency
 # Slow calls at most this many seconds apart belong to the same stall, even with fast calls in between.
 MAX_CALL_GAP = 0.25
-LEAST_PERIOD = 1.0  # shortest period to search for, in seconds
+MIN_PERIOD = 1.0  # shortest period to search for, in seconds
 CYCLES = 4  # minimum number of cycles that the window must cover to detect an unknown period
 # The tolerance for matching stalls to an unknown period, as (seconds, fraction of the period). The larger one applies.
-WIDTH = (0.1, 0.03)
+PHASE_TOLERANCE = (0.1, 0.03)
 # The tolerances in seconds for matching stalls to a known period. The wider one catches gradual slowdowns.
-WIDTHS = (0.1, 0.3)
-CHANCE = 5e-3  # stalls count as periodic if the p-value of the fit is below this
-KNOWN_CHANCE = 2e-3  # significance level for each known period; lower because several periods are tested
+KNOWN_PERIOD_TOLERANCES = (0.1, 0.3)
+ALPHA = 5e-3  # stalls count as periodic if the p-value of the fit is below this
+KNOWN_PERIOD_ALPHA = 2e-3  # significance level for each known period; lower because several periods are tested
 STEADY_FRACTION = 0.75  # a periodic stall counts as steady if it occurs in at least this fraction of the cycles
 # Prefer a multiple of the detected period if that multiple still fits this fraction of the stalls.
 MULTIPLE_FIT_FRACTION = 0.8
@@ -94,10 +94,12 @@ def cycle(found: Sequence[Stall], seconds: float, timers: Sequence[float] = ()) 
     ``timers`` are the periods of the server's known timers, in seconds.
     """
     longest = sorted(found, key=lambda stall: stall.start - stall.end)
-    best = _Fit(CHANCE, 0.0, [])
+    best = _Fit(ALPHA, 0.0, [])
     for most in LONGEST:
         ordered = sorted(longest[:most], key=lambda stall: stall.end)
-        fits = [_fit_known_period(ordered, seconds, timer, width) for timer in timers for width in WIDTHS]
+        fits = [
+            _fit_known_period(ordered, seconds, timer, width) for timer in timers for width in KNOWN_PERIOD_TOLERANCES
+        ]
         fits.append(_fit_unknown_period(ordered, seconds))
         best = min(best, *fits, key=lambda fit: fit.chance)
         if most >= len(longest):
@@ -140,7 +142,7 @@ def _fit_known_period(ordered: Sequence[Stall], seconds: float, period: float, w
     # Any of the stalls could have defined the cycle's phase, so correct the p-value for multiple comparisons.
     usual = 1 - math.exp(-(len(ordered) - 1) * width / seconds)
     chance = len(ordered) / len(members) * _binomial_tail(len(members) - 1, cycles - 1, usual)
-    return _Fit(chance, period, members) if chance < KNOWN_CHANCE else NO_FIT
+    return _Fit(chance, period, members) if chance < KNOWN_PERIOD_ALPHA else NO_FIT
 
 
 def _fit_unknown_period(ordered: Sequence[Stall], seconds: float) -> _Fit:
@@ -150,10 +152,10 @@ def _fit_unknown_period(ordered: Sequence[Stall], seconds: float) -> _Fit:
         for index, stall in enumerate(ordered)
         for after in range(index + 1, min(index + 4, len(ordered)))
     }
-    periods = {period for period in periods if LEAST_PERIOD < period <= seconds / (CYCLES - 0.5)}
+    periods = {period for period in periods if MIN_PERIOD < period <= seconds / (CYCLES - 0.5)}
     best = NO_FIT
     for period in sorted(periods):
-        width = max(WIDTH[0], WIDTH[1] * period)
+        width = max(PHASE_TOLERANCE[0], PHASE_TOLERANCE[1] * period)
         members = _in_phase(ordered, period, width)
         cycles = max(round(seconds / period), len(members))
         if len(members) < CYCLES - 1:
@@ -208,3 +210,8 @@ LEAST = MIN_STALL_LATENCY
 APART = MAX_CALL_GAP
 EVERY = STEADY_FRACTION
 MOST = MULTIPLE_FIT_FRACTION
+LEAST_PERIOD = MIN_PERIOD
+CHANCE = ALPHA
+KNOWN_CHANCE = KNOWN_PERIOD_ALPHA
+WIDTH = PHASE_TOLERANCE
+WIDTHS = KNOWN_PERIOD_TOLERANCES

@@ -22,11 +22,11 @@ class MagicVariables(t.TypedDict, total=False):
     ansible_playbook_python: str
 
 
-def magic(variables: Variables | None) -> MagicVariables:
+def magic_variables(variables: Variables | None) -> MagicVariables:
     """Cast ``variables`` to the type that declares Ansible's magic variables."""
     return t.cast("MagicVariables", variables or {})
 
 
 def inventory_sources(variables: Variables | None) -> list[str]:
     """Return the absolute paths of the inventories that Ansible was given."""
-    return [str(source) for source in magic(variables).get("ansible_inventory_sources") or []]
+    return [str(source) for source in magic_variables(variables).get("ansible_inventory_sources") or []]

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.units import number
 
 
-def shown(folder: Path) -> str:
+def display_path(folder: Path) -> str:
     """Format a path for display. A path below the current directory is made relative to it."""
     try:
         return str(folder.relative_to(Path.cwd()))
@@ -44,3 +44,7 @@ def highest_rate_text(throughput: t.Mapping[str, t.Any]) -> str:
     rate, limit = throughput["highest_rate"], throughput["limit"]
     ends = "" if rate["low"] is None else f" ({rate['low']:.0f} to {rate['high']:.0f})"
     return f"{rate['value']:.0f} calls/s{ends}, {_LIMITS[limit['of']]}: {limit['because']}"
+
+
+# Deprecated aliases
+shown = display_path

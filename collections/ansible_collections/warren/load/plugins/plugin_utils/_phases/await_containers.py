@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 from . import probe_services, timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
 from .create import Create
-from .folding import Folding
+from .folding import FoldInput
 from .load import Batch, Load
 
 MAX_TICKS_SHOWN = 20  # the maximum number of scheduler ticks in the report's table
@@ -137,7 +137,7 @@ class Await(Phase):
         return f"Warren lost {many(lost, 'acknowledged service')}" if lost else ""
 
     def estimate(self, options: Options) -> Span:
-        earlier = timing.from_earlier_runs(options, self.name, timing.START / timing.speed_up(options))
+        earlier = timing.estimate_from_history(options, self.name, timing.MAX_START_SECONDS / timing.speed_up(options))
         return timing.estimate_startup(options, options["containers"], earlier)
 
     def samples(self, options: Options) -> int:
@@ -149,7 +149,7 @@ class Await(Phase):
             yield from _describe_burst(options)
         yield from probe_services.describe(options, spread=False)
 
-    def fold(self, run: Folding) -> Measurements:
+    def fold(self, run: FoldInput) -> Measurements:
         own, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
         burst = [step["phase"] for step in run.steps] == [Create.name, self.name]
         return {self.name: probe_figures.with_overall_latency(own, probes, with_burst=burst)} if own and probes else {}

@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measures impor
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-from .folding import Folding, Interrupted
+from .folding import FoldInput, InterruptedStep
 from .load import Batch, Demand, Load
 from .step import Options, Step, StepOutline
 
@@ -198,13 +198,13 @@ class Phase:
         """Return the measurements of the API calls that the step timed, or None if it does not time any."""
         return None
 
-    def fold(self, run: Folding) -> Measurements:
+    def fold(self, run: FoldInput) -> Measurements:
         """Return this phase's additions to the run's final measurements. They replace any entries with the same keys.
 
         This is called after the last step for every phase, even one that the run did not use.
         """
         return {}
 
-    def salvage(self, step: Interrupted) -> Measurements:
+    def salvage(self, step: InterruptedStep) -> Measurements:
         """Recover as many measurements as possible from the journal and samples of a killed step."""
         return {}

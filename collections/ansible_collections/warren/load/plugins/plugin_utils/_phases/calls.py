@@ -20,17 +20,17 @@ from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import 
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import SAMPLES
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import MAX_SAMPLES_BYTES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import abbreviate_names as some_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import probe_services, timing
 from .base import NOTE, Arguments, Lines, Options, Phase
-from .folding import Interrupted
+from .folding import InterruptedStep
 from .hold import MIN_STEADY_SECONDS, Hold, too_short_note
 
 # A step is long enough if it lasts this fraction of the required time. The slack allows for rounded call rates.
-TOLERANCE = 0.98
+MIN_DURATION_FRACTION = 0.98
 SLOWEST_CALLS_LISTED = 10  # how many of the slowest calls the results list
 
 
@@ -78,16 +78,15 @@ class Calls(Phase):
             yield from _describe_window(options)
         yield from probe_services.describe(options, spread=scheduled)
 
-    def salvage(self, step: Interrupted) -> Measurements:
+    def salvage(self, step: InterruptedStep) -> Measurements:
         path = step.samples / f"{step.key}-samples.csv"
         if not path.is_file():
             return {}
-        text = untrusted.read_file(path, SAMPLES).decode("ascii", "replace")
+        text = untrusted.read_file(path, MAX_SAMPLES_BYTES).decode("ascii", "replace")
+        # Ignore a partial last line, which a killed step may leave.
         rows = [
             row | {"error": unescape_formula(row.get("error") or "")}
-            for row in csv.DictReader(
-                io.StringIO(text[: text.rfind("\n") + 1], newline="")
-            )  # ignore a partial last line, which a killed step may leave
+            for row in csv.DictReader(io.StringIO(text[: text.rfind("\n") + 1], newline=""))
             if row.get("part", "planned") == "planned" and row.get("method")
         ]
         calls = [
@@ -149,7 +148,7 @@ def _describe_window(options: Options) -> Lines:
             "The rate of calls rises (warren_load_latency_arrivals), so latency is reported for each rate but not "
             "judged: the limits assume a constant rate.",
         )
-    elif seconds < TOLERANCE * options["latency_window"]:
+    elif seconds < MIN_DURATION_FRACTION * options["latency_window"]:
         yield (
             NOTE,
             f"API latency p99 can fail but not pass: measuring for {timing.time_text(seconds)} is too short. Raise "

@@ -12,20 +12,20 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.answer import
     FITTED,
     HOLLOW,
     LIMITED_BY,
-    OF_WORKERS,
     PREDICTED,
     WARREN,
+    WORKER_CAUSES,
     Failure,
     add_conclusions,
     rank_failures,
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import FIRST_SIZES, MAX_SIZES, SCENARIO
-from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS, size_text
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS, format_load_size
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
 from ansible_collections.warren.load.plugins.module_utils.units import clock, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
-from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import STARVED
+from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import STARVATION_THRESHOLD
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import manager_waits, process_waits
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
@@ -47,7 +47,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
-from .folding import Folding
+from .folding import FoldInput
 from .load import Demand, Load, SettingsError
 
 OVERRUN = 180.0  # seconds allowed beyond the search's time budget, to finish pending calls and stop added nodes
@@ -89,9 +89,9 @@ def _section(document: Results) -> Iterator[Entry]:
             estimates
             or f"unknown, because these figures were measured at fewer than {MIN_SIZES} of the sizes that held"
         )
-        yield fact(f"At {size_text(int(require(predicted, 'size')), dimension)} ({kind})", estimates)
+        yield fact(f"At {format_load_size(int(require(predicted, 'size')), dimension)} ({kind})", estimates)
     rows = tuple(
-        (str(row["size"]), *(f"{read(row, name) or '–'}" for name in COLUMNS), outcome(row))
+        (str(row["size"]), *(f"{read(row, name) or '–'}" for name in COLUMNS), outcome_text(row))
         for row in rows_at(search, "sizes")
     )
     yield Table((DIMENSIONS[dimension].capitalize(), *COLUMNS.values(), "Outcome"), rows, (9, 8, 8, 9, 6, 7, 0))
@@ -183,7 +183,7 @@ class Capacity(Phase):
         first = min(most, options["capacity_start"] or default)
         base = {"services": f"of {options['replicas']} replicas", "replicas": f"of {options['services']} services"}
         beside = base.get(dimension, f"with {options['services']} services x {options['replicas']}")
-        yield "Creates", f"from {first} up to {size_text(most, dimension)} {beside}, until an objective fails"
+        yield "Creates", f"from {first} up to {format_load_size(most, dimension)} {beside}, until an objective fails"
         yield (
             "Measures",
             f"latency, scheduler, heartbeats and memory for {number(options['latency_seconds'])} s at each size",
@@ -194,7 +194,7 @@ class Capacity(Phase):
                 "The workers' free memory is unknown, so the search can exhaust it: set warren_load_capacity_max.",
             )
 
-    def fold(self, run: Folding) -> Measurements:
+    def fold(self, run: FoldInput) -> Measurements:
         return add_sampler_readings(run.measurements, run.seen.resources, run.seen.clocks)
 
 
@@ -245,7 +245,7 @@ def _reattribute_failure(failure: Failure, starved: float) -> Failure:
 
     ``starved`` is the fraction of the time that the hollow workers waited for a CPU.
     """
-    if starved < STARVED or failure["of"] != WARREN or failure["cause"] not in OF_WORKERS:
+    if starved < STARVATION_THRESHOLD or failure["of"] != WARREN or failure["cause"] not in WORKER_CAUSES:
         return failure
     evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, starved):.0%} of the time for a CPU"
     return Failure(cause=failure["cause"], of=HOLLOW, evidence=evidence)
@@ -266,7 +266,7 @@ def _readings_within(
                 yield points
 
 
-def outcome(row: Measurements) -> str:
+def outcome_text(row: Measurements) -> str:
     """Return the table cell that says whether the cluster sustained a load size, e.g. "holds" or "fails: memory"."""
     if not row["failures"]:
         return "recovered" if row["recovery"] else "holds"

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
-from .folding import Folding, Interrupted
+from .folding import FoldInput, InterruptedStep
 from .load import Demand, Load
 
 # If an await step comes next, the create step keeps polling the containers for up to this many seconds.
@@ -103,11 +103,11 @@ class Create(Phase):
     def profile_arguments(self, measurements: Measurements) -> Arguments:
         return {"first_create": measurements.get("first_sent")}
 
-    def fold(self, run: Folding) -> Measurements:
+    def fold(self, run: FoldInput) -> Measurements:
         own, probes = tree_at(run.measurements, self.name), probe_figures.probe_metrics(run.of_all_steps())
         return {self.name: probe_figures.with_overall_rates(own, probes)} if own and probes else {}
 
-    def salvage(self, step: Interrupted) -> Measurements:
+    def salvage(self, step: InterruptedStep) -> Measurements:
         counts = collections.Counter(str(event.get("event")) for event in step.events)
         sent = [require(event, "t") for event in step.events if event.get("event") == "create"]
         acknowledged = [require(event, "t") for event in step.events if event.get("event") in ("created", "found")]

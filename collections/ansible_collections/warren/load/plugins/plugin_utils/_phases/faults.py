@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
 
 from .base import NOTE, Lines, Options, Phase, Remark
-from .folding import Folding
+from .folding import FoldInput
 
 _SETTINGS = ("after", "seconds", "count", "loss", "offset", "memory", "disk_rate", "disk_iops", "interface")
 
@@ -99,7 +99,7 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
     yield fact("Containers", text)
 
 
-class PartOfFault(Phase):
+class FaultPhase(Phase):
     """The base class of the phases `faults`, `probe` and `recovery`, which signal each other through files."""
 
     beside = "must"
@@ -110,7 +110,7 @@ class PartOfFault(Phase):
         return options["fault"].get("span", 0.0) + options["await_deadline"]
 
 
-class Faults(PartOfFault):
+class Faults(FaultPhase):
     name = host = "faults"
     title = "Inject the faults"
     tasks = "run/faults.yml"
@@ -133,7 +133,7 @@ class Faults(PartOfFault):
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
         return ((read(fault, "start"), self.name) for fault in rows_at(measurements, "faults.faults"))
 
-    def fold(self, run: Folding) -> Measurements:
+    def fold(self, run: FoldInput) -> Measurements:
         if not run.seen.fault_target:
             return {}
         rows = [row for one in run.of_phase(self.name) for row in rows_at(one, "rows")]

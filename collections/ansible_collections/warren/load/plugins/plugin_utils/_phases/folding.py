@@ -45,7 +45,7 @@ class Observations:
 
 
 @dataclasses.dataclass(frozen=True)
-class Folding:
+class FoldInput:
     """The input of Phase.fold(): a finished run's steps, their results, and the measurements combined so far."""
 
     steps: Sequence[StepOutline]
@@ -64,7 +64,7 @@ class Folding:
 
 
 @dataclasses.dataclass(frozen=True)
-class Interrupted:
+class InterruptedStep:
     """A step that was running when its run was killed."""
 
     key: str

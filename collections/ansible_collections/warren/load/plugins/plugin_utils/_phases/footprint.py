@@ -24,7 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
 from .base import Phase
-from .folding import Folding
+from .folding import FoldInput
 from .settle import Settle
 
 _HELD_NAMES = {
@@ -88,7 +88,7 @@ class Footprint(Phase):
     yields = ("leaks",)
     sections = {"leaks": _section}
 
-    def fold(self, run: Folding) -> Measurements:
+    def fold(self, run: FoldInput) -> Measurements:
         footprints = [rows_at(one, "hosts") for one in run.of_phase(self.name) if "hosts" in one]
         found = leaks(run.of_phase(Settle.name), footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
         return {"leaks": found} if found else {}

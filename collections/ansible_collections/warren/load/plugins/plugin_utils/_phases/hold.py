@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
-from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
+from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import count_replacements
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import timing
@@ -99,7 +99,9 @@ class Hold(Phase):
                 f"churn would undo the earlier `{load.changed_by}` step: put the `hold` step first, or set `churn: 0`."
             )
         interval = settings["churn_interval"]
-        load.next_number += replaced(settings["services"], settings["churn"], settings["hold"] + 2 * interval, interval)
+        load.next_number += count_replacements(
+            settings["services"], settings["churn"], settings["hold"] + 2 * interval, interval
+        )
 
     def interference(self, measured: Phase, settings: Settings) -> str:
         if settings.get("churn"):
@@ -113,7 +115,7 @@ class Hold(Phase):
             demand.created += options["replicas"] * _replaced(options)
 
     def estimate(self, options: Options) -> Span:
-        return options["hold"], options["hold"] + (timing.FINISH if options["churn"] else 0.0)
+        return options["hold"], options["hold"] + (timing.FINISH_SECONDS if options["churn"] else 0.0)
 
     def describe(self, options: Options) -> Lines:
         text = f"the load for {timing.time_text(options['hold'])}"
@@ -143,4 +145,4 @@ class Hold(Phase):
 
 
 def _replaced(options: Options) -> int:
-    return replaced(options["services"], options["churn"], options["hold"], options["churn_interval"])
+    return count_replacements(options["services"], options["churn"], options["hold"], options["churn_interval"])

@@ -38,7 +38,7 @@ def _rates_section(document: Results) -> Iterator[Entry]:
     yield "API Latency by Rate"
     cells: list[tuple[str, ...]] = []
     several_methods = len({row["method"] for row in rows}) > 1
-    heading, tail = "", _tail(rows)
+    heading, tail = "", _tail_statistic(rows)
     for row in rows:
         if several_methods and row["method"] != heading:
             heading = text_at(row, "method")
@@ -51,7 +51,7 @@ def _rates_section(document: Results) -> Iterator[Entry]:
     yield Table(("Calls/s", "Calls", "Errors", "p50", tail), tuple(cells), (13, 7, 7, 9, 9))
 
 
-def _tail(rows: list[Measurements]) -> str:
+def _tail_statistic(rows: list[Measurements]) -> str:
     """Return which tail latency statistic a table shows: "p99", or "max" if any row has too few calls for a p99."""
     return "max" if any(tail_of(row.get("response_time")) == "max" for row in rows) else "p99"
 
@@ -62,8 +62,8 @@ def _generators_section(document: Results) -> Iterator[Entry]:
     if not rows:
         return
     yield "Generators"
-    head = ("Generator", "Sent", _tail(rows), "Send lag p99", "Clock ahead", "Audit")
-    yield Table(head, tuple(_generator(row, _tail(rows)) for row in rows), (16, 16, 9, 13, 17, 0))
+    head = ("Generator", "Sent", _tail_statistic(rows), "Send lag p99", "Clock ahead", "Audit")
+    yield Table(head, tuple(_generator(row, _tail_statistic(rows)) for row in rows), (16, 16, 9, 13, 17, 0))
 
 
 def _generator(row: Measurements, tail: str) -> tuple[str, ...]:
@@ -76,7 +76,7 @@ def _generator(row: Measurements, tail: str) -> tuple[str, ...]:
     return (text_at(row, "name"), f"{row['sent']} of {row['calls']}", *shown, clock, audit)
 
 
-def _paths(statistic: str) -> tuple[str, ...]:
+def _result_paths(statistic: str) -> tuple[str, ...]:
     """Return the paths of a latency statistic in the results: first for response time, then for service time.
 
     Service time is the fallback, because a closed-loop test does not measure response time.
@@ -95,8 +95,8 @@ class Latency(calls.Calls):
     begins = (name, "started")
     sections = {"rates": _rates_section, "generators": _generators_section}
     comparable = (
-        Measure("api-latency-p50", "API latency p50", "ms", primary=True, paths=_paths("p50"), row=10),
-        Measure("api-latency-p99", "API latency p99", "ms", paths=_paths("p99"), row=20),
+        Measure("api-latency-p50", "API latency p50", "ms", primary=True, paths=_result_paths("p50"), row=10),
+        Measure("api-latency-p99", "API latency p99", "ms", paths=_result_paths("p99"), row=20),
         Measure("cpu-per-call", "CPU per call", "ms", primary=True, paths=_CPU_PER_CALL, row=30),
         Measure("background-cpu", "Background CPU", "%", paths=("latency.turns.background_cpu",), row=35),
         Measure(
@@ -124,7 +124,7 @@ class Latency(calls.Calls):
     def estimate(self, options: Options) -> Span:
         low = high = calls.sending_seconds(options)
         if options["latency_concurrency"]:
-            low, high = timing.calls_in_turn(options["latency_calls"])
+            low, high = timing.estimate_calls(options["latency_calls"])
         return low + calls.warm_up(options), high + calls.warm_up(options)
 
     def samples(self, options: Options) -> int:

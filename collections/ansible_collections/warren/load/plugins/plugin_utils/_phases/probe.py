@@ -8,11 +8,11 @@ from __future__ import annotations
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 from .base import Arguments, Options
-from .faults import PartOfFault
+from .faults import FaultPhase
 from .recovery import Recovery
 
 
-class OutagePolls(PartOfFault):
+class OutagePolls(FaultPhase):
     name = module = "probe"
     title = "Probe reads and writes"
     run_settings = ("probe_rate",)

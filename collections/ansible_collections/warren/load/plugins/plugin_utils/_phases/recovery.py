@@ -10,10 +10,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_
 
 from . import timing
 from .base import Arguments, Options, Span
-from .faults import PartOfFault
+from .faults import FaultPhase
 
 
-class Recovery(PartOfFault):
+class Recovery(FaultPhase):
     name = module = host = "recovery"
     title = "Watch workers and containers recover"
     run_settings = ("await_deadline",)

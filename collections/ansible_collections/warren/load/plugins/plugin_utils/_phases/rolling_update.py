@@ -32,7 +32,7 @@ class RollingUpdate(Rollout):
 
     def deadline(self, options: Options) -> float:
         """Return a deadline that is long enough even if Warren stops and replaces one replica at a time."""
-        each = (timing.START + STOP_TIMEOUT) / timing.speed_up(options)
+        each = (timing.MAX_START_SECONDS + STOP_TIMEOUT) / timing.speed_up(options)
         return super().deadline(options) + rollout_options(options)["most_replicas"] * each
 
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
@@ -52,7 +52,7 @@ class RollingUpdate(Rollout):
 
     def estimate(self, options: Options) -> Span:
         """Estimate the update's duration. At best Warren replaces all replicas at once, and at worst one at a time."""
-        in_turn = (rollout_options(options)["most_replicas"] - 1) * timing.START / timing.speed_up(options)
+        in_turn = (rollout_options(options)["most_replicas"] - 1) * timing.MAX_START_SECONDS / timing.speed_up(options)
         longest = timing.estimate_startup(options, options["containers"])[1] + in_turn + max_stop_seconds(options)
         return 0.0, min(longest, self.deadline(options))
 

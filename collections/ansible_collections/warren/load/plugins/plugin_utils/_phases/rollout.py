@@ -46,7 +46,7 @@ def rollout_options(options: Options) -> RolloutOptions:
 
 
 def _section(document: Results) -> Iterator[Entry]:
-    facts = list(rollouts.facts(document["measurements"]))
+    facts = list(rollouts.rollout_facts(document["measurements"]))
     if facts:
         yield "Resizing and Updates"
     for name, text in facts:

@@ -23,10 +23,10 @@ class Settle(Phase):
     begins = (name, "started")
 
     def arguments(self, options: Options) -> Arguments:
-        return {"seconds": _seconds(options)}
+        return {"seconds": _seconds_per_round(options)}
 
     def deadline(self, options: Options) -> float:
-        return _seconds(options) + options["cleanup_deadline"]
+        return _seconds_per_round(options) + options["cleanup_deadline"]
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         load.clear()
@@ -35,14 +35,14 @@ class Settle(Phase):
         demand.services = demand.containers = 0
 
     def estimate(self, options: Options) -> Span:
-        return _seconds(options), _seconds(options) + timing.FINISH
+        return _seconds_per_round(options), _seconds_per_round(options) + timing.FINISH_SECONDS
 
     def describe(self, options: Options) -> Lines:
         rounds = options["step"]["rounds"]
         yield (
             "Repeats",
             f"the load {many(rounds, 'time')}; each round deletes the services, lets the cluster settle for "
-            f"{timing.time_text(_seconds(options))}, and checks what is left",
+            f"{timing.time_text(_seconds_per_round(options))}, and checks what is left",
         )
         if rounds < 3:
             yield (
@@ -52,6 +52,6 @@ class Settle(Phase):
             )
 
 
-def _seconds(options: Options) -> float:
+def _seconds_per_round(options: Options) -> float:
     """Return the seconds to wait in each round. The setting ``settle`` is the total for all rounds."""
     return options["settle"] / options["step"]["rounds"]

@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 
 from . import calls, timing
 from .base import Arguments, Lines, Options, Span
-from .folding import Folding, Interrupted
+from .folding import FoldInput, InterruptedStep
 from .load import Demand
 
 # The numbers of calls and clients come from the API Throughput Test in Warren's load testing guide.
@@ -94,7 +94,7 @@ class Throughput(calls.Calls):
         demand.calls += MAX_SAMPLES
 
     def estimate(self, options: Options) -> Span:
-        low, high = timing.calls_in_turn(AB_CALLS + CLIENTS * CALLS_EACH)
+        low, high = timing.estimate_calls(AB_CALLS + CLIENTS * CALLS_EACH)
         # The test is repeated once or twice with more clients. Each repetition lasts one scheduler tick.
         tick = SCHEDULER_TICK / timing.speed_up(options)
         # The step warms up twice, so latency_warm_up is added a second time.
@@ -116,7 +116,7 @@ class Throughput(calls.Calls):
     def timed_calls(self, measurements: Measurements) -> Measurements | None:
         return tree_at(measurements, "planned") or None
 
-    def fold(self, run: Folding) -> Measurements:
+    def fold(self, run: FoldInput) -> Measurements:
         """Return this phase's latency measurements under the key ``latency``, unless the run has a latency step.
 
         This lets the latency objectives be judged in a throughput run too.
@@ -124,6 +124,6 @@ class Throughput(calls.Calls):
         planned = self.timed_calls(tree_at(run.measurements, self.name))
         return {key: planned for key in self.yields if planned and key not in run.measurements}
 
-    def salvage(self, step: Interrupted) -> Measurements:
+    def salvage(self, step: InterruptedStep) -> Measurements:
         planned = super().salvage(step)
         return {"planned": planned} if planned else {}

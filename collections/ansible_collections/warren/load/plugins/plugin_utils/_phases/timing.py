@@ -32,10 +32,11 @@ PURGE = (0.003, 0.015)  # the low and high estimates of the seconds needed to pu
 # Even WARM is not instant, because Warren pulls and unpacks the image again for each container.
 WARM, COLD = (0.02, 0.12), (0.1, 0.8)
 ESTIMATE_MARGIN = 1.5  # the factor by which a run may be faster or slower than earlier runs
-FINISH = 30.0  # seconds allowed for a hold or settle step to finish replacing or deleting services
+FINISH_SECONDS = 30.0  # seconds allowed for a hold or settle step to finish replacing or deleting services
 # The extra seconds to allow if a manager is overloaded: 70 for probe services, 42 for profiles and 60 for deletes.
-OVERLOAD = 172.0
-START = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT  # the maximum seconds until a new replica is reported running
+OVERLOAD_MARGIN = 172.0
+# The maximum seconds until a new replica is reported running.
+MAX_START_SECONDS = SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
 
 
 def speed_up(options: RunOptions) -> float:
@@ -61,9 +62,9 @@ def estimate_startup(options: RunOptions, containers: int, earlier: Span | None 
 
     ``earlier`` is an estimate based on earlier runs. If it is given and the workers are real, it takes precedence.
     """
-    low, high = 0.0, START / speed_up(options) + _scheduling_seconds(options, containers)
+    low, high = 0.0, MAX_START_SECONDS / speed_up(options) + _scheduling_seconds(options, containers)
     if options["real_workers"]:
-        fast, slow = per_container(options)
+        fast, slow = estimate_container_start(options)
         low, high = earlier or (containers * fast, high + containers * slow)
     return min(low, options["await_deadline"]), min(high, options["await_deadline"])
 
@@ -74,29 +75,29 @@ def _scheduling_seconds(options: RunOptions, containers: int) -> float:
     return containers * SCHEDULE + scans
 
 
-def cleanup(options: RunOptions, containers: int) -> Span:
+def estimate_cleanup(options: RunOptions, containers: int) -> Span:
     """Estimate the time to delete the services and purge their containers."""
     tick, deletes = RECONCILER_TICK / speed_up(options), options["services"] * CREATE[0]
     if options.get("discards_cluster"):
         return deletes, options["services"] * CREATE[1] + tick
-    return from_earlier_runs(options, "cleanup", 3 * tick) or (
+    return estimate_from_history(options, "cleanup", 3 * tick) or (
         deletes + 2 * tick + containers * PURGE[0],
         deletes + 3 * tick + containers * PURGE[1],
     )
 
 
-def per_container(options: RunOptions) -> Span:
+def estimate_container_start(options: RunOptions) -> Span:
     """Estimate the time that a real worker takes to start one container."""
     pulled = options["image_at_hand"]
     return (COLD if pulled is False else WARM)[0], (WARM if pulled else COLD)[1]
 
 
-def calls_in_turn(calls: int) -> Span:
+def estimate_calls(calls: int) -> Span:
     """Estimate the time to send ``calls`` API calls back to back."""
     return calls * CALL[0], calls * CALL[1]
 
 
-def from_earlier_runs(options: RunOptions, phase: str, fixed: float) -> Span | None:
+def estimate_from_history(options: RunOptions, phase: str, fixed: float) -> Span | None:
     """Estimate a phase's duration by scaling its duration in earlier runs to this run's container count.
 
     The first ``fixed`` seconds are not scaled, because they do not depend on the load.
@@ -119,3 +120,7 @@ def span_text(span: Sequence[float]) -> str:
 
 def time_text(seconds: float) -> str:
     return span_text((seconds, seconds))
+
+
+# Deprecated aliases
+calls_in_turn = estimate_calls

@@ -9,7 +9,6 @@ from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import METHOD, assemble
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     LIMIT,
-    SAMPLES,
     SCHEMA,
     ResultsError,
     encode,
@@ -23,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     runs_in,
     write,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import MAX_SAMPLES_BYTES as SAMPLES
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import mask_file_content as cleared
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import parse_timestamp as moment
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import reporting_damaged_results as whole

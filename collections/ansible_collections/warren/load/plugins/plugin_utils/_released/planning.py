@@ -9,7 +9,7 @@ import typing as t
 from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Span
-from ansible_collections.warren.load.plugins.plugin_utils._phases.calls import TOLERANCE
+from ansible_collections.warren.load.plugins.plugin_utils._phases.calls import MIN_DURATION_FRACTION as TOLERANCE
 from ansible_collections.warren.load.plugins.plugin_utils._phases.create import MAX_KINDS_SHOWN as MOST_KINDS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import MIN_STEADY_SECONDS as STEADY
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions
@@ -27,11 +27,11 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import 
     SCAN,
     SCHEDULE,
     WARM,
-    calls_in_turn,
     span_text,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import ESTIMATE_MARGIN as LIKE
-from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import PROFILE
+from ansible_collections.warren.load.plugins.plugin_utils._phases.timing import estimate_calls as calls_in_turn
+from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import PROFILE_BYTES as PROFILE
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import hold_space_mb as room_held
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.disk_space import run_space_mb as room
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.expansion import built_in_steps, placeholder_settings
@@ -44,7 +44,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import (
     SampleCount,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
-from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import replaced
+from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import count_replacements as replaced
 
 __all__ = [
     "AB_CALLS",

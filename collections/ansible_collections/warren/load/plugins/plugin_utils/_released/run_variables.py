@@ -131,7 +131,7 @@ def adopt_variables(run: Run) -> None:
         state.records.setdefault(key, record)
 
 
-def value(run: Run, name: str) -> object:
+def variable_value(run: Run, name: str) -> object:
     """Return the value of the `load_*` variable that has the suffix ``name``."""
     if name in DERIVED:
         return DERIVED[name](run)

@@ -5,13 +5,14 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import BEGINS, PEAKS, located
+from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import BEGINS, PEAKS
+from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import annotate_peaks as located
 from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import (
     DISTURBED_LIMIT,
     SLACK,
     Row,
     disturbance,
-    merged,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merge_sampler_results as merged
 
 __all__ = ["BEGINS", "DISTURBED_LIMIT", "PEAKS", "SLACK", "Row", "disturbance", "located", "merged"]

@@ -14,8 +14,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures 
     failover,
     loss,
     offsets,
-    on_one_clock,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import fault_metrics as measured
+from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import (
+    to_generator_clock as on_one_clock,
+)
 
 __all__ = ["BEFORE", "SOON", "failover", "loss", "measured", "offsets", "on_one_clock", "timeline"]

@@ -95,7 +95,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     }
     # If a phase timed out for lack of CPU, its objective is already marked invalid, so do not report an error too.
     notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
-    starved = {name: why for name, why in cpu_shortage.by_phase(measurements).items() if why in notes}
+    starved = {name: why for name, why in cpu_shortage.shortages_by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}
     concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_why_not_judged(judged))
     if starved:
@@ -145,7 +145,7 @@ def _clock_set_back(seconds: float) -> FindingRow:
 def _secrets_in(secrets: Secrets, value: object) -> Secrets:
     """Return only the secrets that occur in ``value``, so that masking need not search each string for all secrets."""
     try:
-        return secrets.found_in(json.dumps(value, ensure_ascii=False, default=str))
+        return secrets.restricted_to(json.dumps(value, ensure_ascii=False, default=str))
     except (TypeError, ValueError):
         return secrets
 

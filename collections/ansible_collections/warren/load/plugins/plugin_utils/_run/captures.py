@@ -16,7 +16,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD
 from ansible_collections.warren.load.plugins.module_utils.node.profiler.profiling import STEADY
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import CONTAINERS, REQUESTS
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import CONTAINERS, REQUESTS_FILE
 from ansible_collections.warren.load.plugins.module_utils.objectives.limits import DECIDING_LIMIT, failing_level
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
@@ -29,7 +29,7 @@ MAX_WORKER_HOSTS = 3  # the maximum number of worker hosts to inspect or profile
 # A profiling request older than this many seconds is dropped, because its profile would show the next step.
 MAX_REQUEST_AGE = CAPTURE_LEAD + 2.0
 # The objectives that trigger profiling when their limit is exceeded. Each id maps to the expected unit of the limit.
-UNITS = {
+TRIGGER_UNITS = {
     **{f"{name}-{statistic}": "ms" for name in ("api-latency", "write-latency") for statistic in ("p50", "p99")},
     **{f"reads-during-{write}-{statistic}": "ms" for write in ("create", "delete") for statistic in ("p50", "p99")},
     "list-average": "ms",
@@ -57,7 +57,7 @@ class Request(t.TypedDict):
     since: t.NotRequired[float]  # when the controller saw the profiling request (monotonic clock)
 
 
-def limits(run: Run) -> dict[str, float]:
+def profiling_thresholds(run: Run) -> dict[str, float]:
     """Return the thresholds that trigger profiling of the cluster when they are exceeded, by objective id.
 
     Return {} if the run overloads or breaks the cluster on purpose, or runs against the simulator.
@@ -68,7 +68,11 @@ def limits(run: Run) -> dict[str, float]:
     found = {}
     for row in merge_objectives(run.objectives, run.objective_changes):
         applies = run.scenario["judge_as"] in (row.get("scenarios") or [run.scenario["judge_as"]])
-        if applies and UNITS.get(row["id"], "") == row.get("unit") and not (row.get("disabled") or row.get("advisory")):
+        if (
+            applies
+            and TRIGGER_UNITS.get(row["id"], "") == row.get("unit")
+            and not (row.get("disabled") or row.get("advisory"))
+        ):
             levels = row["limits"] | (row.get("scales") or {}).get(settings["scale"], {})
             limit = levels.get(DECIDING_LIMIT[failing_level(levels, settings["fail_at"])], levels.get("target"))
             if isinstance(limit, int | float):
@@ -77,7 +81,11 @@ def limits(run: Run) -> dict[str, float]:
 
 
 def memory_limits(run: Run) -> dict[str, float]:
-    return {name.removesuffix("-memory"): limit for name, limit in limits(run).items() if UNITS[name] == "MB"}
+    return {
+        name.removesuffix("-memory"): limit
+        for name, limit in profiling_thresholds(run).items()
+        if TRIGGER_UNITS[name] == "MB"
+    }
 
 
 def ask(stage: str, hosts: list[str], then: str = "run/start_step.yml") -> Request:
@@ -110,7 +118,7 @@ def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result
 def request_capture(run: Run, host: Host, name: str) -> None:
     request = run.variables.get("load_step_started")
     for sampler in (one for one in run.settings["samplers"] if one["host"] == name):
-        if why := _deliver(host, f"{sampler['dir']}/{REQUESTS}", request["line"], float(request["since"])):
+        if why := _deliver(host, f"{sampler['dir']}/{REQUESTS_FILE}", request["line"], float(request["since"])):
             run.state.capture_errors.append(f"The profiles on {name} could not be captured: {why}.")
 
 

@@ -85,7 +85,7 @@ def _unused_warnings(run: Run, scenario: Scenario) -> list[str]:
         )
         if path := run.settings["services_file"]:
             text = services_file.read(path, run.variables.loader.get_text_file_contents)
-            warnings += services_file.unused(text, path, run.sizes["services"], typed)
+            warnings += services_file.unused_entry_warnings(text, path, run.sizes["services"], typed)
     return warnings
 
 

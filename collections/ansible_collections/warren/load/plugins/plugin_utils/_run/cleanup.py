@@ -34,7 +34,7 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         if state.plan and not settings["keep"]:
             with run.phase("cleanup"):
                 own: Result = {"hollow_workers": run.hollow_pid_file, "deadline": run.cleanup_deadline}
-                job, limits = state.jobs.pop(JOB, None), captures.limits(run) if may_capture else {}
+                job, limits = state.jobs.pop(JOB, None), captures.profiling_thresholds(run) if may_capture else {}
                 own |= {"discard": run.discards_cluster, "limits": limits or None, **(job or {})}
                 result = host.call("cleanup", {**arguments, **own})
                 if "job" in result:

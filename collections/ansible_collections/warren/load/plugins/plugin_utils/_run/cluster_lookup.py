@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat
     load_extra_vars,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION, caller_folder, results_home
-from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, former_state, services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SHORT_NAMES
@@ -134,17 +134,18 @@ def derive(
     variables: Variables, templar: Templar, loader: DataLoader, changes: Mapping[str, object] | None = None
 ) -> Settings:
     """Compute the result of the `cluster` lookup. ``changes`` maps unprefixed setting names to override values."""
-    host = magic(variables).get("inventory_hostname", "localhost")  # undefined while a play's `hosts` is templated
-    host_vars = magic(variables).get("hostvars") or {}  # undefined during a syntax check
+    # The host name is undefined while a play's `hosts` is templated.
+    host = magic_variables(variables).get("inventory_hostname", "localhost")
+    host_vars = magic_variables(variables).get("hostvars") or {}  # undefined during a syntax check
     around = Surroundings(
         cpus=os.cpu_count(),
         host=host,
         local=templar.template(variables.get("ansible_connection", "")) == "local"
-        or host not in magic(variables)["groups"]["all"],
-        groups=magic(variables)["groups"],
+        or host not in magic_variables(variables)["groups"]["all"],
+        groups=magic_variables(variables)["groups"],
         host_vars=HostVariables(host_vars),
         environment=os.environ,
-        playbook_python=magic(variables)["ansible_playbook_python"],
+        playbook_python=magic_variables(variables)["ansible_playbook_python"],
         requirements=requirements(),
         results_home=results_home(),
         root=state_folder.is_root(),

@@ -21,7 +21,7 @@ from .host import Host, require_success
 from .run import Run
 from .state import Fault, Result
 
-SETUP = 1.0  # the minimum seconds needed to choose a target and inject a fault
+MIN_SETUP_SECONDS = 1.0  # the minimum seconds needed to choose a target and inject a fault
 SILENT_KINDS = ("kill", "pause", "cut")  # the kinds of fault during which the target sends nothing
 
 
@@ -70,7 +70,7 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
     """Wait until the next fault is due, and choose its target."""
     plan, first = run.settings["fault"], not run.state.faults
     if not first:
-        host.sleep(_seconds_left(run) - SETUP)
+        host.sleep(_seconds_left(run) - MIN_SETUP_SECONDS)
     arguments = {
         **run.settings["connection"],
         "role": plan["role"],

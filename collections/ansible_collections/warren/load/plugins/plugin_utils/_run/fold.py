@@ -12,7 +12,7 @@ import itertools
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
-from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Folding, Observations
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import FoldInput, Observations
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
 from ansible_collections.warren.load.plugins.plugin_utils.results import (
     container_lives,
@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Outcome, PhaseRow, Record
-from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import merge_rounds
 
 from . import peaks
 
@@ -56,13 +56,13 @@ def fold(
         name: result["measurements"] for name, result in results.items() if "measurements" in result
     }
     separate = {step["key"]: records.get(step["key"], {}) for step in steps if step["separate"]}
-    folding = Folding(steps, records, observations, measurements)
+    folding = FoldInput(steps, records, observations, measurements)
     if observations.resources:
         measurements["resources"] = observations.resources
     for phase in PHASES.values():
         measurements |= phase.fold(folding)
     if observations.resources:
-        measurements["resources"] = peaks.located(tree_at(measurements, "resources"), measurements)
+        measurements["resources"] = peaks.annotate_peaks(tree_at(measurements, "resources"), measurements)
     # Do not blame Warren for unexpected RPC errors if the cluster was disrupted or may be behind the user's proxy.
     disturbed = (
         observations.foreign
@@ -111,7 +111,7 @@ def fold(
     return {
         "measurements": measurements,
         "audit": audit | {name: part for name, part in audits.items() if part},
-        "phases": _rows(steps, records, broken, measurements),
+        "phases": _status_rows(steps, records, broken, measurements),
         "problems": problems
         + [
             f"Step {key}: {text}"
@@ -134,11 +134,11 @@ def by_phase(steps: Sequence[StepOutline], records: Mapping[str, Record]) -> dic
         keys = (step["key"] for step in steps if step["phase"] == name and (step["merged"] or not merge))
         own = [records[key] for key in keys if key in records]
         measured = [result for result in own if "measurements" in result]
-        results[name] = over_rounds(measured) if merge and measured else (measured or own or [{}])[-1]
+        results[name] = merge_rounds(measured) if merge and measured else (measured or own or [{}])[-1]
     return results | {"cleanup": records.get("cleanup", {})}
 
 
-def _cost(run: Folding) -> Measurements:
+def _cost(run: FoldInput) -> Measurements:
     seen = run.seen
     calls = [found for name, phase in PHASES.items() for one in run.of_phase(name) if (found := phase.timed_calls(one))]
     # Also count the managers that preflight found, because the inventory may list only one API address.
@@ -148,7 +148,7 @@ def _cost(run: Folding) -> Measurements:
     )
 
 
-def _rows(
+def _status_rows(
     steps: Sequence[StepOutline], records: Mapping[str, Record], broken: Mapping[str, str], measurements: Measurements
 ) -> list[PhaseRow]:
     """Return one status row per step, covering all its rounds. An error or an early stop counts as a failure."""
@@ -161,7 +161,7 @@ def _rows(
     rows = []
     for name in [*(name for name in broken if name not in results), *results]:
         rounds = [one for one in results.get(name, []) if "measurements" in one]
-        result = over_rounds(
+        result = merge_rounds(
             [{**one, "measurements": {"duration": one["measurements"].get("duration")}} for one in rounds]
         )
         error = broken.get(name, result.get("stopped") or "")

@@ -102,7 +102,7 @@ class Outcome:
     def resources(self) -> Result:
         results = [result for result in self.started_samplers if "pid" not in result]
         results += [{**result, "started": True} for result in self.stopped_samplers]
-        return process_figures.merged(results, len(self._run.settings["managers"]), self.span)
+        return process_figures.merge_sampler_results(results, len(self._run.settings["managers"]), self.span)
 
     @overridable("load_outcome")
     def folded(self) -> model.Outcome:

@@ -18,7 +18,7 @@ BEGINS = {name: phase.begins for name, phase in PHASES.items() if phase.begins} 
 PEAKS = ("rss", "cpu_share", "goroutines")  # the metrics whose peak time is recorded, as <metric>_peak_at
 
 
-def located(resources: Measurements, measurements: Measurements) -> Measurements:
+def annotate_peaks(resources: Measurements, measurements: Measurements) -> Measurements:
     """Return a copy of ``resources`` in which each peak is annotated with the phase during which it occurred."""
     peaks: Measurements = {}
     found: Measurements = {**resources, "peaks": peaks}
@@ -61,3 +61,7 @@ def _phase_at(moment: float | None, measurements: Measurements) -> Measurements 
         return None
     started, phase = max(before)
     return {"phase": phase, "after": round(moment - started, 1)}
+
+
+# Deprecated aliases
+located = annotate_peaks

@@ -15,8 +15,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.columns import
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import expiry
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import plan_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show, verbose
-from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
-from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import known_to
+from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import recent_run_durations
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, PlanData
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
@@ -36,7 +36,7 @@ def with_earlier_runs(plan: Plan) -> Plan:
     steps, run = plan.schedule.steps, plan.schedule.run.copy()
     run["earlier"] = []
     if run["real_workers"] and all(step["rounds"] == 1 for step in steps):
-        run["earlier"] = with_containers(run["results_dir"], run["name"], at_hand=run["image_at_hand"])
+        run["earlier"] = recent_run_durations(run["results_dir"], run["name"], at_hand=run["image_at_hand"])
     return dataclasses.replace(plan, schedule=Schedule(steps, run))
 
 
@@ -81,7 +81,7 @@ def store(plan: Plan, data: PlanData, identity: Identity, recorded: Mapping[str,
         **{key: recorded[key] for key in ("settings", "digests") if recorded.get(key) is not None},
     }
     raw, templar, _loader = variables.context
-    begun = plain({"run": run, "marks": options["marks"], "plan": data}, secrets=known_to(raw, templar.template))
+    begun = plain({"run": run, "marks": options["marks"], "plan": data}, secrets=collect_secrets(raw, templar.template))
     # Add work_dir and steps only after secrets are masked, because masking could corrupt the path or the step keys.
     begun |= {"work_dir": options["run_dir"], "steps": unfinished.outline(plan.schedule.steps)}
     unfinished.begin(Path(identity["results_path"]), begun)

@@ -20,14 +20,14 @@ from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
-from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS, SHORT_NAMES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import (
     host_settings,
     public_variables,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import OF_NODES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import PER_NODE_SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
 from . import cluster_lookup
@@ -36,7 +36,7 @@ DIGESTED = ("services_file", "scenario_file", "objectives_file")
 # These settings are recorded as absolute paths.
 PATHS = ("binary", "wheels", "image_archive", "services_file", "objectives_file", "results_dir")
 # The settings that can differ between nodes. They include `binary`, because hosts may need different builds.
-PER_NODE = OF_NODES | {"binary"}
+PER_NODE = PER_NODE_SETTINGS | {"binary"}
 
 
 def settings_and_digests(
@@ -59,13 +59,13 @@ def settings_and_digests(
         digests["scenario_file"] = hashlib.sha256(joined.encode()).hexdigest()
 
     def own(host: str) -> dict[str, object]:
-        raw, template = ansible_compat.raw_host_vars(magic(variables)["hostvars"], host)
+        raw, template = ansible_compat.raw_host_vars(magic_variables(variables)["hostvars"], host)
         values = {PREFIX + name: value for name, value in host_settings(raw, template).items()}
         return given_settings(Public(values), _vaulted(raw))
 
     common = own(str(cluster["generator"]))
     for host in dict.fromkeys(
-        host for group in ("managers", "workers") for host in magic(variables)["groups"].get(group, ())
+        host for group in ("managers", "workers") for host in magic_variables(variables)["groups"].get(group, ())
     ):
         found |= node_overrides(host, own(host), common)
     return {"settings": found, "digests": digests}

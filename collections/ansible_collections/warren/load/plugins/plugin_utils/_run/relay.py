@@ -90,7 +90,7 @@ def measure_clock(read: Callable[[], float | None], now: Callable[[], float] = t
 
 def error_text(error: object) -> str:
     """Return an error's text on one line, without a final period."""
-    return untrusted.line(" ".join(str(error).split())).rstrip(".")
+    return untrusted.sanitise_line(" ".join(str(error).split())).rstrip(".")
 
 
 class _Relay:
@@ -184,7 +184,7 @@ class FirstGeneratorRelay(_Relay):
             if not outcome[name]["lost"]:
                 part = self._lanes.file(self._event("part", place))
                 try:
-                    self._host.put(part, f"{self._work_dir}/{shares.part_file(place)}")
+                    self._host.put(part, f"{self._work_dir}/{shares.results_file_name(place)}")
                 except (AnsibleError, OSError) as error:
                     outcome[name]["lost"] = (
                         f"its samples could not be copied to the first generator ({error_text(error)})"
@@ -241,7 +241,7 @@ class OtherGeneratorRelay(_Relay):
         if not lost and shares.READY not in self._answered:
             lost = "it missed the start"
         if not lost:
-            part = f"{self._work_dir}/{shares.part_file(self._place)}"
+            part = f"{self._work_dir}/{shares.results_file_name(self._place)}"
             try:
                 self._host.get(part, self._lanes.file(self._event("part", self._place)))
             except (AnsibleError, OSError) as error:

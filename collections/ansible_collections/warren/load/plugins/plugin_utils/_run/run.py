@@ -226,12 +226,12 @@ class Run:
         return seconds + (SHARED_STEP_MARGIN if self.is_shared(step) else 0.0)
 
     def is_shared(self, step: Step) -> bool:
-        return len(self.generators) > 1 and step["key"] in self.schedule.shared
+        return len(self.generators) > 1 and step["key"] in self.schedule.distributed_steps
 
     @property
     def shared_steps(self) -> list[str]:
         """The keys of the steps whose calls can be split among generators. A resumed run omits its finished steps."""
-        return [key for key in self.schedule.shared if key not in self.state.resumed]
+        return [key for key in self.schedule.distributed_steps if key not in self.state.resumed]
 
     # Sizes and times
 

@@ -70,7 +70,7 @@ def start_workers(settings: Settings) -> None:
 def _manager(settings: Settings) -> supervision.Program:
     manager, folder = settings["managers"][0], settings["first_manager_dir"]
     if settings["binary"]:
-        features = programs.features(settings["binary"])
+        features = programs.detect_features(settings["binary"])
         command, dialect, flags = [settings["binary"]], features["dialect"], features["flags"]
     else:
         command, dialect = [settings["python"], settings["simulator"]], settings["dialect"]

@@ -161,9 +161,8 @@ class State:
     checked = StoredValue[CheckedInputs | None](Lifetime.CHECK, None)
 
     id = StoredValue(Lifetime.RUN, "")
-    resumed = StoredValue[dict[str, Result]](
-        Lifetime.RUN, {}
-    )  # when resuming a killed run, the results of the steps that it had already finished
+    # When resuming a killed run, the results of the steps that it had already finished.
+    resumed = StoredValue[dict[str, Result]](Lifetime.RUN, {})
     hosts_to_watch = StoredValue[list[str]](Lifetime.RUN, [])
     generators_to_prepare = StoredValue[list[str]](Lifetime.RUN, [])
 

@@ -78,7 +78,7 @@ def arguments(run: Run, step: Step) -> dict[str, object]:
         "run_dir": run.work_dir,
         "step": step["key"],
         "deadline": run.deadline(step),
-        "limits": captures.limits(run) or None,
+        "limits": captures.profiling_thresholds(run) or None,
         "generators": run.generators if run.is_shared(step) else None,
         **phase_of(step).arguments(run.schedule.options(step)),
     }

@@ -64,5 +64,5 @@ class TaskHost:
         done = self._action._low_level_execute_command(command)
         if done.get("rc"):
             said = " ".join(f"{done.get('stdout') or ''} {done.get('stderr') or ''}".split())
-            raise AnsibleError(untrusted.line(said[-200:]) or f"a command ended with exit code {done['rc']}")
+            raise AnsibleError(untrusted.sanitise_line(said[-200:]) or f"a command ended with exit code {done['rc']}")
         return str(done.get("stdout") or "")

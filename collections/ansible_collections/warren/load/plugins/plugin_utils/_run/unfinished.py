@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED, FAULT_OVER, read
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
-from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Interrupted
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import InterruptedStep
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -136,7 +136,7 @@ def options(folder: Path) -> ReportOptions:
     for one in (one for one in steps if one["key"] in began and one["key"] not in records):
         if phase_of(one).merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps
             one["merged"] = not any(other["phase"] == one["phase"] and other["key"] in records for other in steps)
-        if part := phase_of(one).salvage(Interrupted(one["key"], events[began[one["key"]] :], folder / "samples")):
+        if part := phase_of(one).salvage(InterruptedStep(one["key"], events[began[one["key"]] :], folder / "samples")):
             records[one["key"]] = {"measurements": part}
     status = _read_and_delete(folder / "samples" / STATUS_FILE)
     last = max(filter(None, [value_at(status, "updated"), *(value_at(event, "t") for event in events)]), default=None)

@@ -12,7 +12,7 @@ from collections.abc import Callable, Mapping
 T = t.TypeVar("T")
 # The lookup that supplies the defaults of the `load` role's backward-compatible variables.
 # If a variable's untemplated value does not contain the lookup's name, a playbook has overridden the variable.
-RELEASED_DEFAULT = "warren.load._released"
+DEFAULTS_LOOKUP = "warren.load._released"
 
 
 class Variables:
@@ -34,7 +34,7 @@ class Variables:
 
     def is_overridden(self, name: str) -> bool:
         """Return whether a playbook has set a variable of the `load` role, replacing the role's default."""
-        return name in self._raw and not (isinstance(self._raw[name], str) and RELEASED_DEFAULT in self._raw[name])
+        return name in self._raw and not (isinstance(self._raw[name], str) and DEFAULTS_LOOKUP in self._raw[name])
 
     def group(self, name: str) -> list[str]:
         return list(self._raw["groups"].get(name, ()))

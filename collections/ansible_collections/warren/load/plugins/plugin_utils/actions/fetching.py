@@ -59,7 +59,7 @@ def _pipe_through(action: ActionBase, source: str, max_bytes: int, command: str)
     )
     parts = str(result.get("stdout") or "").split(MARK)
     if result.get("rc") or len(parts) != 3:
-        reason = untrusted.line(" ".join(f"{parts[-1]} {result.get('stderr') or ''}".split())[-200:])
+        reason = untrusted.sanitise_line(" ".join(f"{parts[-1]} {result.get('stderr') or ''}".split())[-200:])
         raise AnsibleError(f"{source} cannot be read ({reason or 'no reason was given'})")
     return "".join(parts[1].split())
 

@@ -12,7 +12,7 @@ import typing as t
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
-from ansible_collections.warren.load.plugins.module_utils.ownership.claim import SILENCE, Claim
+from ansible_collections.warren.load.plugins.module_utils.ownership.claim import CLAIM_TIMEOUT, Claim
 from ansible_collections.warren.load.plugins.module_utils.ownership.lock import owner_name
 
 if t.TYPE_CHECKING:
@@ -51,7 +51,7 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
 
     ``look`` is a callback that returns a module result with the claims. Return (that result, ids of the ended runs).
     A run from this machine has ended if its process is gone. A run from another machine has ended if its claim has
-    expired and is not renewed within SILENCE seconds. If ``patient`` is false, do not wait for a renewal.
+    expired and is not renewed within CLAIM_TIMEOUT seconds. If ``patient`` is false, do not wait for a renewal.
     """
     result = look()
     over = {
@@ -61,9 +61,9 @@ def find_ended(look: Callable[[], dict[str, t.Any]], *, patient: bool = True) ->
     if over and patient:
         runs = " and ".join(over)
         Display().display(
-            f"Run {runs} should have ended by now. Checking for {SILENCE:.0f} s whether it is still running."
+            f"Run {runs} should have ended by now. Checking for {CLAIM_TIMEOUT:.0f} s whether it is still running."
         )
-        time.sleep(SILENCE)
+        time.sleep(CLAIM_TIMEOUT)
         result = look()
     claims = result.get("claims", [])
     ended = {claim["run_id"] for claim in claims if over.get(claim["run_id"]) == claim["renewed"]}

@@ -18,9 +18,9 @@ if t.TYPE_CHECKING:
 
 FIRST_POLL = 0.2  # seconds until the first poll, kept short so that a quick phase returns at once
 POLL = 1.0  # seconds between polls
-POLL_HERE = 0.25  # initial poll interval in seconds for a local module, where a poll costs only 4 to 10 ms of CPU
+LOCAL_POLL = 0.25  # initial poll interval in seconds for a local module, where a poll costs only 4 to 10 ms of CPU
 POLL_SHARE = 1 / 20  # a local module's poll interval grows to this fraction of the phase's elapsed time
-STATUS = 65536  # maximum number of bytes to read from status.json
+MAX_STATUS_BYTES = 65536  # maximum number of bytes to read from status.json
 MARK = "--warren.load--"
 
 
@@ -41,7 +41,7 @@ def poll_command(quote: Callable[[str], str], work_dir: str, results_file: str, 
     alive = f"kill -0 {pid} 2>/dev/null && echo yes || echo no" if pid else "echo unknown"
     return (
         f"touch {quote(work_dir + '/lease')} 2>/dev/null; "
-        f"head -c {STATUS} {quote(work_dir + '/status.json')} 2>/dev/null; "
+        f"head -c {MAX_STATUS_BYTES} {quote(work_dir + '/status.json')} 2>/dev/null; "
         f"echo; echo {MARK}; head -c {untrusted.MAX_REPLY_BYTES} {quote(results_file)} 2>/dev/null; "
         f"echo; echo {MARK}; {alive}"
     )
@@ -66,7 +66,7 @@ def longest_pause(age: float, *, here: bool) -> float:
 
     ``here`` is true if the module runs on the controller.
     """
-    return min(POLL, max(POLL_HERE, age * POLL_SHARE)) if here else POLL
+    return min(POLL, max(LOCAL_POLL, age * POLL_SHARE)) if here else POLL
 
 
 def _parse_json_object(text: str) -> dict[str, object]:

@@ -27,31 +27,28 @@ from ansible_collections.warren.load.plugins.plugin_utils._common import ansible
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import (
     Ended,
     playbook_pid,
-)
-from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import (
-    raise_on_signals as signals_raise,
+    raise_on_signals,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.actions.polling import (
     FIRST_POLL,
     MARK,
     POLL,
-    POLL_HERE,
     POLL_SHARE,
-    STATUS,
     Poll,
     longest_pause,
     parse_poll,
     poll_command,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.actions.polling import LOCAL_POLL as POLL_HERE
+from ansible_collections.warren.load.plugins.plugin_utils.actions.polling import MAX_STATUS_BYTES as STATUS
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_display import FIRST_LINE_DELAY as FIRST_LINE
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_display import LOG_INTERVAL as LINE
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress_display import (
-    FIRST_LINE,
-    LINE,
     Lines,
     StepProgress,
 )
 
-from .unreachable_hosts import ReachingAction
-from .unreachable_hosts import unreachable_reason as unreached
+from .unreachable_hosts import ReachingAction, unreachable_reason
 
 # Re-export the names that earlier releases defined in this file, so that old imports keep working.
 __all__ = [
@@ -78,7 +75,7 @@ __all__ = [
 SHARE, STILL = 1 / 15, 30.0  # deprecated and ignored
 UNRESPONSIVE_TIMEOUT = 60.0  # seconds to wait for an unresponsive host before the task fails
 RESULT_TIMEOUT = 5.0  # seconds to wait for a result after the engine's process has exited
-START = 60.0  # seconds to wait for a job's first status or result
+START_TIMEOUT = 60.0  # seconds to wait for a job's first status or result
 GRACE = 60.0  # seconds past its deadline after which a module is killed
 DEADLINE = 3600.0  # the deadline in seconds for a module that was given none
 MAX_ASYNC_TIMEOUT = 86400.0  # async timeout in seconds for a module whose deadline resets on progress
@@ -117,13 +114,13 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         try:
             if work_dir.startswith("~"):
                 work_dir = self._remote_expand_user(work_dir)
-            with signals_raise():
+            with raise_on_signals():
                 return self._follow(work_dir, task_vars)
         except Ended:
             self._revoke_lease(work_dir)
             raise
         except AnsibleConnectionFailure as error:
-            return self._failure(unreached(error))
+            return self._failure(unreachable_reason(error))
 
     def polled(self, status: dict[str, object]) -> None:
         """Handle the engine's status after each poll of a running module. Subclasses may override this hook."""
@@ -205,7 +202,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
                     )
                 continue
             answered = now
-            text = masked(untrusted.line(str(poll.status.get("text") or text)))
+            text = masked(untrusted.sanitise_line(str(poll.status.get("text") or text)))
             before, state = state, (text, poll.status.get("done"))
             if self.deadline_moves and state != before:
                 moved = now
@@ -225,9 +222,10 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
             gone_since = (gone_since or now) if poll.alive is False else None
             if gone_since is not None and now - gone_since > RESULT_TIMEOUT:
                 return self._failure(f"its process ({pid}) is gone and left no result")
-            if not poll.raw and not poll.status and now - begun > START:
+            if not poll.raw and not poll.status and now - begun > START_TIMEOUT:
                 return self._failure(
-                    f"it has reported nothing for {START:.0f} s, and {results_file} does not exist: free up space on "
+                    f"it has reported nothing for {START_TIMEOUT:.0f} s, and {results_file} does not exist: "
+                    "free up space on "
                     "the host's disk, or set warren_load_state_dir to another folder"
                 )
             if now - moved > limit + GRACE:
@@ -298,3 +296,6 @@ def _deadline_seconds(value: object) -> float:
 LONELY = UNRESPONSIVE_TIMEOUT
 GONE = RESULT_TIMEOUT
 LONGEST = MAX_ASYNC_TIMEOUT
+START = START_TIMEOUT
+signals_raise = raise_on_signals
+unreached = unreachable_reason

@@ -17,9 +17,9 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 
-FIRST_LINE = 1.0  # seconds before the first progress line, so that a quick step prints only its final line
+FIRST_LINE_DELAY = 1.0  # seconds before the first progress line, so that a quick step prints only its final line
 STEADY_UNITS = ("s", "calls")  # units that advance at a steady pace, so that the time left can be estimated
-LINE = 15.0  # seconds between two progress lines in a log
+LOG_INTERVAL = 15.0  # seconds between two progress lines in a log
 
 
 class Lines:
@@ -32,7 +32,7 @@ class Lines:
         self._text = ""
         self._shown = ""
         self._changed_at = clock()
-        self._shown_at = self._changed_at + FIRST_LINE - LINE
+        self._shown_at = self._changed_at + FIRST_LINE_DELAY - LOG_INTERVAL
 
     def update(self, text: str, *, last: bool = False, left: str = "") -> None:
         """Print ``text`` and the remaining time (``left``), unless a line was printed too recently.
@@ -46,9 +46,9 @@ class Lines:
             return
         if last:
             line = text
-        elif now - self._shown_at < LINE:
+        elif now - self._shown_at < LOG_INTERVAL:
             return
-        elif now - self._changed_at >= LINE:
+        elif now - self._changed_at >= LOG_INTERVAL:
             line = f"{text} (unchanged for {now - self._changed_at:.0f} s)"
         else:
             line = f"{text}, {left}" if left else text

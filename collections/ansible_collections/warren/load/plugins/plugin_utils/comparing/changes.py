@@ -73,7 +73,7 @@ class Change:
         return math.inf if self.low is None or self.high is None else max(-self.low, self.high)
 
 
-def changes(
+def compute_changes(
     base: Mapping[Measure, Sequence[float]],
     new: Mapping[Measure, Sequence[float]],
     threshold: float,
@@ -119,7 +119,7 @@ def _test_change(
     else:
         shift = welch(to_test_scale(base, scale), to_test_scale(new, scale), MIN_SPREAD)
     low, high = shift.interval(alpha)
-    estimate, least, most = (100 * one if scale else percent(one) for one in (shift.estimate, low, high))
+    estimate, least, most = (100 * one if scale else to_percent(one) for one in (shift.estimate, low, high))
     change = Change(measure, base, new, UNKNOWN, estimate, least, most, scale=scale, paired=paired)
     if low > 0 or high < 0:
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
@@ -154,7 +154,7 @@ def _extra_runs_needed(shift: Shift, current_runs: int, alpha: float, threshold:
     return None
 
 
-def percent(log_ratio: float) -> float:
+def to_percent(log_ratio: float) -> float:
     """Convert a log ratio to a change in percent.
 
     The input is capped to prevent overflow, because a confidence interval from only two runs can be extremely wide.

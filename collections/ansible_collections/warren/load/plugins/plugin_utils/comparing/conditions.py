@@ -53,9 +53,8 @@ _IGNORED = frozenset(
 _METHOD, _MANAGERS = "measuring method", "number of managers"
 _CONDITION_OF_SETTING = {"create_rate": RATE_CAP, "managers": _MANAGERS, "profile": "profiles"}
 _CONDITION_OF_SETTING |= {setting: name for name, _path, setting in _RECORDED if setting}
-_CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING[
-    "latency_rate"
-]  # latency_seconds is derived from the call count and the rate
+# The setting `latency_seconds` is derived from the call count and the rate.
+_CONDITION_OF_SETTING["latency_seconds"] = _CONDITION_OF_SETTING["latency_rate"]
 
 
 def conditions(document: Results) -> dict[str, str]:

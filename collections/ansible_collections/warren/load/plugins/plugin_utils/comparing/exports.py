@@ -11,7 +11,7 @@ import dataclasses
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import cell
+from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import format_cell
 from ansible_collections.warren.load.plugins.module_utils.units import convert
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import prepare, write
@@ -101,11 +101,11 @@ def csv_lines(records: Sequence[Record]) -> Iterator[str]:
     """Yield CSV lines, with a row for each run and a column for each measure."""
     measures = measures_of(records)
     header = ["run", "started", "scenario", "scale", "group", "verdict", "program", "version", "sha256"]
-    yield ",".join(map(cell, [*header, *(f"{one.id} ({one.unit})" for one in measures)]))
+    yield ",".join(map(format_cell, [*header, *(f"{one.id} ({one.unit})" for one in measures)]))
     for run in records:
         texts = [run.id, run.started.isoformat(), run.scenario, run.scale, run.group, run.verdict, *run.program]
         values = (f"{run.readings[one]:.15g}" if one in run.readings else "" for one in measures)
-        yield ",".join([*map(cell, texts), *values])
+        yield ",".join([*map(format_cell, texts), *values])
 
 
 FORMATS = {"benchmarks.txt": go_benchmarks, "openmetrics.txt": open_metrics, "runs.csv": csv_lines}

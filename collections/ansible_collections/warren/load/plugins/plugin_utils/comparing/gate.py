@@ -24,7 +24,7 @@ from .changes import (
     SLOWER,
     UNKNOWN,
     Change,
-    changes,
+    compute_changes,
     paired_differences,
     to_test_scale,
 )
@@ -76,7 +76,7 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
     paired = rounds.paired_values(pairs)
     for measure, values in paired.items():
         before[measure], after[measure] = values
-    found = changes(before, after, threshold, paired)
+    found = compute_changes(before, after, threshold, paired)
     failures = [*outcomes.failure_messages(base, new), *rounds.stall_failures(pairs)]
     if error:
         verdict, green, sentence = ERROR, False, error

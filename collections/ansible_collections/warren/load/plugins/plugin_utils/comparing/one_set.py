@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Ca
 
 from .changes import is_ratio_comparable
 from .conditions import changed_settings_error
-from .set_report import GATE, SetReport, build_set_report, condition_differences, programs, remarks
+from .set_report import GATE, SetReport, build_set_report, condition_differences, describe_programs, remarks
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -50,7 +50,7 @@ class _Row(t.TypedDict):
 def report(runs: RunSet, *, error: str = "") -> SetReport:
     """Return the report on repeated runs. Its verdict is that of the worst run."""
     error = error or changed_settings_error(runs.documents)
-    if not error and len(programs(runs)) > 1:
+    if not error and len(describe_programs(runs)) > 1:
         error = "The program changed between the runs: start a new series."
     judgements = [document["judgement"] for document in runs.documents]
     verdicts = [one["verdict"] for one in judgements] + ["error"] * bool(runs.errors or error or not judgements)

@@ -18,12 +18,12 @@ from dataclasses import dataclass, replace
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.pprof.flame import runs_flame_graph
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ValueType
-from ansible_collections.warren.load.plugins.module_utils.pprof.views import shortened
+from ansible_collections.warren.load.plugins.module_utils.pprof.views import strip_import_path
 from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Shift, welch
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, number, some
 
-from .profile_owners import functions
-from .profile_shares import FunctionUsage, RunUsage, UsageBreakdown, rates
+from .profile_owners import function_names
+from .profile_shares import FunctionUsage, RunUsage, UsageBreakdown, mean_rates
 from .profile_usage import ALLOCATIONS, CPU, Usage, read_usage
 
 if t.TYPE_CHECKING:
@@ -92,7 +92,7 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], regressed_kinds: Co
     """
     notes: list[str] = []
     old, now = _read(base, "base", notes), _read(new, "new", notes)
-    seen = [functions(usage for runs in side.values() for usage in runs) for side in (old, now)]
+    seen = [function_names(usage for runs in side.values() for usage in runs) for side in (old, now)]
     shared = seen[0] & seen[1]
     pages: dict[str, str] = {}
     candidates: list[_Candidate] = []
@@ -113,7 +113,7 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], regressed_kinds: Co
             notes.append(f"{gain.sentence} See the flame graph of the {gain.process}.")
     if not base or not new:
         notes.append("Profiles are not compared: one side has no runs.")
-    return Gains(list(named.values()), pages, [untrusted.line(note) for note in dict.fromkeys(notes)])
+    return Gains(list(named.values()), pages, [untrusted.sanitise_line(note) for note in dict.fromkeys(notes)])
 
 
 def _read(folders: Sequence[Path], side: str, notes: list[str]) -> dict[Subject, list[Usage]]:
@@ -197,16 +197,16 @@ def _rate(parts: Sequence[RunUsage]) -> float:
 
 
 def _test_usage_change(
-    share: FunctionUsage, work: Callable[[RunUsage], float], offset: float = 0.0, *, pooled: bool = False
+    usage: FunctionUsage, work: Callable[[RunUsage], float], offset: float = 0.0, *, pooled: bool = False
 ) -> Shift:
     """Run Welch's t-test on a function's usage rates, with the profiler's sampling error as the minimum spread.
 
     If ``pooled`` is true, ignore the variation between runs and use only the sampling error. That suits side-by-side
     runs, where changes in the machine's speed affect both sides equally.
     """
-    parts = [*share.base, *share.new]
+    parts = [*usage.base, *usage.new]
     sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
-    base, new = ([part.amount / work(part) for part in side] for side in (share.base, share.new))
+    base, new = ([part.amount / work(part) for part in side] for side in (usage.base, usage.new))
     shift = welch([value + offset for value in base], new, sampling)
     return shift._replace(error=sampling * math.sqrt(1 / len(base) + 1 / len(new))) if pooled else shift
 
@@ -244,7 +244,7 @@ def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain 
         kind=kind,
         process=process,
         function=_display_name(share.function),
-        location=untrusted.line(max(lines, key=lines.__getitem__, default="")),
+        location=untrusted.sanitise_line(max(lines, key=lines.__getitem__, default="")),
         sentence=_sentence(kind, share, base, new, callee),
         unit=VALUES[kind].unit,
         per=per,
@@ -263,12 +263,12 @@ def _callee_usage_increased(share: FunctionUsage, callee: str, alpha: float) -> 
     """
     base, new = ([part.spent_in(callee) for part in side] for side in (share.base, share.new))
     shift = _test_usage_change(share._replace(base=base, new=new), lambda part: part.work, pooled=True)
-    return shift.estimate > 0 and shift.p <= alpha / len(rates(share.new, lambda owner: owner.callee))
+    return shift.estimate > 0 and shift.p <= alpha / len(mean_rates(share.new, lambda owner: owner.callee))
 
 
 def _main_contributor(share: FunctionUsage, key: Callable[[Owner], str]) -> str:
     """Return the caller or callee that accounts for more than half of the increase, or "" if there is none."""
-    base, new = rates(share.base, key), rates(share.new, key)
+    base, new = mean_rates(share.base, key), mean_rates(share.new, key)
     gained = {name: rate - base.get(name, 0) for name, rate in new.items()}
     name = max(gained, key=gained.__getitem__)
     return name if gained[name] > (_rate(share.new) - _rate(share.base)) / 2 else ""
@@ -276,7 +276,7 @@ def _main_contributor(share: FunctionUsage, key: Callable[[Owner], str]) -> str:
 
 def _usage_by_line(parts: Sequence[RunUsage], callee: str) -> dict[str, float]:
     """Return a function's usage by source location (file:line). If ``callee`` is set, include only calls to it."""
-    lines = rates(parts, lambda owner: owner.location if callee in ("", owner.callee) else "")
+    lines = mean_rates(parts, lambda owner: owner.location if callee in ("", owner.callee) else "")
     return {location: rate for location, rate in lines.items() if location}
 
 
@@ -306,4 +306,4 @@ def _sentence(kind: str, share: FunctionUsage, base: float, new: float, callee: 
 
 
 def _display_name(function: str) -> str:
-    return untrusted.line(shortened(function))
+    return untrusted.sanitise_line(strip_import_path(function))

@@ -43,16 +43,16 @@ def stable_name(function: str) -> str:
     return _INLINED_CLOSURE.sub(r"\1", _GENERATED.sub("", function))
 
 
-def functions(usages: Iterable[Usage]) -> set[str]:
+def function_names(usages: Iterable[Usage]) -> set[str]:
     """Return the stable names of all functions in the profiles."""
     return set(map(stable_name, {frame.function for usage in usages for stack in usage.stacks for frame in stack}))
 
 
-def owner(stack: Stack, shared: Collection[str]) -> Owner:
+def owner(stack: Stack, common_functions: Collection[str]) -> Owner:
     """Return the Warren function that a stack's usage is attributed to.
 
     This is the innermost Warren function that is not a simple storage accessor, as in the report of a single run.
-    ``shared`` lists the functions that exist in both builds. Any other function's usage is attributed to its
+    ``common_functions`` lists the functions that exist in both builds. Any other function's usage is attributed to its
     caller, so that renaming or extracting a function does not appear as a change.
     """
     names = [stable_name(frame.function) for frame in stack]
@@ -61,7 +61,7 @@ def owner(stack: Stack, shared: Collection[str]) -> Owner:
     if not ours:
         return Owner("", "")
     deciding = [index for index in ours if _WARREN_LOGIC.search(names[index])] or ours[:1]
-    at = max((index for index in deciding if names[index] in shared), default=deciding[0])
+    at = max((index for index in deciding if names[index] in common_functions), default=deciding[0])
     name = names[at]
     callers = [names[index] for index in ours if index < at and names[index] != name]
     callees = [names[index] for index in ours if index > at and names[index] != name]

@@ -134,7 +134,7 @@ class UsageBreakdown:
         return scaled
 
 
-def rates(parts: Sequence[RunUsage], key: Callable[[Owner], str]) -> dict[str, float]:
+def mean_rates(parts: Sequence[RunUsage], key: Callable[[Owner], str]) -> dict[str, float]:
     """Return the mean usage per call or second, grouped by ``key``."""
     found: dict[str, float] = collections.defaultdict(float)
     for part in parts:

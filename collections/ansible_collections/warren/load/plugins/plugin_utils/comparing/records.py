@@ -136,4 +136,4 @@ def _text(value: object, key: str = "") -> str:
 
 @functools.lru_cache(maxsize=4096)
 def _masked(text: str, key: str) -> str:
-    return str(plain(untrusted.line(text), key))
+    return str(plain(untrusted.sanitise_line(text), key))

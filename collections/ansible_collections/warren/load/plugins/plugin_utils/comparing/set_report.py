@@ -12,7 +12,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render, report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.page import report_page
@@ -80,7 +80,7 @@ def build_set_report(
 
 def write_all(report: SetReport, folder: Path) -> None:
     """Write the report in every format, and the exports of its runs. Raises ResultsError."""
-    files = reports.text_files(report, render(report_lines(report, shown(folder / reports.PAGE))))
+    files = reports.text_files(report, render(report_lines(report, display_path(folder / reports.PAGE))))
     files |= {name: page.encode("utf-8", "replace") for name, page in report.pages.items()}
     files |= {"summary.json": encode(dict(report.summary)), reports.PAGE: report_page(report, folder)}
     prepare(folder)
@@ -105,7 +105,7 @@ def _runs_section(sides: Mapping[str, RunSet]) -> Section:
     return Section("runs", "Runs" if two else "Series", facts, details=details, folded=True)
 
 
-def programs(runs: RunSet) -> list[str]:
+def describe_programs(runs: RunSet) -> list[str]:
     """Return a description of each distinct program that the runs tested."""
     return list(dict.fromkeys(program_text(document["environment"]) for document in runs.documents))
 
@@ -115,7 +115,7 @@ def _describe(runs: RunSet) -> str:
     counts = collections.Counter(str(document["judgement"]["verdict"]) for document in runs.documents)
     counts.update(["error"] * len(runs.errors))
     verdicts = ", ".join(f"{count} {verdict}" for verdict, count in counts.most_common())
-    return "; ".join([*programs(runs), many(runs.attempts, "run") + (f": {verdicts}" if verdicts else "")])
+    return "; ".join([*describe_programs(runs), many(runs.attempts, "run") + (f": {verdicts}" if verdicts else "")])
 
 
 def condition_differences(documents: Sequence[Results]) -> list[str]:

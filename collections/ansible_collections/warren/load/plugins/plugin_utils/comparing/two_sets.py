@@ -20,7 +20,7 @@ from .conditions import changed_settings_error
 from .gate import Gate, bound_text, decide, is_failing, percent_text, size_text
 from .profile_gains import Gains, profile_gains
 from .profile_usage import ALLOCATIONS, CPU
-from .set_report import GATE, SetReport, build_set_report, condition_differences, programs, remarks
+from .set_report import GATE, SetReport, build_set_report, condition_differences, describe_programs, remarks
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -69,7 +69,7 @@ def report(
     differing = condition_differences(documents)
     sides = {"base": base, "new": new}
     differing += [
-        f"The {side} runs tested several programs." for side, runs in sides.items() if len(programs(runs)) > 1
+        f"The {side} runs tested several programs." for side, runs in sides.items() if len(describe_programs(runs)) > 1
     ]
     if differing and not (same_settings or error):
         error = "These runs had different test conditions, so their values cannot be compared."

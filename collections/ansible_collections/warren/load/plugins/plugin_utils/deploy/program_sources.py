@@ -23,10 +23,15 @@ from ansible.module_utils.urls import open_url
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import locked
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.node.programs import ANY, architecture, detect_dialect, sha256
+from ansible_collections.warren.load.plugins.module_utils.node.programs import (
+    ANY,
+    binary_architecture,
+    detect_dialect,
+    sha256,
+)
 
 ARCHITECTURES = ("amd64", "arm64")
-PLACE = "{arch}"
+ARCH_PLACEHOLDER = "{arch}"
 MAX_RELEASE_BYTES = 1024 * untrusted.MEGABYTE  # size limit for a release; Warren's is about 100 MB
 DOWNLOAD_TIMEOUT = 60  # seconds
 MAX_ARCHIVE_FILES = 1000  # maximum number of files in a release archive
@@ -53,22 +58,22 @@ def open_release(url: str) -> t.IO[bytes]:
 
 
 def find(
-    source: str, digests: object, folder: Path, opener: Opener, only_look: bool = False
+    source: str, digests: object, folder: Path, opener: Opener, skip_download: bool = False
 ) -> dict[str, dict[str, str]]:
     """Locate or download the Warren binaries at ``source``, and return ``{architecture: {path, sha256}}``.
 
-    ``source`` is a path or a URL, as documented in the `program_source` module. If ``only_look`` is true, nothing is
-    downloaded.
+    ``source`` is a path or a URL, as documented in the `program_source` module. If ``skip_download`` is true, nothing
+    is downloaded.
     """
     known = _parse_digests(source, digests)
     if is_url(source):
-        return _download_all(source, known, folder, opener, only_look)
+        return _download_all(source, known, folder, opener, skip_download)
     found = {}
-    for name in ARCHITECTURES if PLACE in source else [ANY]:
+    for name in ARCHITECTURES if ARCH_PLACEHOLDER in source else [ANY]:
         path = _local_path(source, name)
         if not path.is_file():
             continue
-        built, digest = architecture(str(path)), sha256(str(path))
+        built, digest = binary_architecture(str(path)), sha256(str(path))
         if built not in (ANY, name) and name != ANY:
             raise SourceError(
                 f"warren_load_binary: {path} was built for {built}, but its name says {name}: check how it was built."
@@ -110,7 +115,7 @@ def _cached_dialect(path: Path, _modified: int) -> str:
 
 
 def _local_path(source: str, name: str) -> Path:
-    return Path(os.path.abspath(os.path.expanduser(source.replace(PLACE, name))))
+    return Path(os.path.abspath(os.path.expanduser(source.replace(ARCH_PLACEHOLDER, name))))
 
 
 def _download_path(folder: Path, digest: str) -> Path:
@@ -137,7 +142,7 @@ def _parse_digests(source: str, given: object) -> dict[str, str]:
             "warren_load_binary is a URL, and a download must be verified before it runs: set "
             "warren_load_binary_sha256 to the file's SHA-256."
         )
-    if is_url(source) and PLACE in source and ANY in named:
+    if is_url(source) and ARCH_PLACEHOLDER in source and ANY in named:
         raise SourceError(
             "warren_load_binary names a file for each architecture, so warren_load_binary_sha256 needs one SHA-256 "
             "for each: write {amd64: …, arm64: …} with the architectures that you use."
@@ -154,7 +159,7 @@ def _verify_digest(what: str, digest: str, wanted: str | None) -> None:
 
 
 def _download_all(
-    source: str, digests: dict[str, str], folder: Path, opener: Opener, only_look: bool
+    source: str, digests: dict[str, str], folder: Path, opener: Opener, skip_download: bool
 ) -> dict[str, dict[str, str]]:
     found = {}
     try:
@@ -162,17 +167,17 @@ def _download_all(
     except state_folder.StateFolderError as error:
         raise SourceError(str(error)) from error
     for name, wanted in digests.items():
-        url = source.replace(PLACE, name)
+        url = source.replace(ARCH_PLACEHOLDER, name)
         shown = untrusted.displayable_url(url)  # hide the query, which may hold a signature that grants access
         path = _download_path(folder, wanted)
         if not (folder_exists and path.is_file()):
-            if only_look:
+            if skip_download:
                 continue
             state_folder.make(str(folder))
             with locked(folder / f"{wanted[:16]}.lock"):  # two playbooks may download the same file at once
                 if not path.is_file():
                     _download(url, shown, wanted, path, opener)
-        built = architecture(str(path))
+        built = binary_architecture(str(path))
         if built not in (ANY, name) and name != ANY:
             raise SourceError(
                 f"warren_load_binary: {shown} was built for {built}, not for {name}: check the path or URL."
@@ -193,7 +198,7 @@ def _download(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> 
             cause = (
                 getattr(error, "reason", error) if isinstance(error, OSError) else "the URL or the reply is malformed"
             )
-            reason = untrusted.line(re.sub(r"\?\S+", "", " ".join(str(cause).split())))
+            reason = untrusted.sanitise_line(re.sub(r"\?\S+", "", " ".join(str(cause).split())))
             raise SourceError(
                 f"warren_load_binary: {shown} cannot be downloaded ({reason}): check that the URL is correct and "
                 "reachable from this machine."
@@ -204,7 +209,8 @@ def _download(url: str, shown: str, wanted: str, path: Path, opener: Opener) -> 
                 _unpack(part, path.with_name("unpacked"), shown)
             except (tarfile.TarError, zlib.error, lzma.LZMAError, EOFError, OSError) as error:
                 raise SourceError(
-                    f"warren_load_binary: {shown} cannot be unpacked ({untrusted.line(str(error))}): compare its "
+                    f"warren_load_binary: {shown} cannot be unpacked ({untrusted.sanitise_line(str(error))}): "
+                    "compare its "
                     "SHA-256 with that of the release, and check that the disk has free space."
                 ) from error
             part.unlink()
@@ -246,7 +252,7 @@ def _unpack(archive: Path, target: Path, what: str) -> None:
             each for each in members if each.mode & 0o100 and not each.name.endswith((".md", ".txt", ".sha256"))
         ]
         if len(programs) != 1:
-            names = ", ".join(untrusted.line(each.name) for each in programs) or "none"
+            names = ", ".join(untrusted.sanitise_line(each.name) for each in programs) or "none"
             raise SourceError(
                 f"warren_load_binary: {what} must contain one program called warren, but contains {names}."
             )

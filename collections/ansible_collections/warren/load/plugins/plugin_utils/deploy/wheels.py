@@ -36,7 +36,7 @@ TARGET = re.compile(r"(3\.\d{1,2}) (\w{1,20}) (glibc|musl|macos) ?(\d{0,3})(?:\.
 GLIBC_MINORS = (28, 17)  # glibc minor versions that wheels target; a host's version is rounded down to one of these
 DOWNLOAD_TIMEOUT = 900  # timeout in seconds for downloading all wheels
 # Environment variables that turn off the pip settings that conflict with `--target`.
-UNSET = {"PIP_USER": "0", "PIP_REQUIRE_VIRTUALENV": "0"}
+PIP_ENV_OVERRIDES = {"PIP_USER": "0", "PIP_REQUIRE_VIRTUALENV": "0"}
 DATE = (2026, 1, 1, 0, 0, 0)
 NO_WHEEL = re.compile(r"No matching distribution found for ([\w.-]+)|Because ([\w.-]+)")
 SILENT = re.compile(r"connection broken by|Failed to fetch")
@@ -96,7 +96,7 @@ class Platform:
         """
         found = TARGET.fullmatch(target)
         if found is None:
-            raise WheelsError(f"There are no wheels for a host whose platform is {untrusted.line(target)!r}.")
+            raise WheelsError(f"There are no wheels for a host whose platform is {untrusted.sanitise_line(target)!r}.")
         python, machine, system, major, minor = found.groups()
         release = int(major or 0)
         if system == "glibc":
@@ -203,7 +203,7 @@ class Source:
                 stdin=subprocess.DEVNULL,
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
-                env=os.environ | UNSET,
+                env=os.environ | PIP_ENV_OVERRIDES,
                 text=True,
                 errors="replace",
                 timeout=DOWNLOAD_TIMEOUT,
@@ -233,7 +233,7 @@ class Source:
                 "warren_load_wheels."
             )
         reasons = [line for line in output.splitlines() if "error" in line.lower()] or output.splitlines()[-1:]
-        reason = masked(untrusted.line(reasons[0]))
+        reason = masked(untrusted.sanitise_line(reasons[0]))
         return (
             f"The load engine's libraries cannot be fetched ({reason}): check pip's configuration on this machine, or "
             "name a folder of wheels in warren_load_wheels."
@@ -248,18 +248,18 @@ def _unreachable_message() -> str:
     )
 
 
-def install_command(kind: Platform) -> list[str]:
+def install_command(target_platform: Platform) -> list[str]:
     """Return the command that installs wheels for a platform. It uses the controller's pip if available, or else uv."""
     if importlib.util.find_spec("pip"):
         pip = [sys.executable, "-m", "pip", "install", "--disable-pip-version-check", "--no-compile"]
         # Conflicts with the controller's packages do not affect hosts, so skip that slow check.
-        return [*pip, "--no-warn-conflicts", *kind.pip_options()]
+        return [*pip, "--no-warn-conflicts", *target_platform.pip_options()]
     uv = [sys.executable, "-m", "uv"] if importlib.util.find_spec("uv") else [shutil.which("uv") or ""]
     if not uv[0]:
         raise WheelsError(
             f"The load engine's libraries cannot be fetched without pip or uv: install pip for {sys.executable}, or uv."
         )
-    return [*uv, "pip", "install", "--link-mode", "copy", "--python", sys.executable, *kind.uv_options()]
+    return [*uv, "pip", "install", "--link-mode", "copy", "--python", sys.executable, *target_platform.uv_options()]
 
 
 def pack(folder: Path, path: Path) -> None:

@@ -42,8 +42,8 @@ TIMERS = (
     (METRICS_TICK, "the metrics collector"),
     (HEALTH_CHECK, "container health checks"),
 )
-# Reads during writes are slow if their median exceeds both SLOW_READ ms and TIMES_SLOWER times the idle median.
-SLOW_READ, TIMES_SLOWER = 50.0, 5.0
+# Reads during writes are slow if their median exceeds both SLOW_READ ms and SLOWDOWN_FACTOR times the idle median.
+SLOW_READ, SLOWDOWN_FACTOR = 50.0, 5.0
 _OMISSION = "A closed loop sends fewer calls while the server stalls, which hides the stall (coordinated omission)."
 
 
@@ -130,7 +130,7 @@ def reads_during_writes(evidence: Evidence) -> Iterator[Finding]:
             causes = format_counts(evidence.counts(f"{phase}.reads.errors"))
             sentence = f"{errors} of {calls} failed while services were {verb}{causes}"
             yield Finding(f"reads-failed-{phase}", "note" if evidence.get("faults.faults") else "problem", sentence)
-        elif median and median > max(SLOW_READ, TIMES_SLOWER * (idle or 0.0)):
+        elif median and median > max(SLOW_READ, SLOWDOWN_FACTOR * (idle or 0.0)):
             later = f", and {number(idle)} ms in the latency phase" if idle else ""
             yield Finding(
                 f"reads-slow-{phase}",
@@ -163,7 +163,7 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
     period, slower = float(stalls["period"]), value_at(stalls, "slower")
     took = f"took {number(slower)} times longer" if slower else "had to wait"
     sentence = f"Every {number(period)} s, calls planned within a window of {number(float(stalls['length']))} s {took}"
-    because = _matching_timers(evidence, period)
+    because = _describe_matching_timers(evidence, period)
     started, first = evidence.value("latency.started"), value_at(stalls, "first")
     if started is not None and first is not None:
         began = datetime.datetime.fromtimestamp(started + first, datetime.UTC)
@@ -171,7 +171,7 @@ def regular_stalls(evidence: Evidence) -> Iterator[Finding]:
     yield Finding("periodic-stall", "warning", f"{sentence}, in {stalls['seen']} of {stalls['cycles']} cycles", because)
 
 
-def _matching_timers(evidence: Evidence, period: float) -> str:
+def _describe_matching_timers(evidence: Evidence, period: float) -> str:
     """Return a message that names, as possible causes of a periodic stall, the Warren timers with the same period."""
 
     def matches(other: float) -> bool:
@@ -239,3 +239,4 @@ def generator(evidence: Evidence) -> Iterator[Finding]:
 
 # Deprecated aliases
 floor = generator_overhead
+TIMES_SLOWER = SLOWDOWN_FACTOR

@@ -47,7 +47,11 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
     syncing = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
     slow: list[tuple[float, str]] = []
     for row in evidence.processes("managers"):
-        name, sync, apply = row.get("name"), value_at(row, "disk.sync_p50"), raft_times.mean(row, raft_times.APPLY)
+        name, sync, apply = (
+            row.get("name"),
+            value_at(row, "disk.sync_p50"),
+            raft_times.histogram_mean_ms(row, raft_times.APPLY),
+        )
         share = value_at(syncing.get(str(name)), "share") or 0.0
         if sync and sync > SLOW_SYNC:
             measured = f"a sync took {quantity(sync, 'ms')} before the load (limit {SLOW_SYNC:g} ms)"
@@ -67,14 +71,14 @@ def network(evidence: Evidence) -> Iterator[Finding]:
     trips = [(value_at(ms) or 0.0, row, peer) for row in managers for peer, ms in tree_at(row, "round_trips").items()]
     if trips and (slowest := max(trips, key=lambda trip: trip[0]))[0] > SLOW_ROUND_TRIP:
         ms, row, peer = slowest
-        leader = max(managers, key=lambda one: raft_times.mean(one, raft_times.COMMIT) or 0.0)
+        leader = max(managers, key=lambda one: raft_times.histogram_mean_ms(one, raft_times.COMMIT) or 0.0)
         measured = f"a round trip from {row['name']} to {peer} took {quantity(ms, 'ms')} (limit {SLOW_ROUND_TRIP:g} ms)"
         sentence = f"The network between the managers is slow: {measured}{_commit_time(leader)}"
         yield Finding("slow-network", "warning", sentence, "Put the managers closer together, such as in one region.")
 
 
 def _commit_time(manager: Measurements) -> str:
-    commit = raft_times.mean(manager, raft_times.COMMIT)
+    commit = raft_times.histogram_mean_ms(manager, raft_times.COMMIT)
     return f", and a Raft commit took {quantity(commit, 'ms')} on average" if commit else ""
 
 
@@ -205,7 +209,7 @@ def _where(site: Measurements) -> str:
 def _profile_view_advice(site: Measurements) -> str:
     """Return advice with the profile_view command that shows the suspected function's source lines or stacks."""
     frame = (texts_at(site, "holder.frames") or texts_at(site, "frames"))[0]
-    function = _pattern(frame.rpartition(" (")[0])
+    function = _function_regex(frame.rpartition(" (")[0])
     view = "list" if site["kind"] in ("cpu", "heap") else "stacks"
     options = {"file": text_at(site, "profile"), "view": view, "function": function}
     words = ["ansible-playbook", "warren.load.profile_view"]
@@ -214,7 +218,7 @@ def _profile_view_advice(site: Measurements) -> str:
     return f"See the {'stacks' if view == 'stacks' else 'lines'}: {shlex.join(words)}"
 
 
-def _pattern(function: str) -> str:
+def _function_regex(function: str) -> str:
     """Return a regex that matches a Go function's name and needs no shell quoting, such as ``Server..List``."""
     if "[" in function:  # a generic Go function, whose name includes type parameters
         return re.sub(r"\[.*\]", "", function).rpartition(".")[2]

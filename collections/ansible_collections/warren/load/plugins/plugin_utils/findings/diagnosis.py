@@ -50,16 +50,20 @@ class ClusterSnapshot:
     real_workers: bool = True
     provider: str = ""
 
-    def rows(self, kind: str = "") -> t.Iterator[tuple[str, Process]]:
+    def expected_processes(self, kind: str = "") -> t.Iterator[tuple[str, Process]]:
         """Yield (host, process) for every expected process, or only for those of the given kind."""
         for host, seen in self.hosts.items():
             for row in seen.get("processes", []):
                 if not kind or row["kind"] == kind:
                     yield host, row
 
-    def signs(self, name: str, kind: str = "") -> list[tuple[str, SymptomMatch]]:
+    def symptom_matches(self, name: str, kind: str = "") -> list[tuple[str, SymptomMatch]]:
         """Return (process name, matching lines) for each log that shows the named symptom."""
-        return [(row["name"], row["signs"][name]) for _host, row in self.rows(kind) if name in row.get("signs", {})]
+        return [
+            (row["name"], row["signs"][name])
+            for _host, row in self.expected_processes(kind)
+            if name in row.get("signs", {})
+        ]
 
 
 Check = t.Callable[[ClusterSnapshot], t.Iterator[Finding]]
@@ -134,7 +138,7 @@ def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     Covers "Warren manager process not running" in Warren's guide.
     """
     stopped: dict[str, dict[str, str]] = {}
-    for host, row in picture.rows("manager"):
+    for host, row in picture.expected_processes("manager"):
         if row["pid"]:
             continue
         signs = row.get("signs", {})
@@ -161,9 +165,13 @@ def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
 
 def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     """Check that the workers are running and registered. Covers "No workers registered" in Warren's guide."""
-    dead = [host for host in picture.workers for _h, row in picture.rows() if _h == host and not row["pid"]]
+    dead = [
+        host for host in picture.workers for _h, row in picture.expected_processes() if _h == host and not row["pid"]
+    ]
     stopped: dict[str, dict[str, str]] = {}
-    for name, row in ((host, row) for host, row in picture.rows() if host in dead and row["name"] in dead):
+    for name, row in (
+        (host, row) for host, row in picture.expected_processes() if host in dead and row["name"] in dead
+    ):
         remedy = "Start it with cluster-up"
         signs = row.get("signs", {})
         if "containerd" in signs:
@@ -232,7 +240,7 @@ def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         "leader",
         {
             name: f"Logged {sign['count']} times: {_format_symptom(sign)}"
-            for name, sign in picture.signs("leader_changes", "manager")
+            for name, sign in picture.symptom_matches("leader_changes", "manager")
             if sign["count"] > MAX_NAMES
         },
         "{who} lost and regained the leadership repeatedly.",
@@ -247,7 +255,9 @@ def check_cpu_and_disk(picture: ClusterSnapshot) -> t.Iterator[Finding]:
 
     Covers "hangs during service creation" in Warren's guide.
     """
-    busy = {row["name"]: share for _host, row in picture.rows("manager") if (share := row.get("cpu_share"))}
+    busy = {
+        row["name"]: share for _host, row in picture.expected_processes("manager") if (share := row.get("cpu_share"))
+    }
     yield from _grouped_finding(
         "load",
         {
@@ -272,7 +282,7 @@ def check_cpu_and_disk(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     )
     yield from _grouped_finding(
         "disk",
-        {name: f"Its log: {_format_symptom(sign)}" for name, sign in picture.signs("disk")},
+        {name: f"Its log: {_format_symptom(sign)}" for name, sign in picture.symptom_matches("disk")},
         "The disk of {who} was full.",
         "The disks of {count} processes were full: {who}.",
         "Free some disk space.",
@@ -286,7 +296,7 @@ def check_memory(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "memory",
             {
                 row["name"]: f"The process uses {rss / (1 << 20):.0f} MB."
-                for _host, row in picture.rows(kind)
+                for _host, row in picture.expected_processes(kind)
                 if (rss := row.get("rss") or 0) > limit
             },
             f"{{who}} uses more memory than the load testing guide's {limit >> 20} MB for a {kind}.",
@@ -359,7 +369,10 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         ("start", "cannot start containers", "Test containerd and runc on the host with ctr run"),
     ):
         # Ignore log lines about containers that belong to no existing service, because those are from earlier runs.
-        lines = [(name, observed["last"], _age(observed["last"], ended)) for name, observed in picture.signs(sign)]
+        lines = [
+            (name, observed["last"], _container_age(observed["last"], ended))
+            for name, observed in picture.symptom_matches(sign)
+        ]
         seen = [each for each in lines if each[2] is not None]
         if seen:
             explained = True
@@ -380,7 +393,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "Test the image with ctr run: its default command must keep running.",
         )
     fine = {each["name"] for each in cluster["node_list"] if each not in late}
-    beats = [(name, observed) for name, observed in picture.signs("heartbeat") if name not in fine]
+    beats = [(name, observed) for name, observed in picture.symptom_matches("heartbeat") if name not in fine]
     if beats:
         yield Finding(
             "workers",
@@ -390,7 +403,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         )
 
 
-def _age(line: str, ended: dict[str, float]) -> float | None:
+def _container_age(line: str, ended: dict[str, float]) -> float | None:
     """Return the age in seconds of the container that a log line names, or None if Warren has no record of it."""
     return next((age for container, age in ended.items() if container in line), None)
 
@@ -474,7 +487,7 @@ def check_endpoints(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "profiles",
             {
                 row["name"]: f"Result of a request from the same host: {row['page']}"
-                for _h, row in picture.rows(kind)
+                for _h, row in picture.expected_processes(kind)
                 if row["pid"] and row["page"]
             },
             f"{{who}} serves no profiles or metrics on port {port}.",
@@ -482,7 +495,7 @@ def check_endpoints(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "Another program may be using the port, which Warren does not report. Workers need --enable-pprof; "
             "cluster-up sets that flag.",
         )
-    managing = {host for host, _row in picture.rows("manager")}
+    managing = {host for host, _row in picture.expected_processes("manager")}
     yield from _grouped_finding(
         "ports",
         {
@@ -527,7 +540,7 @@ def diagnose(picture: ClusterSnapshot) -> dict[str, list[Finding]]:
 def missing_data(picture: ClusterSnapshot) -> dict[str, str]:
     """Map each kind of data that could not be collected ("hosts", "processes" or "cluster") to the reason."""
     silent = [host for host, seen in picture.hosts.items() if seen.get("error")]
-    ended = [row["name"] for _host, row in picture.rows() if not row["pid"]]
+    ended = [row["name"] for _host, row in picture.expected_processes() if not row["pid"]]
     found = {
         "hosts": f"{_names(silent)} cannot be reached" if silent else "",
         "processes": f"{_names(ended)} {'does' if len(ended) == 1 else 'do'} not run" if ended else "",
@@ -553,7 +566,7 @@ def format_diagnosis(found: dict[str, list[Finding]], missing: dict[str, str]) -
 def journald_notes(picture: ClusterSnapshot) -> list[str]:
     """Return a report line for each systemd service whose log was read from journald."""
     readers: dict[str, list[str]] = {}
-    for _host, row in picture.rows():
+    for _host, row in picture.expected_processes():
         if (log_file := row.get("log_file") or "").startswith(journald.PREFIX):
             readers.setdefault(journald.format_location(log_file), []).append(row["name"])
     return [f"- The log of {_names(names)} came from the journal: {command}" for command, names in readers.items()]

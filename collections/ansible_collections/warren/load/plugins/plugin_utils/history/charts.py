@@ -11,7 +11,13 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import measures_of
-from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts_base import BLUE, GRAY, GREEN, RED, label
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts_base import (
+    BLUE,
+    GRAY,
+    GREEN,
+    RED,
+    escape_label,
+)
 
 from .groups import program_change_indexes
 from .wording import run_date
@@ -32,7 +38,9 @@ _LOG_AXIS_RATIO = 20  # use a logarithmic axis if the largest value exceeds the 
 
 def charts(group: Group) -> list[Chart]:
     """Return one chart per measure, showing its values across a group of runs."""
-    hover = [f"{label(run.id)}, {label(run.verdict)}<br>{label(run.program, 80)}" for run in group.runs]
+    hover = [
+        f"{escape_label(run.id)}, {escape_label(run.verdict)}<br>{escape_label(run.program, 80)}" for run in group.runs
+    ]
     return [
         Chart(f"{group.id}-{index}", measure.label, _summary(measure), _figure(group, measure, hover))
         for index, measure in enumerate(measures_of(group.runs))
@@ -68,7 +76,7 @@ def _figure(group: Group, measure: Measure, texts: list[str]) -> dict[str, objec
         "y": [float(f"{value:.5g}") for value in values.values()],
         "text": [texts[x] for x in values],
         "marker": {"color": BLUE, "size": 6 if len(runs) <= 100 else 3},
-        "hovertemplate": f"<b>%{{y}} {label(measure.unit)}</b><br>%{{text}}<extra></extra>",
+        "hovertemplate": f"<b>%{{y}} {escape_label(measure.unit)}</b><br>%{{text}}<extra></extra>",
     }
     steps = {"color": GRAY, "width": 2, "shape": "hv"}
     medians = {"mode": "lines", "x": edges, "y": [*levels, levels[-1]], "line": steps, "hoverinfo": "skip"}

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.model import Re
 from . import charts, wording
 from .folder import Runs
 from .groups import Change, Group, sort_groups
-from .newest import state
+from .newest import judge_newest_runs
 
 MAX_SHORT_REPORT_ITEMS = 5  # the maximum length of each list (groups, change points, files) in the short report
 MAX_CHARTED_GROUPS = 8  # the maximum number of groups with charts, so that the page loads quickly
@@ -69,7 +69,7 @@ def short_report(runs: Runs, groups: Sequence[Group]) -> Report:
 
 
 def _newest_section(runs: Runs, groups: Sequence[Group], most: int | None = None) -> Section:
-    found = state(runs, groups)
+    found = judge_newest_runs(runs, groups)
     notes = [Note(text, "fail") for text in found.problems[:most]] or [Note(found.sentence, "pass")]
     if more := len(found.problems) - len(notes) if found.problems else 0:
         notes.append(Note(f"Not shown: {many(more, 'more problem')}."))

@@ -74,7 +74,9 @@ def read_runs(home: Path) -> Runs:
     known = {*found.folders, *(one.name for one in found.folders.values()), *(one.id for one in found.broken)}
     found.lost = sorted({one.name for one in folders if RUN_ID.fullmatch(one.name)} - known)
     masked = Secrets().out_of
-    found.skipped = [masked(untrusted.line(text.replace(f"{home}{os.sep}", ""))) + "." for text in found.skipped]
+    found.skipped = [
+        masked(untrusted.sanitise_line(text.replace(f"{home}{os.sep}", ""))) + "." for text in found.skipped
+    ]
     return found
 
 

@@ -83,7 +83,7 @@ class Group:
         return self.runs[0].group
 
 
-def groups(records: Iterable[Record]) -> list[Group]:
+def group_runs(records: Iterable[Record]) -> list[Group]:
     """Group the records, which must be sorted oldest first. The group with the newest run comes first."""
     alike = collections.defaultdict(list)
     for one in records:
@@ -99,7 +99,7 @@ def sort_groups(found: Iterable[Group]) -> list[Group]:
 def _group(runs: list[Record]) -> Group:
     series = {measure: [run for run in runs if measure in run.readings] for measure in measures_of(runs)}
     alpha = FALSE_ALARM_RATE / max(1, len(series))
-    changes = list(_changes(series, alpha))
+    changes = list(_find_change_points(series, alpha))
     changes.sort(key=lambda change: (change.run.started, change.run.id), reverse=True)
     needed = min_series_length(alpha)
     return Group(runs, changes, needed, any(len(having) >= needed for having in series.values()))
@@ -111,19 +111,19 @@ def program_change_indexes(runs: Sequence[Record]) -> set[int]:
     return {index for index, (before, after) in pairs if before != after}
 
 
-def offset(measure: Measure, values: Sequence[float]) -> float:
+def positive_offset(measure: Measure, values: Sequence[float]) -> float:
     """Return the offset that makes all of a measure's values positive, so that they can be compared as ratios."""
     if is_ratio_comparable(measure, values):
         return 0.0
     return (max(max(values) - min(values), measure.limit * (1 if measure.signed else 0.05)) or 1.0) - min(values)
 
 
-def _changes(series: dict[Measure, list[Record]], alpha: float) -> t.Iterator[Change]:
+def _find_change_points(series: dict[Measure, list[Record]], alpha: float) -> t.Iterator[Change]:
     """Yield the change points of each measure, allowing for correlation between consecutive runs.
 
     A first search assumes independent runs. Its residuals give the correlation, which a second search then uses.
     """
-    offsets = {one: offset(one, [run.readings[one] for run in runs]) for one, runs in series.items()}
+    offsets = {one: positive_offset(one, [run.readings[one] for run in runs]) for one, runs in series.items()}
     values = {one: [run.readings[one] + offsets[one] for run in runs] for one, runs in series.items()}
     candidates = {one: change_points(values[one], alpha) for one in series}
     if not any(candidates.values()):

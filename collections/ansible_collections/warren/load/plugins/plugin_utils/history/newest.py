@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.records impo
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 from . import wording
-from .groups import Change, Group, offset
+from .groups import Change, Group, positive_offset
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -27,13 +27,13 @@ if t.TYPE_CHECKING:
     from .folder import Runs
 
 CURRENT_WINDOW = datetime.timedelta(hours=12)  # only runs that started this close to the newest run count as current
-ACCEPTED_AFTER = 30  # a regression that has lasted for more than this many runs is no longer reported
+MAX_REGRESSION_AGE_RUNS = 30  # a regression that has lasted for more than this many runs is no longer reported
 MIN_EARLIER_RUNS, MAX_EARLIER_RUNS = 5, 20  # limits on how many earlier runs are used as the baseline
 # An outlier must be 5 standard deviations from the earlier median, and 1.25 times as bad as the worst earlier value.
 # If several runs in a row are outliers, they need to be only 1.25 times as bad as the second-worst earlier value.
 _FAR_DEVIATIONS, _FAR_FACTOR = 5, 1.25
 # A value that is 3 times worse than the median of earlier runs is always unusual, even if some of them were as bad.
-_ALWAYS_UNUSUAL = 3
+_UNUSUAL_FACTOR = 3
 
 
 @dataclasses.dataclass(frozen=True)
@@ -48,7 +48,7 @@ class State:
         return not self.problems
 
 
-def state(runs: Runs, groups: Sequence[Group]) -> State:
+def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
     """Judge whether the newest runs failed or regressed. There must be at least one finished run."""
     newest = max((*runs.records, *runs.broken), key=lambda one: (one.started, one.id))
     current = [group for group in groups if newest.started - group.runs[-1].started < CURRENT_WINDOW]
@@ -118,7 +118,7 @@ def _vanished(measure: Measure, runs: Sequence[Record]) -> bool:
     earlier = has[count : count + MAX_EARLIER_RUNS]
     return (
         _has_enough_bad_runs(measure, count)
-        and count <= ACCEPTED_AFTER
+        and count <= MAX_REGRESSION_AGE_RUNS
         and len(earlier) >= MIN_EARLIER_RUNS
         and all(earlier)
     )
@@ -129,7 +129,7 @@ def _persists(change: Change, runs: Sequence[Record]) -> bool:
 
     It persists if the median of the last 3 runs still shows at least half of the shift.
     """
-    recent = runs[-ACCEPTED_AFTER:]
+    recent = runs[-MAX_REGRESSION_AGE_RUNS:]
     if not change.worse or all(run is not change.run for run in recent):
         return False
     shift = change.after - change.before
@@ -143,13 +143,13 @@ def _describe_outliers(measure: Measure, values: Sequence[float]) -> str:
 
     This catches a regression that is too recent to be detected as a change point.
     """
-    added, sign = offset(measure, values), -1 if measure.higher_is_better else 1
+    added, sign = positive_offset(measure, values), -1 if measure.higher_is_better else 1
     badness = [sign * math.log(value + added) for value in values]
-    for count in range(min(ACCEPTED_AFTER, len(values) - MIN_EARLIER_RUNS), 0, -1):
+    for count in range(min(MAX_REGRESSION_AGE_RUNS, len(values) - MIN_EARLIER_RUNS), 0, -1):
         earlier = sorted(badness[:-count][-MAX_EARLIER_RUNS:])
         middle = statistics.median(earlier)
         deviation = 1.48 * statistics.median(abs(one - middle) for one in earlier)
-        unusual = min(earlier[-1 if count == 1 else -2] + math.log(_FAR_FACTOR), middle + math.log(_ALWAYS_UNUSUAL))
+        unusual = min(earlier[-1 if count == 1 else -2] + math.log(_FAR_FACTOR), middle + math.log(_UNUSUAL_FACTOR))
         edge = max(middle + _FAR_DEVIATIONS * deviation, unusual)
         if _has_enough_bad_runs(measure, count) and min(badness[-count:]) > edge:
             parts = values[:-count][-MAX_EARLIER_RUNS:], values[-count:]

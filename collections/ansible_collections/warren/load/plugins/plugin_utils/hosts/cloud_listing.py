@@ -14,7 +14,7 @@ from .cloud_hosts import CLOUDS
 from .provider import ROLES, Row, parse_expiry
 
 
-def rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
+def host_rows(provider: str, machines: t.Iterable[t.Mapping[str, object]]) -> list[dict[str, str]]:
     """Convert the machines that a cloud's Ansible module listed to table rows, sorted by cluster, role and id."""
     found = [CLOUDS[provider].row(machine) for machine in machines]
     return sorted(

@@ -10,17 +10,17 @@ import datetime as dt
 import math
 import typing as t
 
-from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic
+from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables, magic_variables
 
 from .provider import ROLES, TAG, parse_expiry
 
 # Seconds that a host must stay up after a run, for collecting results. Logins are blocked 5 minutes before shutdown.
-MARGIN = 900
+EXPIRY_MARGIN_SECONDS = 900
 
 
 def hours_needed(seconds: float) -> int:
     """Return the host lifetime in hours (warren_load_expires_after) for a run of ``seconds``, plus 30 min of setup."""
-    return math.ceil((seconds + MARGIN + 1800) / 3600)
+    return math.ceil((seconds + EXPIRY_MARGIN_SECONDS + 1800) / 3600)
 
 
 def expiry_error(variables: Variables, seconds: float, now: dt.datetime) -> str:
@@ -28,10 +28,10 @@ def expiry_error(variables: Variables, seconds: float, now: dt.datetime) -> str:
 
     Only AWS hosts terminate themselves. Their inventory exposes the expiry tag as a host variable.
     """
-    groups = magic(variables).get("groups") or {}
+    groups = magic_variables(variables).get("groups") or {}
     ends = []
     for host in (host for role in ROLES for host in groups.get(f"{role}s", [])):
-        own = magic(variables)["hostvars"][host]
+        own = magic_variables(variables)["hostvars"][host]
         tags = own.get("aws_ec2_tags") or own.get("aws_tags")
         if isinstance(tags, t.Mapping) and (end := parse_expiry(str(tags.get(f"{TAG}-expires", "")))):
             ends.append((end, host))
@@ -39,10 +39,11 @@ def expiry_error(variables: Variables, seconds: float, now: dt.datetime) -> str:
         return ""
     end, host = min(ends)
     left = (end - now).total_seconds()
-    if seconds + MARGIN <= left:
+    if seconds + EXPIRY_MARGIN_SECONDS <= left:
         return ""
     return (
-        f"The run may take {math.ceil(seconds / 60)} min and needs {MARGIN // 60} min to spare, but {host} terminates "
+        f"The run may take {math.ceil(seconds / 60)} min and needs {EXPIRY_MARGIN_SECONDS // 60} min to spare, "
+        f"but {host} terminates "
         f"in {max(0, int(left / 60))} min ({end:%Y-%m-%d %H:%M} UTC): shorten the run, or run hosts-down and then "
         f"hosts-up with -e warren_load_expires_after={hours_needed(seconds)}."
     )

@@ -116,14 +116,16 @@ def _typed(limits: t.Mapping[str, object]) -> _Limits:
     return t.cast("_Limits", limits)
 
 
-def _check_location(facts: Facts, mine: t.Sequence[Row], found: Findings) -> None:
+def _check_location(facts: Facts, own_servers: t.Sequence[Row], found: Findings) -> None:
     """Reject a location that differs from the existing servers', because the inventory shows only one location."""
     place, limits = facts["place"], _typed(facts["capacity"])
     zones = {subnet["network_zone"] for network in limits.get("networks", []) for subnet in network["subnetworks"]}
-    if hidden := [row["place"] for row in mine if row["place"] != place]:
+    if hidden := [row["place"] for row in own_servers if row["place"] != place]:
         counts = " and ".join(f"{many(hidden.count(name), 'server')} in {name}" for name in sorted(set(hidden)))
         go_back = (
-            f"set locations in hcloud.yml back to {hidden[0]}, or " if hidden.count(hidden[0]) == len(mine) else ""
+            f"set locations in hcloud.yml back to {hidden[0]}, or "
+            if hidden.count(hidden[0]) == len(own_servers)
+            else ""
         )
         found.errors.append(
             f"{facts['name']} already has {counts}, which you still pay for, but the inventory shows only {place}: "

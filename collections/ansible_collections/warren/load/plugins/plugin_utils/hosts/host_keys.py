@@ -14,10 +14,10 @@ import shlex
 import typing as t
 
 
-def known_hosts_file(state_dir: str, mark: str) -> str:
-    """Return the path of an inventory's known_hosts file. ``mark`` is the inventory's path or its cluster's name."""
-    words = re.sub(r"[^A-Za-z0-9.-]+", "_", os.path.basename(mark.rstrip("/"))) or "hosts"
-    return f"{state_dir}/known_hosts/{words}-{hashlib.sha256(mark.encode()).hexdigest()[:8]}"
+def known_hosts_file(state_dir: str, owner_id: str) -> str:
+    """Return the path of an inventory's known_hosts file. ``owner_id`` is the inventory's path or cluster name."""
+    words = re.sub(r"[^A-Za-z0-9.-]+", "_", os.path.basename(owner_id.rstrip("/"))) or "hosts"
+    return f"{state_dir}/known_hosts/{words}-{hashlib.sha256(owner_id.encode()).hexdigest()[:8]}"
 
 
 def logins_file(known_hosts: str) -> str:

@@ -30,9 +30,18 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
 from . import lima_records as records
-from .lima_checks import OWNER, Machine, Wanted, gib, owner_of, shortages, size, this_machine
-from .lima_checks import name_conflict_error as foreign
-from .lima_checks import size_mismatch_warnings as misfits
+from .lima_checks import (
+    OWNER,
+    Machine,
+    Wanted,
+    gib,
+    name_conflict_error,
+    owner_of,
+    shortages,
+    size,
+    size_mismatch_warnings,
+    this_machine,
+)
 from .limactl import Limactl, LimactlError
 
 # __all__ also re-exports names that earlier releases defined in this file.
@@ -42,6 +51,7 @@ __all__ = [
     "GRACE",
     "MIN_CLONE_VERSION",
     "OTHERS_LIMIT",
+    "OTHER_COMMAND_TIMEOUT",
     "OWNER",
     "ROLE",
     "SHORT_LIMIT",
@@ -68,7 +78,7 @@ ROLE = "WARREN_LOAD_ROLE"
 MIN_CLONE_VERSION = (1, 2)  # the first Lima version with `limactl clone`
 GRACE = 60.0  # extra seconds to wait before killing limactl, which does not always honour its --timeout
 CREATE_LIMIT = 1800.0  # timeout in seconds for `create`, which may download an image
-OTHERS_LIMIT = 900.0  # seconds to wait for another process's limactl command to finish
+OTHER_COMMAND_TIMEOUT = 900.0  # seconds to wait for another process's limactl command to finish
 SHORT_LIMIT = 180.0  # timeout in seconds for stop, delete and clone
 _MUTATING_COMMAND = re.compile(
     r"(?:^|[\s/])limactl(?:\s+-\S+)*\s+(create|start|stop|restart|delete|rm|clone|rename|edit)\b"
@@ -153,10 +163,10 @@ class VmManager:
         change = Change()
         existing = self._instances_by_name()
         incomplete = self.notes.names()
-        refused = foreign(wanted, existing, self.mark, incomplete)
+        refused = name_conflict_error(wanted, existing, self.mark, incomplete)
         if refused:
             raise LimactlError(refused)
-        change.warnings = misfits(wanted, existing)
+        change.warnings = size_mismatch_warnings(wanted, existing)
         new = [
             each
             for each in wanted
@@ -237,7 +247,7 @@ class VmManager:
         self.limactl.check(self.limactl.run(*words, timeout=limit))
 
     def _wait_for_others(self) -> None:
-        deadline = time.monotonic() + OTHERS_LIMIT
+        deadline = time.monotonic() + OTHER_COMMAND_TIMEOUT
         reported = ""
         while others := self.others():
             if time.monotonic() > deadline:
@@ -304,7 +314,7 @@ class VmManager:
     def _prepare_golden(self, template: Wanted, existing: t.Mapping[str, records.Instance], change: Change) -> None:
         """Ensure that the template ("golden") VM for cloning exists, has booted once and is stopped."""
         golden = Wanted(self.golden, "", template.definition)
-        refused = foreign([golden], existing, self.mark, self.notes.names())
+        refused = name_conflict_error([golden], existing, self.mark, self.notes.names())
         if refused:
             raise LimactlError(refused)
         ready = golden.name in existing and existing[golden.name]["config"] and golden.name not in self.notes.names()
@@ -393,3 +403,6 @@ CLONES = MIN_CLONE_VERSION
 writing = running_mutating_commands
 Notes = CreationMarkers
 Maker = VmManager
+OTHERS_LIMIT = OTHER_COMMAND_TIMEOUT
+foreign = name_conflict_error
+misfits = size_mismatch_warnings

@@ -17,12 +17,16 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     detect_dialect,
 )
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, dialect_of, is_url
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import (
+    ARCH_PLACEHOLDER,
+    dialect_of,
+    is_url,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import HEAVY_NODE
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
 
-from .expiry import MARGIN, hours_needed
+from .expiry import EXPIRY_MARGIN_SECONDS, hours_needed
 from .host_facts import defaults_to_one_manager
 from .provider import ROLES, Facts, Findings, IntendedUse, MachineType, Provider, Row
 
@@ -67,7 +71,7 @@ def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
     return sum(count * kind.replicas for kind, count in zip(kinds, shares, strict=True))
 
 
-def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
+def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
     """Check that the planned hosts suit the intended load test.
 
     This covers the Warren binary, the manager count, the size of the load, the workers' memory and the hosts' lifetime.
@@ -75,7 +79,7 @@ def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Ma
     found = Findings()
     known = provider.machine_types(facts["capacity"])
     types = {
-        role: [row["type"] for row in mine if row["role"] == role] + [facts["types"][role]] * missing[role]
+        role: [row["type"] for row in cluster_hosts if row["role"] == role] + [facts["types"][role]] * missing[role]
         for role in ROLES
     }
     use = facts["use"]
@@ -88,7 +92,7 @@ def check(provider: Provider, facts: Facts, mine: t.Sequence[Row], missing: t.Ma
     _check_size(use["containers"], len(types["worker"]), found)
     if use["real_workers"] and use["container_memory"] and types["worker"]:
         _check_memory(use, set(types["worker"]), known, found)
-    if provider.terminates and use["seconds"] + MARGIN > facts["hours"] * 3600:
+    if provider.terminates and use["seconds"] + EXPIRY_MARGIN_SECONDS > facts["hours"] * 3600:
         found.errors.append(
             f"The hosts would terminate after {facts['hours']:.3g} h, before a run of {use['seconds'] / 3600:.3g} h "
             f"can finish: set warren_load_expires_after to {hours_needed(use['seconds'])} or more."
@@ -102,13 +106,14 @@ def _inspect_binary(source: str, architectures: t.Collection[str], found: Findin
         return dialect_of(source)
     dialect = ""
     for architecture in sorted(architectures) or [ANY]:
-        path = os.path.expanduser(source.replace(PLACE, "amd64" if architecture == ANY else architecture))
+        path = os.path.expanduser(source.replace(ARCH_PLACEHOLDER, "amd64" if architecture == ANY else architecture))
         try:
             dialect = detect_dialect(path)
             check_platform(path, "linux", architecture)
         except OSError as error:
             found.errors.append(
-                f"warren_load_binary: cannot read {untrusted.line(path)} ({error.strerror}): give the path of a Linux "
+                f"warren_load_binary: cannot read {untrusted.sanitise_line(path)} ({error.strerror}): "
+                "give the path of a Linux "
                 "build of Warren."
             )
         except ProgramError as error:

@@ -47,7 +47,7 @@ OBSERVER_FUNCTIONS = (
     r"^(net/http|runtime)/pprof\.|prometheus\.\(\*Registry\)\.Gather|^github\.com/prometheus/.*/promhttp\."
 )
 MAX_FINDINGS_PER_KIND = 5  # maximum number of findings of each kind to report
-STACKS = 50  # maximum rows in the table of goroutine stacks
+MAX_STACK_ROWS = 50  # maximum rows in the table of goroutine stacks
 MAX_GRAPHED = 12  # maximum number of processes that get flame graphs
 DURING = re.compile(r"-during-\d{6}-")
 NOTHING = "profile-no-growth"
@@ -110,7 +110,7 @@ def study(
         try:
             process.read()
             if not restarted:
-                process.compare(rows, services, before, held)
+                process.load_growth_series(rows, services, before, held)
             growth.extend(_heap_growth(process))
             stacks.extend(_goroutine_growth(process))
             if position < MAX_GRAPHED:
@@ -119,7 +119,7 @@ def study(
                 found.pages.update(_diff_flame_graphs(process, before))
         except ProfileError as error:
             found.notes.append(str(error))
-    del stacks[STACKS:]
+    del stacks[MAX_STACK_ROWS:]
     found.findings.extend(remark._asdict() for remark in _findings(processes))
     if len(processes) > MAX_GRAPHED:
         found.notes.append(
@@ -155,7 +155,7 @@ class _Process:
         self.steady_cpu = _read(self.own, self.folder, "cpu", "steady")
         self.heap = _read(self.own, self.folder, "heap", "load", "now")
 
-    def compare(self, rows: list[Row], services: int, before: dict[str, Path], held: Held | None) -> None:
+    def load_growth_series(self, rows: list[Row], services: int, before: dict[str, Path], held: Held | None) -> None:
         """Load the series of heap and goroutine profiles from which growth is measured. Raises ProfileError."""
         for profile, into in (("heap", self.heaps), ("goroutine", self.goroutines)):
             if profile == "heap" and held and len(during := _steady_load_rows(rows, self, held)) > 2:
@@ -213,7 +213,7 @@ def _heap_growth(process: _Process) -> Iterator[Measurements]:
         [_without_monitoring_overhead(each) for each in process.heaps], places=remarks.places(WARREN)
     )
     for each in found[:MAX_FINDINGS_PER_KIND]:
-        row: Measurements = {"process": process.name, "function": views.shortened(each.place)}
+        row: Measurements = {"process": process.name, "function": views.strip_import_path(each.place)}
         if process.services:
             row["per_service"] = _figure(each.per(process.services * 1024), "KB", process.services)
         if process.hours:
@@ -234,8 +234,8 @@ def _goroutine_growth(process: _Process) -> Iterator[Measurements]:
         value, low, high = (None if end is None else round(end, 4) for end in each.per(process.churned))
         yield {
             "process": process.name,
-            "function": views.shortened(each.place),
-            "begun": views.shortened(each.begun),
+            "function": views.strip_import_path(each.place),
+            "begun": views.strip_import_path(each.begun),
             "counts": list(each.counts),
             "per_service": {"value": value, "unit": "goroutines", "low": low, "high": high, "n": process.churned},
             "grew": each.leaks(process.churned),
@@ -282,25 +282,27 @@ def _findings(processes: list[_Process]) -> Iterator[remarks.Remark]:
     """Yield the findings: the top CPU and heap users across all processes, then heap and goroutine growth."""
     managers = [process for process in processes if process.first["kind"] == "manager"]
     cpus = {process.name: process.cpu for process in processes if process.cpu is not None}
-    yield from _first_few(remarks.of_cpu(cpus, ours=WARREN, known=KNOWN))
+    yield from _first_few(remarks.cpu_remarks(cpus, ours=WARREN, known=KNOWN))
     cpus = {process.name: process.steady_cpu for process in processes if process.steady_cpu is not None}
-    for remark in _first_few(remarks.of_cpu(cpus, ours=WARREN, known=KNOWN)):
+    for remark in _first_few(remarks.cpu_remarks(cpus, ours=WARREN, known=KNOWN)):
         yield remark._replace(sentence=f"Under steady load, {remark.sentence}")
     heaps = {
         process.name: _without_monitoring_overhead(process.heap) for process in processes if process.heap is not None
     }
-    yield from _first_few(remarks.of_heap(heaps, ours=WARREN, known=KNOWN))
+    yield from _first_few(remarks.heap_remarks(heaps, ours=WARREN, known=KNOWN))
     unchanged: dict[str, Sequence[Profile]] = {}
     for process in processes:
         if process.heaps:
             pair = [_without_monitoring_overhead(each) for each in process.heaps]
             services, hours = process.services, process.hours
-            grown = list(remarks.of_growth(pair, services, hours=hours, process=process.name, ours=WARREN, known=KNOWN))
+            grown = list(
+                remarks.growth_remarks(pair, services, hours=hours, process=process.name, ours=WARREN, known=KNOWN)
+            )
             yield from _first_few(each for each in grown if each.id != NOTHING)
             if process in managers and any(each.id == NOTHING for each in grown):
                 unchanged[process.name] = pair
         if process.goroutines:
-            goroutine_growth = remarks.of_goroutines(
+            goroutine_growth = remarks.goroutine_remarks(
                 process.goroutines, process.churned, process=process.name, ours=WARREN, known=KNOWN
             )
             yield from _first_few(goroutine_growth)

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures 
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 from . import sites
@@ -45,7 +45,7 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
                     folder.mkdir(mode=0o700, parents=True, exist_ok=True)
                     write_whole(path, content)
                     make_private(path)
-                profile = shown(path.absolute()) if site["function"] else ""
+                profile = display_path(path.absolute()) if site["function"] else ""
                 rows.append(
                     untrusted.clean({**site, "process": process, "families": reason.split("+"), "profile": profile})
                 )

@@ -10,7 +10,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
 )
@@ -23,7 +23,7 @@ if t.TYPE_CHECKING:
 
 
 Row = Capture
-EARLIER = 50  # maximum number of earlier profile folders to search for the same process
+MAX_FOLDERS_SEARCHED = 50  # maximum number of earlier profile folders to search for the same process
 FILE = re.compile(r"[A-Za-z0-9_][A-Za-z0-9._-]*\.pb\.gz")
 # The capture moments at which heap profiles are taken after a garbage collection, which makes them comparable.
 COMPARABLE = ("baseline", "settled", "after", "now")
@@ -42,7 +42,7 @@ def find_earlier_capture(folders: Iterable[Path], rows: list[Row]) -> Earlier | 
     began = min((row["began"] for row in rows), default=0.0)
     found: list[tuple[float, Earlier]] = []
     for folder in sorted(folders, key=lambda each: each.stat().st_mtime if each.is_dir() else 0.0, reverse=True)[
-        :EARLIER
+        :MAX_FOLDERS_SEARCHED
     ]:
         try:
             captures = untrusted.load_json(untrusted.read_file(folder / "index.json"))["captures"]
@@ -75,7 +75,7 @@ def comparison_message(rows: list[Row], earlier: Earlier) -> str:
     ago = f"{number(round(minutes))} min" if minutes >= 1 else f"{number(round(60 * minutes))} s"
     then, here = (_describe_load(of) for of in (old, now))
     loads = f" ({then} then, {here} now)" if then and here else ""
-    return f"Heaps are compared with those captured {ago} earlier in {shown(earlier.folder.absolute())}{loads}."
+    return f"Heaps are compared with those captured {ago} earlier in {display_path(earlier.folder.absolute())}{loads}."
 
 
 def _describe_load(rows: list[Row]) -> str:

@@ -24,7 +24,7 @@ if t.TYPE_CHECKING:
 
 Row = Capture
 
-SUMMARIZED = 5  # maximum number of processes that get a summary line
+MAX_SUMMARIZED_PROCESSES = 5  # maximum number of processes that get a summary line
 LOAD_MOMENTS = ("load", "during")  # the capture moments at which the cluster may be under load
 # The capture moments in order of preference, for choosing which profile of a process to summarise.
 # Among several profiles taken under load, the one with the most services in the cluster is used.
@@ -56,7 +56,7 @@ def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
         if row["top"]:
             kinds.setdefault(row["profile"], row)
     ordered = sorted(by_process.items(), key=lambda item: (item[0][0], -_cpu_seconds(item[1])))
-    for (_kind, process), kinds in ordered[:SUMMARIZED]:
+    for (_kind, process), kinds in ordered[:MAX_SUMMARIZED_PROCESSES]:
         parts = []
         if (cpu := kinds.get("cpu")) is not None:
             used, seconds = cpu["cpu"], cpu["seconds"]
@@ -69,8 +69,8 @@ def summary(profiles: Mapping[str, object]) -> Iterator[tuple[str, str]]:
             parts.append(text_at(routines, "top.total"))
         if parts:
             yield process, ", ".join(parts)
-    if len(ordered) > SUMMARIZED:
-        yield "Others", f"{many(len(ordered) - SUMMARIZED, 'process', 'processes')} more, see index.json"
+    if len(ordered) > MAX_SUMMARIZED_PROCESSES:
+        yield "Others", f"{many(len(ordered) - MAX_SUMMARIZED_PROCESSES, 'process', 'processes')} more, see index.json"
 
 
 def _cpu_seconds(kinds: dict[str, Row]) -> float:
@@ -99,3 +99,4 @@ def cost(profiles: Mapping[str, object]) -> str:
 # Deprecated aliases
 BESIDE = LOAD_MOMENTS
 fullness = service_count_key
+SUMMARIZED = MAX_SUMMARIZED_PROCESSES

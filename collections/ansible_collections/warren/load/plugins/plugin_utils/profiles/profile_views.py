@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
     ValueType,
     difference,
     matching,
-    pruned,
+    prune_frames,
 )
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import read
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -39,7 +39,7 @@ if t.TYPE_CHECKING:
 
 VIEWS = ("top", "cum", "packages", "list", "peek", "stacks")
 OF_A_FUNCTION = ("list", "peek")
-INTERVAL = 22  # width of the confidence interval column, in characters
+INTERVAL_COLUMN_WIDTH = 22  # width of the confidence interval column, in characters
 
 
 @dataclasses.dataclass(frozen=True)
@@ -81,12 +81,12 @@ def answer(question: Question) -> tuple[list[Line], list[Measurements]]:
     profile = read(Path(question.file).expanduser())
     base = question.base or question.diff_base
     before = read(Path(base).expanduser()) if base else None
-    shown = pruned(profile if before is None else difference(profile, before, of_base=bool(question.diff_base)))
+    shown = prune_frames(profile if before is None else difference(profile, before, of_base=bool(question.diff_base)))
     column = shown.column(question.sample_type)
     scale = Scale(shown.types[column], shown.totals[column])
     if before is not None:
-        before = pruned(before._replace(drop=profile.drop, keep=profile.keep))
-    bars = _ErrorBars(pruned(profile), before, scale.kind.type)
+        before = prune_frames(before._replace(drop=profile.drop, keep=profile.keep))
+    bars = _ErrorBars(prune_frames(profile), before, scale.kind.type)
     if question.view == "list":
         lines, rows = _list_view(shown, question, scale, bars)
     elif question.view == "peek":
@@ -119,25 +119,27 @@ class _ErrorBars:
         self.profile, self.before, self.kind = profile, before, kind
         self.why = ""
         try:
-            self.available = bool(self.of(views.stack_key))
+            self.available = bool(self.by_location(views.stack_key))
         except sampling.DeltaError as error:
             self.available, self.why = False, str(error)
         except ProfileError:
             self.available = False  # no intervals: not a heap profile, or the sampling rates differ
 
-    def of(self, places: sampling.Places, *, tested: bool = False) -> dict[Hashable, Measurements]:
+    def by_location(self, places: sampling.Places, *, test_significance: bool = False) -> dict[Hashable, Measurements]:
         """Return each code location's value and confidence interval.
 
-        If ``tested`` is true and two heaps are compared, also report whether each location's growth is statistically
-        significant.
+        If ``test_significance`` is true and two heaps are compared, also report whether each location's growth is
+        statistically significant.
         """
         if self.before is None:
-            figures = sampling.live(self.profile, self.kind, places)
+            figures = sampling.estimate_heap_use(self.profile, self.kind, places)
             return {place: {"value": one.value, "low": one.low, "high": one.high} for place, one in figures.items()}
         # Cumulative allocation counts can only grow, so test only the in-use values for significance.
-        tested = tested and self.kind.startswith("inuse_")
-        grown = sampling.growth(self.before, self.profile, self.kind, places, sampling.ALARM if tested else 0)
-        fields = ("value", "low", "high", *(("significant",) if tested else ()))
+        test_significance = test_significance and self.kind.startswith("inuse_")
+        grown = sampling.growth(
+            self.before, self.profile, self.kind, places, sampling.ALARM if test_significance else 0
+        )
+        fields = ("value", "low", "high", *(("significant",) if test_significance else ()))
         return {one.place: {name: getattr(one, name) for name in fields} for one in grown}
 
 
@@ -145,10 +147,10 @@ class _Intervals:
     """The confidence intervals for one grouping, such as by function or by line. Empty if the profile has none."""
 
     def __init__(self, bars: _ErrorBars, places: sampling.Places, prefix: str = "", *, tested: bool = False) -> None:
-        self.found = bars.of(places, tested=tested) if bars.available else {}
+        self.found = bars.by_location(places, test_significance=tested) if bars.available else {}
         self.prefix = prefix
 
-    def of(self, place: Hashable, value: int) -> Measurements:
+    def for_location(self, place: Hashable, value: int) -> Measurements:
         """Return the confidence interval of the code location ``place``, or {} if it has none.
 
         ``value`` is the number shown in the table. If the interval was computed for a different number, {} is returned.
@@ -164,9 +166,9 @@ def _top_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBa
     packages = question.view == "packages"
     find, keys = (views.by_package, views.packages) if packages else (views.top, views.functions)
     flat = _Intervals(bars, views.innermost(keys), tested=True)
-    cum = _Intervals(bars, views.anywhere(keys), "cum_")
+    cum = _Intervals(bars, views.all_frame_keys(keys), "cum_")
     rows: list[Measurements] = [
-        {**row._asdict(), **flat.of(row.name, row.flat), **cum.of(row.name, row.cum)}
+        {**row._asdict(), **flat.for_location(row.name, row.flat), **cum.for_location(row.name, row.cum)}
         for row in find(profile, question.sample_type, question.view == "cum")
     ]
     return list(_table(rows[: question.rows or None], scale, bars)), rows
@@ -176,21 +178,23 @@ def _list_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
     def routines(location: Location) -> list[tuple[str, str]]:
         return [(name, file) for name, file, _line in views.lines(location)]
 
-    flat, cum = _Intervals(bars, views.innermost(routines)), _Intervals(bars, views.anywhere(routines), "cum_")
+    flat, cum = _Intervals(bars, views.innermost(routines)), _Intervals(bars, views.all_frame_keys(routines), "cum_")
     line_flat = _Intervals(bars, views.innermost(views.lines))
-    line_cum = _Intervals(bars, views.anywhere(views.lines), "cum_")
+    line_cum = _Intervals(bars, views.all_frame_keys(views.lines), "cum_")
     rows: list[Measurements] = []
     for one in views.by_line(profile, question.function, question.sample_type):
         place = (one.name, one.file)
         within = [
             {
                 **line._asdict(),
-                **line_flat.of((*place, line.line), line.flat),
-                **line_cum.of((*place, line.line), line.cum),
+                **line_flat.for_location((*place, line.line), line.flat),
+                **line_cum.for_location((*place, line.line), line.cum),
             }
             for line in one.lines
         ]
-        rows.append({**one._asdict(), **flat.of(place, one.flat), **cum.of(place, one.cum), "lines": within})
+        rows.append(
+            {**one._asdict(), **flat.for_location(place, one.flat), **cum.for_location(place, one.cum), "lines": within}
+        )
     lines: list[Line] = []
     for row in rows[: question.rows or None]:
         lines.append([(f"{row['name']} in {row['file'] or 'an unknown file'}", "title")])
@@ -201,17 +205,21 @@ def _list_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorB
 
 def _peek_view(profile: Profile, question: Question, scale: Scale, bars: _ErrorBars) -> Answer:
     flat = _Intervals(bars, views.innermost(views.functions))
-    cum = _Intervals(bars, views.anywhere(views.functions), "cum_")
+    cum = _Intervals(bars, views.all_frame_keys(views.functions), "cum_")
     found = views.peek(profile, question.function, question.sample_type)
     shown = {one.row.name for one in found}
     calls = _Intervals(bars, lambda sample: [call for call in views.calls(sample) if not shown.isdisjoint(call)])
     rows: list[Measurements] = [
         {
             **one.row._asdict(),
-            **flat.of(one.row.name, one.row.flat),
-            **cum.of(one.row.name, one.row.cum),
-            "callers": [{**edge._asdict(), **calls.of((edge.name, one.row.name), edge.value)} for edge in one.callers],
-            "callees": [{**edge._asdict(), **calls.of((one.row.name, edge.name), edge.value)} for edge in one.callees],
+            **flat.for_location(one.row.name, one.row.flat),
+            **cum.for_location(one.row.name, one.row.cum),
+            "callers": [
+                {**edge._asdict(), **calls.for_location((edge.name, one.row.name), edge.value)} for edge in one.callers
+            ],
+            "callees": [
+                {**edge._asdict(), **calls.for_location((one.row.name, edge.name), edge.value)} for edge in one.callees
+            ],
         }
         for one in found
     ]
@@ -236,7 +244,7 @@ def _stacks_view(profile: Profile, question: Question, scale: Scale, bars: _Erro
     rows: list[Measurements] = [
         {
             "value": group.value,
-            **stacks.of((group.stack, group.labels), group.value),
+            **stacks.for_location((group.stack, group.labels), group.value),
             "labels": {key: f"{value} {unit}" if unit else value for key, value, unit in group.labels},
             "stack": [frame._asdict() for frame in group.stack],
         }
@@ -259,7 +267,8 @@ def _interval(row: Measurements, scale: Scale, bars: _ErrorBars, prefix: str = "
     if not bars.available:
         return ""
     low, high = value_at(row, f"{prefix}low"), value_at(row, f"{prefix}high")
-    return f"{'' if low is None or high is None else f'{scale.value(low)} to {scale.value(high)}':>{INTERVAL}}"
+    text = "" if low is None or high is None else f"{scale.value(low)} to {scale.value(high)}"
+    return text.rjust(INTERVAL_COLUMN_WIDTH)
 
 
 def _flat_and_cum(row: Measurements, scale: Scale, bars: _ErrorBars) -> str:
@@ -269,7 +278,7 @@ def _flat_and_cum(row: Measurements, scale: Scale, bars: _ErrorBars) -> str:
 
 def _edge_columns(edge: Measurements, scale: Scale, bars: _ErrorBars) -> str:
     """Format a caller's or callee's value and interval, aligned with the `cum` columns."""
-    before = 11 + (INTERVAL if bars.available else 0)
+    before = 11 + (INTERVAL_COLUMN_WIDTH if bars.available else 0)
     return f"{'':{before}}{scale.value(require(edge, 'value')):>10}{_interval(edge, scale, bars)}"
 
 
@@ -293,7 +302,7 @@ def _validate(question: Question) -> None:
 
 
 def _table(rows: list[Measurements], scale: Scale, bars: _ErrorBars) -> Iterator[Line]:
-    interval_header = f"{'95 % interval':>{INTERVAL}}" if bars.available else ""
+    interval_header = f"{'95 % interval':>{INTERVAL_COLUMN_WIDTH}}" if bars.available else ""
     yield [(f"{'flat':>10} {'flat%':>8}{interval_header} {'cum':>10} {'cum%':>8}{interval_header}  function", "dim")]
     for row in rows:
         own, total = require(row, "flat"), require(row, "cum")
@@ -302,3 +311,7 @@ def _table(rows: list[Measurements], scale: Scale, bars: _ErrorBars) -> Iterator
         name = text_at(row, "name") + (f" ({row['inlined']})" if row["inlined"] else "")
         grew = " - grew by more than sampling noise" if row.get("significant") else ""
         yield [(f"{flat} {cum}  {name}{grew}", "problem" if grew else "")]
+
+
+# Deprecated aliases
+INTERVAL = INTERVAL_COLUMN_WIDTH

@@ -159,7 +159,11 @@ def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
     group = next(iter(_group_stacks(stacks, lambda stack: stack.key)), None)
     if group is None or group.total() < len(dumps) / 2:
         return None
-    return {"frames": _frames(group), "state": next(iter(group)).state, "share": _percent(group.total(), len(dumps))}
+    return {
+        "frames": _format_frames(group),
+        "state": next(iter(group)).state,
+        "share": _percent(group.total(), len(dumps)),
+    }
 
 
 def _guess_lock_holder(
@@ -182,7 +186,7 @@ def _guess_lock_holder(
     best = max(contrast, key=contrast.__getitem__, default=None)
     if best is None or contrast[best] < 0.5:
         return None
-    return {"frames": _frames(groups[best]), "state": best[1], "share": _percent(presence(best, locked), 1)}
+    return {"frames": _format_frames(groups[best]), "state": best[1], "share": _percent(presence(best, locked), 1)}
 
 
 def _largest(kind: str, stacks: Counter[_Stack], total: float) -> list[Site]:
@@ -207,10 +211,16 @@ def _group_stacks(stacks: Counter[_Stack], key: t.Callable[[_Stack], object]) ->
 def _site(kind: str, group: Counter[_Stack], whole: int, total: float) -> Site:
     share = _percent(group.total(), whole)
     function = next(iter(group)).function
-    return {"kind": kind, "function": function, "frames": _frames(group), "share": share, "total": round(total, 2)}
+    return {
+        "kind": kind,
+        "function": function,
+        "frames": _format_frames(group),
+        "share": share,
+        "total": round(total, 2),
+    }
 
 
-def _frames(group: Counter[_Stack]) -> list[str]:
+def _format_frames(group: Counter[_Stack]) -> list[str]:
     """Format the most common stack in a group as its innermost Warren function and up to two callers.
 
     The first caller shown is the direct one. The second is the nearest caller outside the FORWARDING packages.
@@ -250,7 +260,7 @@ def _stack(frames: Iterable[Frame]) -> _Stack:
 
 
 def _name(frame: Frame) -> str:
-    return CLOSURE.sub("", views.shortened(frame.function))
+    return CLOSURE.sub("", views.strip_import_path(frame.function))
 
 
 def _package(frame: Frame) -> str:

@@ -19,7 +19,6 @@ from .analysis import (
     KNOWN,
     MODULE,
     NOTHING,
-    STACKS,
     WARREN,
     Found,
     Held,
@@ -28,8 +27,10 @@ from .analysis import (
 )
 from .analysis import MAX_FINDINGS_PER_KIND as SAID
 from .analysis import MAX_GRAPHED as DRAWN
+from .analysis import MAX_STACK_ROWS as STACKS
 from .analysis import OBSERVER_FUNCTIONS as LOOKING
-from .earlier_captures import COMPARABLE, EARLIER, FILE, Earlier, Row
+from .earlier_captures import COMPARABLE, FILE, Earlier, Row
+from .earlier_captures import MAX_FOLDERS_SEARCHED as EARLIER
 from .earlier_captures import comparison_message as since
 from .earlier_captures import find_earlier_capture as earlier_of
 from .model import Capture, Index, Overhead

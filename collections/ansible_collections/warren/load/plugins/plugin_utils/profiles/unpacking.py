@@ -77,7 +77,7 @@ def top_of(profile: Profile, kind: str) -> Top | None:
     column = profile.column("samples" if kind == "cpu" else "")
     counts: dict[str, int] = {}
     for sample in profile.samples:
-        where = remarks.place(views.frames(sample), WARREN)
+        where = remarks.attributed_function(views.frames(sample), WARREN)
         counts[where] = counts.get(where, 0) + sample.values[column]
     total = sum(counts.values())
     if total <= 0:
@@ -87,7 +87,7 @@ def top_of(profile: Profile, kind: str) -> Top | None:
         sum(sample.values[profile.column()] for sample in profile.samples)
     )
     return {
-        "function": views.shortened(where),
+        "function": views.strip_import_path(where),
         "share": round(100 * counts[where] / total, 1),
         "total": many(total, "goroutine") if kind == "goroutine" else total_text,
     }

@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import C
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Command, RunInfo
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
 
-_NOT_REPEATED = ("resume", "confirm", "wipe")  # settings left out of the rerun command, because they are risky
+_OMITTED_SETTINGS = ("resume", "confirm", "wipe")  # settings left out of the rerun command, because they are risky
 _NEEDS_NO_QUOTES = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
 
@@ -27,7 +27,7 @@ def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
     found = {}
     for name, value in extra_vars.items():
         is_setting = name.startswith(PREFIX) or name in SHORT_NAMES
-        if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in _NOT_REPEATED:
+        if is_setting and not is_secret(name) and name.removeprefix(PREFIX) not in _OMITTED_SETTINGS:
             try:
                 found[str(name)] = json.loads(json.dumps(value))
             except (TypeError, ValueError):

@@ -53,8 +53,8 @@ def content(document: Results) -> Report:
         objectives=tuple(_objective(entry) for entry in judgement["objectives"]),
         findings=findings,
         figures=figures,
-        anatomy=_anatomy(document.get("anatomy") or []),
-        slowest=_slowest(rows_at(document["measurements"], "latency.slowest")),
+        anatomy=_start_stages_table(document.get("anatomy") or []),
+        slowest=_slowest_calls_table(rows_at(document["measurements"], "latency.slowest")),
         environment=tuple(
             Fact(name, text, "mark" if name == "Program" and text.startswith("the simulator") else "")
             for name, text in wording.environment_facts(document)
@@ -112,7 +112,7 @@ def _objective(entry: Judgement) -> Objective:
         target=wording.limit_text(entry, "target"),
         acceptable=wording.limit_text(entry, "acceptable"),
         detail=wording.uncertainty_text(entry),
-        decided=wording.decided_text(entry),
+        decided=wording.verdict_with_basis(entry),
         note=entry["note"],
         marks=tuple(wording.objective_caveats(entry)),
         direction=entry["direction"],
@@ -120,7 +120,7 @@ def _objective(entry: Judgement) -> Objective:
     )
 
 
-def _anatomy(steps: t.Sequence[AnatomyRow]) -> Table | None:
+def _start_stages_table(steps: t.Sequence[AnatomyRow]) -> Table | None:
     """Return a table of the mean duration of each stage between a create call and its containers running."""
     rows = tuple(
         (
@@ -134,7 +134,7 @@ def _anatomy(steps: t.Sequence[AnatomyRow]) -> Table | None:
     return Table(("Step", "", "Takes", "Timer"), rows) if rows else None
 
 
-def _slowest(calls: t.Sequence[t.Mapping[str, object]]) -> Table | None:
+def _slowest_calls_table(calls: t.Sequence[t.Mapping[str, object]]) -> Table | None:
     """Return a table of the slowest calls. Their planned send times help to find them in the server's logs."""
     rows = tuple(
         (

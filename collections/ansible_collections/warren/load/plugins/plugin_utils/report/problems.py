@@ -46,13 +46,13 @@ _EVIDENCE = {
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
 # Maps an objective to the id of the finding for the phase that usually fails along with it.
-_FAILS_PHASE = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
+_PHASE_FAILURE_IDS = {"containers-running": "phase-failed-await", "failed-creations": "phase-failed-create"}
 DISTURBANCE_EVIDENCE = ("audit-void", "less-offered", "send-lag", "manager-disturbed", "host-floor")
 MAX_NEXT_STEPS = 3  # the maximum number of recommended next steps, over all problems in the report
 _BACKGROUND_FINDINGS = ("memory-mapped",)  # ids of findings that give context and are listed before the causes
 SLOW_HARDWARE = ("slow-disk", "slow-network")
 # The groups of objectives that depend on Raft commits, and therefore on disk and network speed.
-_WAIT_FOR_COMMITS = {
+_COMMIT_BOUND_FAMILIES = {
     "creates",
     "containers",
     "failover",
@@ -138,7 +138,7 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
 
 def _with_failed_phase(problem: Problem, findings: t.Sequence[Finding]) -> Problem:
     """Return a copy of the problem, with the errors of the phases that failed because of it added as evidence."""
-    names = {_FAILS_PHASE.get(name) for name in problem.objectives}
+    names = {_PHASE_FAILURE_IDS.get(name) for name in problem.objectives}
     failed = [finding for finding in findings if finding.id in names]
     evidence = (*problem.evidence, *(finding.sentence for finding in failed))
     return dataclasses.replace(problem, evidence=evidence, findings=(*problem.findings, *failed))
@@ -155,7 +155,7 @@ def _causes_of(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> l
     if causes.is_root_cause(group[0]):
         return []
     families = {causes.family(entry) for entry in group}
-    commits = families & _WAIT_FOR_COMMITS or any(entry["id"].startswith("write-latency") for entry in group)
+    commits = families & _COMMIT_BOUND_FAMILIES or any(entry["id"].startswith("write-latency") for entry in group)
     hardware = [one for one in findings if one.id in SLOW_HARDWARE and commits]
     sites = [one for one in findings if families & _explained_families(one)]
     # List the causes of the group's first objective before the causes of its other objectives.

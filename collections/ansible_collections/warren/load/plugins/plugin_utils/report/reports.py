@@ -14,7 +14,7 @@ from markupsafe import escape
 
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
@@ -31,14 +31,14 @@ from .summary import summary
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 
-__all__ = ["files", "printed_lines", "screen_lines", "shown", "text_files", "write_all"]
+__all__ = ["display_path", "files", "printed_lines", "screen_lines", "shown", "text_files", "write_all"]
 
 PAGE = "report.html"
 
 
 def screen_lines(document: Results, folder: Path) -> list[Line]:
     """Return the full text report of the run whose results are in ``folder``."""
-    return banner(document, shown(folder))
+    return banner(document, display_path(folder))
 
 
 def printed_lines(document: Results, folder: Path, written: t.Sequence[str]) -> list[Line]:
@@ -48,7 +48,7 @@ def printed_lines(document: Results, folder: Path, written: t.Sequence[str]) -> 
     """
     if verbose():
         return screen_lines(document, folder)
-    path = next((shown(folder / name) for name in (PAGE, "report.txt") if name in written), "")
+    path = next((display_path(folder / name) for name in (PAGE, "report.txt") if name in written), "")
     return summary(content(document), path, COLUMNS)
 
 
@@ -101,3 +101,7 @@ def _page(document: Results, folder: Path, text: str) -> bytes:
     warn(reason)
     head = '<!doctype html><html lang="en"><meta charset="utf-8"><title>Warren Load Test Results</title>'
     return f"{head}<p>{escape(reason)}</p><pre>{escape(text)}</pre></html>\n".encode("utf-8", "replace")
+
+
+# Deprecated aliases
+shown = display_path

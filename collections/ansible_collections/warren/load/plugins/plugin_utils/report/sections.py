@@ -271,7 +271,7 @@ def _disks(document: Results) -> Iterator[Entry]:
     for row in rows:
         figures = (
             ("sync", value_at(row, "disk.sync_p50"), "ms"),
-            ("Raft commit", raft_times.mean(row, raft_times.COMMIT), "ms"),
+            ("Raft commit", raft_times.histogram_mean_ms(row, raft_times.COMMIT), "ms"),
             *((f"round trip to {peer}", value_at(ms), "ms") for peer, ms in tree_at(row, "round_trips").items()),
             ("written", value_at(row, "disk.written"), "MB"),
             ("database", value_at(row, "disk.database"), "MB"),

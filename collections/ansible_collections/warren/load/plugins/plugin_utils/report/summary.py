@@ -31,10 +31,10 @@ if t.TYPE_CHECKING:
 
     from .model import Finding, Objective, Problem, Report
 
-SCREEN = 40  # the number of lines on one screen
+SCREEN_LINES = 40  # the number of lines on one screen
 MAX_EVIDENCE_LINES = 4
 MAX_FINDINGS_ON_FAILURE = 3  # maximum findings shown for a failed run; most of them are just symptoms of the failure
-CELL = (WIDTH - 2) // 2  # width in characters of one objective when two share a line
+CELL_WIDTH = (WIDTH - 2) // 2  # width in characters of one objective when two share a line
 # The lines that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
@@ -53,7 +53,9 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
     """
     lines = _summary(report, path, columns, _ALL_FACTS)
     return (
-        _summary(report, path, columns, _REQUIRED_FACTS) if report.verdict == "pass" and len(lines) > SCREEN else lines
+        _summary(report, path, columns, _REQUIRED_FACTS)
+        if report.verdict == "pass" and len(lines) > SCREEN_LINES
+        else lines
     )
 
 
@@ -74,9 +76,9 @@ def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[st
     verdict = [[("Verdict: ", ""), (report.headline, report.verdict)], *_text(report.sentence, "  ", columns)]
     if path:
         verdict.append([("Report: ", ""), (clean(path), "")])  # never wrapped, so that it can be copied
-    room = SCREEN - sum(map(len, (title, *before, verdict))) if report.verdict == "pass" else SCREEN
+    room = SCREEN_LINES - sum(map(len, (title, *before, verdict))) if report.verdict == "pass" else SCREEN_LINES
     blocks = [block for block in (*before, _findings(report, columns, room), verdict) if block]
-    gaps = len(blocks) if report.problems else SCREEN - len(title) - sum(map(len, blocks))
+    gaps = len(blocks) if report.problems else SCREEN_LINES - len(title) - sum(map(len, blocks))
     lines = title
     for place, block in enumerate(blocks):
         lines += [[], *block] if place and len(blocks) - place <= gaps else block
@@ -141,7 +143,7 @@ def _objectives(report: Report, columns: int) -> list[Line]:
     if not rows:
         return []
     plain = [row for row in rows if (row.verdict, row.level, row.interval) == ("pass", "target", "")]
-    short = [row for row in plain if columns >= WIDTH and width(_unpadded(row)) <= CELL]
+    short = [row for row in plain if columns >= WIDTH and width(_unpadded(row)) <= CELL_WIDTH]
     lines: list[Line] = [[("Objectives (value, limit, interval):", "")]]
     limits = max(width(row.limit) for row in rows)
     for row in rows:
@@ -162,9 +164,9 @@ def _unpadded(row: Objective) -> str:
 
 
 def _cell(row: Objective, limits: int) -> Line:
-    """Format an objective's label, value and limit in CELL characters. Limits are aligned if there is room."""
+    """Format an objective's label, value and limit in CELL_WIDTH characters. Limits are aligned if there is room."""
     label = _label(row)
-    spare = CELL - width(_unpadded(row))
+    spare = CELL_WIDTH - width(_unpadded(row))
     after = max(0, min(spare, limits - width(row.limit)))
     text = f"{label}{' ' * max(0, spare - after)} {row.value} {pad(row.limit, width(row.limit) + after)}"
     return [(f"{row.sign} ", row.verdict), (text, "")]

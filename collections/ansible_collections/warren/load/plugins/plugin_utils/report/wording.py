@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import dimension, many, number, quantity, some
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text, shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path as shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Environment, Host, Results
@@ -17,6 +18,7 @@ __all__ = [
     "CLOSE",
     "FINDING_SIGNS",
     "MARK_SENTENCES",
+    "NARROW_RANGE_FRACTION",
     "SIGNS",
     "audit_text",
     "calibration_text",
@@ -34,6 +36,7 @@ __all__ = [
     "uncertainty_text",
     "value_text",
     "verdict_parts",
+    "verdict_with_basis",
     "worth_text",
 ]
 
@@ -44,8 +47,8 @@ MARK_SENTENCES = {
 }
 SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not judged": "–", "error": "✗"}
 FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
-CLOSE = 0.02  # a range narrower than this fraction of its upper end is shown as a single value
-_HASH_SHOWN = 12  # hex digits of a program's hash to show
+NARROW_RANGE_FRACTION = 0.02  # a range narrower than this fraction of its upper end is shown as a single value
+_HASH_DIGITS = 12  # hex digits of a program's hash to show
 
 
 def value_text(entry: Judgement) -> str:
@@ -55,9 +58,8 @@ def value_text(entry: Judgement) -> str:
         return "–"
     text = number(value) if _dimension(unit) == "count" else quantity(value, unit)
     for limit in (entry.get("limits") or {}).values():
-        if value != limit and number(value) == number(
-            limit
-        ):  # show more digits, so that 4.999 s is not rounded to "5 s" next to a limit of "< 5"
+        # Show more digits, so that 4.999 s is not rounded to "5 s" next to a limit of "< 5".
+        if value != limit and number(value) == number(limit):
             digits = next((digits for digits in range(1, 9) if round(value, digits) != round(limit, digits)), 9)
             text = text.replace(number(value), f"{value:.{digits}f}", 1)
             break
@@ -74,7 +76,7 @@ def uncertainty_text(entry: Judgement) -> str:
     return text if "(" in text else ""
 
 
-def decided_text(entry: Judgement) -> str:
+def verdict_with_basis(entry: Judgement) -> str:
     """Format an objective's verdict and its basis, such as ``pass, judged by the whole interval``.
 
     If the value has no confidence interval, return only the verdict.
@@ -123,7 +125,7 @@ def seconds_text(low: float | None, high: float | None) -> str:
         return "–"
     factor, unit = (1e3, "ms") if high < 1 else (1.0, "s")
     least, most = number(low * factor), number(high * factor)
-    return f"{most} {unit}" if high - low <= CLOSE * high else f"{least} to {most} {unit}"
+    return f"{most} {unit}" if high - low <= NARROW_RANGE_FRACTION * high else f"{least} to {most} {unit}"
 
 
 def limit_text(entry: Judgement, level: str) -> str:
@@ -162,7 +164,7 @@ def program_text(environment: Environment) -> str:
     elif not program.get("simulator"):
         parts.append("version unknown")
     if program.get("sha256"):
-        parts.append(f"sha256 {str(program['sha256'])[:_HASH_SHOWN]}")
+        parts.append(f"sha256 {str(program['sha256'])[:_HASH_DIGITS]}")
     return ", ".join(parts)
 
 
@@ -225,3 +227,5 @@ def _dimension(unit: str) -> str:
 # Deprecated aliases
 touching = objective_caveats
 worth_text = uncertainty_text
+CLOSE = NARROW_RANGE_FRACTION
+decided_text = verdict_with_basis

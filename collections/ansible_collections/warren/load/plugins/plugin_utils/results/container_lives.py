@@ -117,7 +117,7 @@ def container_metrics(
         }
         gaps = {"running": _no_recovery_caveat(measurements)}
         counts: Measurements = {
-            name: _count(value, gaps.get(name, []) + damaged, source=REPORTED)
+            name: _annotated_count(value, gaps.get(name, []) + damaged, source=REPORTED)
             for name, value in found.items()
             if value is not None
         }
@@ -136,7 +136,7 @@ def container_metrics(
         life
         for life in lives
         if _is_unexplained(life.end, services[life.service]["deleted"], measurements)
-        and not _written_off_during_fault(life, ended, measurements)
+        and not _marked_ended_during_fault(life, ended, measurements)
         and life.id not in services[life.service].get("retired", ())
     ]
     workers = {*workers, *hosts}
@@ -164,16 +164,16 @@ def container_metrics(
     used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
     report: Measurements = {
         "hosts": sorted(hosts),
-        "running": _count(running, missed + _no_recovery_caveat(measurements)),
-        "died": _count(len(deaths) + len(recorded & unseen), missed),
-        "deaths": _deaths(deaths, _replacements(lives, services), ended),
+        "running": _annotated_count(running, missed + _no_recovery_caveat(measurements)),
+        "died": _annotated_count(len(deaths) + len(recorded & unseen), missed),
+        "deaths": _deaths(deaths, _replacement_delays(lives, services), ended),
         "unnoticed": _count_unnoticed_deaths(lives, deaths, known),
         "silent": silent,
-        "silent_hosts": _count(len({row["host"] for row in silent}), unwatched, "nodes"),
+        "silent_hosts": _annotated_count(len({row["host"] for row in silent}), unwatched, "nodes"),
         "cold": sorted(host for host, at_hand in used.items() if at_hand is False),
         "warm": sorted(host for host, at_hand in used.items() if at_hand),
         "create_to_process": _with_clock_uncertainty(
-            summary(_start_times(lives, services, measurements), "s"),
+            summary(_start_delays(lives, services, measurements), "s"),
             max((ahead[host][1] for host in used if host in ahead), default=None),
         ),
     }
@@ -185,7 +185,7 @@ def container_metrics(
     skipped = workers - {_host(result) for result in removed}
     lists = [{**row, "host": _host(result)} for result in cleaned for row in rows_at(result, "unreadable")]
     unchecked = [f"{some(sorted(skipped), 1)} not checked"] if skipped else []
-    report["left"] = _count(
+    report["left"] = _annotated_count(
         count_at(report, "left"), unchecked + _unreadable_on({text_at(row, "host") for row in lists}) + damaged
     )
     report["unreadable"] = unreadable + lists + journal
@@ -201,7 +201,9 @@ def _watched_throughout(watch: Watch, first: float) -> bool:
     return watch["since"] is not None and watch["since"] <= first and watch["until"] is None
 
 
-def _count(value: int | None, gaps: list[str], unit: str = "containers", source: str = "") -> int | Measurements | None:
+def _annotated_count(
+    value: int | None, gaps: list[str], unit: str = "containers", source: str = ""
+) -> int | Measurements | None:
     """Return a count, annotated with its ``source`` and with any ``gaps`` in the observations.
 
     A count with gaps is marked incomplete, so it can fail an objective but not pass it.
@@ -260,7 +262,7 @@ def _is_unexplained(when: float | None, deleted: float | None, measurements: Tol
     return when is not None and (deleted is None or when < deleted) and not began <= when <= over
 
 
-def _written_off_during_fault(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
+def _marked_ended_during_fault(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
     """Return whether Warren marked a still-running container as ended during a fault.
 
     The worker later stops such a container, so the container's exit is attributed to the fault.
@@ -287,7 +289,7 @@ def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, Expec
 
 
 def _unexpected_changes(
-    what: str, service_of: dict[str, int], duties: dict[int, ExpectedUptime], run: RunContainers, measurements: Told
+    what: str, service_of: dict[str, int], uptimes: dict[int, ExpectedUptime], run: RunContainers, measurements: Told
 ) -> set[str]:
     """Return the ids of the containers that unexpectedly appeared or ended after their service was fully running.
 
@@ -297,17 +299,17 @@ def _unexpected_changes(
     return {
         one
         for one, at in run["records"][what].items()
-        if (index := service_of.get(one, -1)) in duties
-        and at > duties[index].since
+        if (index := service_of.get(one, -1)) in uptimes
+        and at > uptimes[index].since
         and one not in run["services"][index].get("retired", ())
-        and not (what == "came" and any(began <= at <= end for began, end, _replicas in duties[index].rollouts))
+        and not (what == "came" and any(began <= at <= end for began, end, _replicas in uptimes[index].rollouts))
         and _is_unexplained(at, run["services"][index]["deleted"], measurements)
     }
 
 
 def _min_running(
     lives: list[Life] | None,
-    duties: dict[int, ExpectedUptime],
+    uptimes: dict[int, ExpectedUptime],
     run: RunContainers,
     measurements: Told,
     slack: float = 0.0,
@@ -322,34 +324,36 @@ def _min_running(
     if expected is None:
         return None
     fault = _fault_period(measurements)
-    missing = _max_missing({index: run["services"][index]["running"] for index in duties}, duties, fault)
+    missing = _max_missing({index: run["services"][index]["running"] for index in uptimes}, uptimes, fault)
     if lives is not None:
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
             # If a container seems to start slightly late but Warren had recorded it in time, assume clock error.
             # Do not adjust the start time of a replacement container, which Warren recorded later.
-            duty = duties.get(life.service)
+            duty = uptimes.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
                 if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
                     start = begin
             steps[life.service].append((start, 1))
             steps[life.service].append((math.inf if life.end is None else life.end, -1))
-        missing = max(missing, _max_missing({index: _running_totals(steps[index]) for index in duties}, duties, fault))
+        missing = max(
+            missing, _max_missing({index: _running_totals(steps[index]) for index in uptimes}, uptimes, fault)
+        )
     if not waited:
         return int(expected - missing)
-    came_up = min(expected, sum(duty.wanted for duty in duties.values()))
+    came_up = min(expected, sum(duty.wanted for duty in uptimes.values()))
     running = int(require(waited, "running"))
     return max(0, min(running, came_up - missing)) if missing else running
 
 
-def _max_missing(counts: dict[int, list[Step]], duties: dict[int, ExpectedUptime], fault: tuple[float, float]) -> int:
+def _max_missing(counts: dict[int, list[Step]], uptimes: dict[int, ExpectedUptime], fault: tuple[float, float]) -> int:
     """Return the maximum number of containers missing at once. The time between a fault and the recovery is ignored.
 
     ``counts`` has each service's number of running containers over time.
     """
     steps: list[Step] = []
-    for index, duty in duties.items():
+    for index, duty in uptimes.items():
         for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts[index], (math.inf, 0)]):
             for (wanted, first, last), (low, high) in product(
                 duty.periods(), ((-math.inf, fault[0]), (fault[1], math.inf))
@@ -398,7 +402,7 @@ def _deaths(deaths: list[Life], replaced: t.Mapping[str, float], noticed: t.Mapp
     return sorted(rows, key=lambda row: (-require(row, "count"), str(row["host"])))
 
 
-def _replacements(lives: list[Life], services: list[Service]) -> dict[str, float]:
+def _replacement_delays(lives: list[Life], services: list[Service]) -> dict[str, float]:
     """Map the id of each ended container to the seconds until its replacement started.
 
     Within a service, the first container to end is matched with the first replacement, and so on.
@@ -441,7 +445,7 @@ def _containerd_outages(hosts: dict[str, Watch], cleaned: list[Told]) -> list[Me
     ]
 
 
-def _start_times(lives: list[Life], services: list[Service], measurements: Told) -> list[float]:
+def _start_delays(lives: list[Life], services: list[Service], measurements: Told) -> list[float]:
     """Return each container's start delay: the seconds from the create call of its service to its process start.
 
     Only the original containers count, not those that started after the await step or after a rollout began. The list

@@ -33,7 +33,7 @@ FIGURES = {
 }
 # The minimum number of calls between two counter readings. It keeps the error from calls in flight to about 1 %.
 MIN_CALLS = 100
-LONGEST_GAP = 2.5  # maximum unsampled time at the start or end of the load, in sampling intervals
+MAX_GAP_INTERVALS = 2.5  # maximum unsampled time at the start or end of the load, in sampling intervals
 
 
 class CostUnavailableError(Exception):
@@ -151,6 +151,6 @@ def _first_and_last_reading(
         raise CostUnavailableError(f"the {counter_label} of {name} was not read twice during the calls")
     first, last = inside[0][0], inside[0][-1]
     usual = statistics.median(later[0] - one[0] for life in lives for one, later in itertools.pairwise(life))
-    if max(first[0] - start, end - last[0]) > LONGEST_GAP * usual:
+    if max(first[0] - start, end - last[0]) > MAX_GAP_INTERVALS * usual:
         raise CostUnavailableError(f"the {counter_label} of {name} was read during only a part of the calls")
     return first, last

@@ -22,7 +22,7 @@ from .measurement import (
 from .model import Measurements
 
 # A process counts as CPU-starved if its threads wait for a CPU for a total of this many seconds per second.
-STARVED = 0.5
+STARVATION_THRESHOLD = 0.5
 
 
 def mark_cpu_shortages(
@@ -44,7 +44,7 @@ def mark_cpu_shortages(
     return found
 
 
-def by_phase(measurements: Measurements) -> dict[str, str]:
+def shortages_by_phase(measurements: Measurements) -> dict[str, str]:
     """Return the evidence of a CPU shortage for each phase or step that has any, keyed by its name.
 
     The evidence is the text that mark_cpu_shortages() stored under ``cpu_shortage``.
@@ -76,8 +76,11 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
     # A brief CPU shortage can take workers down permanently, even if the host is idle afterwards.
     # If no worker is ready, use the worst period of CPU waits instead of the mean over the phase.
     lost = phase.get("nodes_ready") == 0
-    shares = {name: one.worst(window[1], NODE_DOWN_AFTER) if lost else one.mean(window) for name, one in waits.items()}
-    starved = {name: share for name, share in shares.items() if share is not None and share >= STARVED}
+    shares = {
+        name: one.max_wait_fraction(window[1], NODE_DOWN_AFTER) if lost else one.mean(window)
+        for name, one in waits.items()
+    }
+    starved = {name: share for name, share in shares.items() if share is not None and share >= STARVATION_THRESHOLD}
     if not starved:
         return ""
     name = max(starved, key=starved.__getitem__)

@@ -99,7 +99,7 @@ class Waits:
         waited, passed = self._sum(samples)
         return waited / passed
 
-    def worst(self, until: float, seconds: float) -> float | None:
+    def max_wait_fraction(self, until: float, seconds: float) -> float | None:
         """Return the highest CPU wait fraction of any ``seconds``-long window that ends no later than ``until``."""
         ends = [end for end in self._times[1:] if self._times[0] + seconds <= end <= until] or [until]
         return max((share for end in ends if (share := self.mean((end - seconds, end))) is not None), default=None)
@@ -182,7 +182,7 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
         return {**number, "starved": share} if share or busy else number
 
     found = tree_at(walk(measurements, {}))
-    if (work := _scheduler_work(found)) is not None:
+    if (work := _max_scheduler_work(found)) is not None:
         share = max(one.mean((first_sent or 0.0, math.inf)) or 0.0 for one in waits.values())
         figures = tree_at(found, "await.overall_scheduling_latency")
         for name, figure in figures.items():
@@ -217,7 +217,7 @@ def _probe_create_wait_fraction(measurements: Measurements, waits: Mapping[str, 
     return max(shares.values())
 
 
-def _scheduler_work(measurements: Measurements) -> float | None:
+def _max_scheduler_work(measurements: Measurements) -> float | None:
     """Return an upper bound, in seconds, on the manager's processing time within a scheduling latency.
 
     The bound is 4 times the longest measured scheduler pass: a service waits for at most two passes, and a pass may

@@ -20,7 +20,7 @@ MAX_RUNS_SEARCHED = 20  # maximum number of recent runs to search
 TAKEN = 3
 
 
-def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> list[dict[str, float]]:
+def recent_run_durations(results_dir: str, cluster: str, *, at_hand: bool | None) -> list[dict[str, float]]:
     """Return the container count and the await and cleanup durations of recent runs that had real containers.
 
     ``at_hand`` filters the runs by whether the image was already on the hosts. None disables the filter.
@@ -32,7 +32,7 @@ def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> 
             document = load(home / name / "results.json", masked=False)  # masking is slow, and no text is used
         except ResultsError:
             continue
-        row = _row(document, cluster, at_hand)
+        row = _run_durations(document, cluster, at_hand)
         if row:
             found.append(row)
         if len(found) == TAKEN:
@@ -40,7 +40,7 @@ def with_containers(results_dir: str, cluster: str, *, at_hand: bool | None) -> 
     return found
 
 
-def _row(document: Results, cluster: str, at_hand: bool | None) -> dict[str, float]:
+def _run_durations(document: Results, cluster: str, image_cached: bool | None) -> dict[str, float]:
     """Return a run's container count and phase durations.
 
     Return {} if the run is not comparable (for example, it used another cluster), or if some containers never ran.
@@ -48,7 +48,7 @@ def _row(document: Results, cluster: str, at_hand: bool | None) -> dict[str, flo
     measured = document["measurements"]
     hosts, cold = lookup(measured, "containers.hosts"), bool(lookup(measured, "containers.cold"))
     settled = lookup(measured, "await.settled") is True and not in_rounds(measured)
-    if document["run"].get("cluster") != cluster or not hosts or not settled or at_hand is cold:
+    if document["run"].get("cluster") != cluster or not hosts or not settled or image_cached is cold:
         return {}
     row = {
         "containers": value_at(measured, "await.expected"),
@@ -60,3 +60,4 @@ def _row(document: Results, cluster: str, at_hand: bool | None) -> dict[str, flo
 
 # Deprecated aliases
 LOOKED_AT = MAX_RUNS_SEARCHED
+with_containers = recent_run_durations

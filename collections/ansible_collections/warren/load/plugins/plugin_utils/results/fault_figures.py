@@ -47,7 +47,7 @@ def offsets(hosts: Iterable[Row], generator: str) -> dict[str, tuple[float, floa
     }
 
 
-def on_one_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]) -> list[Fault]:
+def to_generator_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, float]]) -> list[Fault]:
     """Convert the times in the ``fault`` task's results to the generator's clock, and sort the faults by start time."""
     rows: list[Fault] = []
     for fault in faults:
@@ -156,7 +156,7 @@ def fault_metrics(
     The key ``faults`` is always present. ``failover`` is added if a fault targeted a manager that was being polled.
     ``loss`` is added if ``recovery`` is given.
     """
-    rows = on_one_clock(faults, offsets(hosts, generator))
+    rows = to_generator_clock(faults, offsets(hosts, generator))
     found: Measurements = {"faults": {"count": len(rows), "faults": rows}}
     polled = [text_at(manager, "name") for manager in rows_at(probe, "managers")]
     if hit := next((row for row in rows if row["target"] in polled), None):
@@ -258,3 +258,4 @@ def _half_width(offset: Value) -> float:
 
 # Deprecated aliases
 measured = fault_metrics
+on_one_clock = to_generator_clock

@@ -22,7 +22,7 @@ import statistics
 import typing as t
 from itertools import chain, pairwise
 
-from ansible_collections.warren.load.plugins.module_utils.node.footprint import PROFILES
+from ansible_collections.warren.load.plugins.module_utils.node.footprint import PROFILE_LABELS
 from ansible_collections.warren.load.plugins.module_utils.stats.slopes import quantile, slope
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 from ansible_collections.warren.load.plugins.module_utils.units import many
@@ -78,11 +78,11 @@ JUDGED = {
     "database": ("database",),
     "containers": COUNTED,
 }
-ALARM = 0.01  # the accepted chance of a false alarm, for each kind of resource
+FALSE_ALARM_RATE = 0.01  # the accepted chance of a false alarm, for each kind of resource
 # Growth counts as a leak only if the slope over the later rounds is at least this fraction of the earlier slope.
 MIN_LATE_SLOPE_RATIO = 0.6
 # Decay rates to try when fitting an exponential curve, which detects growth that levels off like a filling cache.
-FILLING = (1, 1.5, 2, 3, 4, 6, 10)
+DECAY_RATES = (1, 1.5, 2, 3, 4, 6, 10)
 MIN_ROUNDS_FOR_WARMUP = 4  # in runs with at least this many rounds, the first round is ignored as warm-up
 
 
@@ -127,7 +127,7 @@ def leaks(
         else:
             processes[key] = seen
     found["held"] = held = list(_growth_rows(processes))
-    expected = _expected(footprints, moments)
+    expected = _expected_processes(footprints, moments)
     found["unreadable"] = unreadable = [
         {**row, "host": text_at(result, "item.host")}
         for result in chain.from_iterable(footprints)
@@ -135,9 +135,9 @@ def leaks(
     ]
     for name, things in JUDGED.items():
         rows = [row for row in held if row["what"] in things]
-        worst = _worst(rows)
-        found[name] = worst and worst | _gaps(rows, expected, len(churned), of_managers=things != COUNTED)
-        if worst and any(row["source"] == PROFILES.get(name) for row in unreadable):
+        worst = _largest_growth(rows)
+        found[name] = worst and worst | _coverage_fields(rows, expected, len(churned), of_managers=things != COUNTED)
+        if worst and any(row["source"] == PROFILE_LABELS.get(name) for row in unreadable):
             found[name] = {"coverage": "unreadable records", **tree_at(found, name), "complete": False}
     found["unavailable"] = list(dict.fromkeys(unavailable))
     return found
@@ -159,7 +159,7 @@ def _by_process(results: t.Iterable[Measurements], notes: list[str]) -> dict[tup
     return rows
 
 
-def _expected(
+def _expected_processes(
     footprints: t.Sequence[t.Sequence[Measurements]], moments: list[dict[tuple[str, str], Row]]
 ) -> dict[tuple[str, str], str]:
     """Return the kind of each process that should have been measured, by (host, process name)."""
@@ -173,7 +173,9 @@ def _expected(
     return kinds
 
 
-def _gaps(rows: list[Row], expected: dict[tuple[str, str], str], footprints: int, *, of_managers: bool) -> Row:
+def _coverage_fields(
+    rows: list[Row], expected: dict[tuple[str, str], str], footprints: int, *, of_managers: bool
+) -> Row:
     """Return ``coverage`` and ``complete`` fields that mark a leak metric as incomplete, or {} if it is complete.
 
     A metric is complete if every process was measured in every round. Workers are ignored if none of them reports this
@@ -224,22 +226,22 @@ def _slope(points: Points, confidence: float = 0.95, grain: float = 0.0) -> tupl
     return slope([x for x, _y in points], [y for _x, y in points], confidence, grain)
 
 
-def _trend(points: Points, thing: ResourceKind, process_count: int) -> str:
+def _trend(points: Points, resource: ResourceKind, process_count: int) -> str:
     """Classify a resource's trend as ``grows`` (a leak), ``fills up`` (slowing growth), or "".
 
     ``process_count`` is the number of processes that are tested for this resource.
     """
     # Over two rounds a filling cache can look linear; only a third round shows whether it levels off.
-    if len(points) < 3 + (not thing.grain):
+    if len(points) < 3 + (not resource.grain):
         return ""
-    sure = 1 - 2 * ALARM / process_count
-    low = _slope(points, sure, thing.grain)[1]
-    rises = low is not None and low > 0 and _rises_steadily(points, sure, thing.grain)
+    sure = 1 - 2 * FALSE_ALARM_RATE / process_count
+    low = _slope(points, sure, resource.grain)[1]
+    rises = low is not None and low > 0 and _rises_steadily(points, sure, resource.grain)
     middle = (len(points) + 1) // 2
     early, late = _slope(points[:middle])[0], _slope(points[-middle:])[0]
     if late >= MIN_LATE_SLOPE_RATIO * early:
         return "grows" if rises else ""
-    return "fills up" if rises or (early > 0 and not thing.grain and _levels_off(points)) else ""
+    return "fills up" if rises or (early > 0 and not resource.grain and _levels_off(points)) else ""
 
 
 def _levels_off(points: Points) -> bool:
@@ -252,8 +254,8 @@ def _levels_off(points: Points) -> bool:
 
     first, span = points[0][0], points[-1][0] - points[0][0]
     shares = [(services - first) / span for services, _size in points]
-    best = min(unexplained([math.exp(-speed * share) for share in shares]) for speed in FILLING)
-    return freedom > 0 and (unexplained(shares) - best) * freedom > quantile(1 - ALARM, freedom) ** 2 * best
+    best = min(unexplained([math.exp(-speed * share) for share in shares]) for speed in DECAY_RATES)
+    return freedom > 0 and (unexplained(shares) - best) * freedom > quantile(1 - FALSE_ALARM_RATE, freedom) ** 2 * best
 
 
 def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
@@ -270,7 +272,7 @@ def _rises_steadily(points: Points, confidence: float, grain: float) -> bool:
     return mean > quantile((1 + confidence) / 2, len(steps) - 1) * spread / math.sqrt(len(steps))
 
 
-def _worst(rows: list[Row]) -> Row | None:
+def _largest_growth(rows: list[Row]) -> Row | None:
     """Return the largest growth per service of any process, with its confidence bounds ``low`` and ``high``.
 
     ``low`` is positive only if a leak was detected. Growth that levels off is not a leak but could hide one, so it
@@ -304,3 +306,5 @@ def _exact(count: float, services: int, unit: str) -> Row:
 Thing = ResourceKind
 WARM = MIN_ROUNDS_FOR_WARMUP
 LATE = MIN_LATE_SLOPE_RATIO
+ALARM = FALSE_ALARM_RATE
+FILLING = DECAY_RATES

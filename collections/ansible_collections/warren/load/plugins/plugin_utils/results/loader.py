@@ -28,7 +28,7 @@ def load(path: Path, *, masked: bool = True) -> Results:
     try:
         document = untrusted.load_json(untrusted.read_file(path), str(path))
         if masked:
-            document = plain(untrusted.clean(document, untrusted.lines))
+            document = plain(untrusted.clean(document, untrusted.sanitise_text))
     except OSError as error:
         raise ResultsError(f"{path} cannot be read ({error.strerror}): name another run.") from error
     except untrusted.TooLarge as error:

@@ -15,9 +15,9 @@ from collections.abc import Mapping
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING_KNOWN, REMOVED, Secrets, is_secret
 
-_LONG_TEXT = 2000  # longer texts are truncated to this many characters
+_MAX_TEXT_LENGTH = 2000  # longer texts are truncated to this many characters
 
-SAMPLES = 256 * untrusted.MEGABYTE  # maximum bytes of a decompressed samples file (1M calls take 40 MB)
+MAX_SAMPLES_BYTES = 256 * untrusted.MEGABYTE  # maximum bytes of a decompressed samples file (1M calls take 40 MB)
 
 # The keys whose values are digests. They look like secrets, but must stay unmasked so that runs can be compared.
 _DIGESTS = ("sha256", "pin", "binary_sha256", "services_file", "scenario_file", "objectives_file")
@@ -59,7 +59,7 @@ def plain(value: object, key: str = "", secrets: Secrets = NOTHING_KNOWN) -> obj
     if (key.partition("@")[0] in _DIGESTS and _DIGEST.fullmatch(text)) or (key in _NAMES and _NAME.fullmatch(text)):
         return text
     text = secrets.out_of(text)
-    return text if len(text) <= _LONG_TEXT else text[: _LONG_TEXT - 1] + "…"
+    return text if len(text) <= _MAX_TEXT_LENGTH else text[: _MAX_TEXT_LENGTH - 1] + "…"
 
 
 def _field(name: str, secrets: Secrets) -> str:
@@ -72,18 +72,18 @@ def mask_file_content(name: str, content: bytes, secrets: Secrets) -> bytes:
     Raises untrusted.TooLarge, zlib.error or EOFError if the content cannot be decompressed.
     """
     packed = name.endswith(".gz")
-    text = (untrusted.unpack(content, name, SAMPLES) if packed else content).decode("utf-8", "replace")
-    secrets = secrets.found_in(text)
+    text = (untrusted.decompress(content, name, MAX_SAMPLES_BYTES) if packed else content).decode("utf-8", "replace")
+    secrets = secrets.restricted_to(text)
     without = secrets.out_of(text)
     if without == text:
         return content
     if ".jsonl" in name:
-        without = "\n".join(_event(line, secrets) for line in text.split("\n"))
+        without = "\n".join(_mask_journal_line(line, secrets) for line in text.split("\n"))
     found = without.encode("utf-8", "replace")
     return gzip.compress(found, mtime=0) if packed else found
 
 
-def _event(line: str, secrets: Secrets) -> str:
+def _mask_journal_line(line: str, secrets: Secrets) -> str:
     """Mask the secrets in a journal line, keeping it valid JSON."""
     without = secrets.out_of(line)
     if without == line:

@@ -26,7 +26,7 @@ from .measurement import (
     value_at,
 )
 from .model import Measurements
-from .rounds import rank, with_gaps
+from .rounds import duration_sort_key, with_caveats
 
 
 def probe_metrics(steps: Iterable[Measurements]) -> list[Measurements]:
@@ -44,7 +44,7 @@ def with_overall_rates(create: Measurements, probed: list[Measurements]) -> Meas
         return create
     # Probe services are created one at a time, so multiply their rate by the load's number of concurrent senders.
     senders = min(count_at(create, "concurrency") or 1, count_at(create, "services") or 1)
-    slowest = min(probed, key=lambda one: rank(one["create_rate"]))
+    slowest = min(probed, key=lambda one: duration_sort_key(one["create_rate"]))
     rate, server_rate = (_times(tree_at(slowest, key), senders) for key in ("create_rate", "server_create_rate"))
     rate["coverage"] = "probe services"
     own = read(create, "rate")
@@ -88,4 +88,4 @@ def with_overall_latency(waited: Measurements, probed: list[Measurements], *, wi
 
 def _worst(figures: list[Measurements]) -> Measurements:
     """Return the largest of the measured values, marked as incomplete if any of them is incomplete."""
-    return with_gaps(max(figures, key=rank), figures)
+    return with_caveats(max(figures, key=duration_sort_key), figures)

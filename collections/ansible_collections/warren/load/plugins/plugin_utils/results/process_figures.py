@@ -32,7 +32,7 @@ DISTURBED_LIMIT = 200.0  # a host counts as busy if its manager waits for a CPU 
 Row = Measurements
 
 
-def merged(
+def merge_sampler_results(
     results: t.Iterable[t.Mapping[str, object]], managers: int = 0, load: t.Sequence[float | None] = (None, None)
 ) -> Measurements:
     """Merge the ``sampler`` module's results from all hosts. Return {} if no sampler was started.
@@ -74,7 +74,7 @@ def merged(
         for kind, least in (("manager", managers), ("worker", 0))
     }
     for kind, count in expected.items():
-        resources[f"{kind}_rss_max"] = _largest(found[f"{kind}s"], count, kind, share)
+        resources[f"{kind}_rss_max"] = _highest_memory_peak(found[f"{kind}s"], count, kind, share)
     resources["container_memory"] = _container_memory_peak(found["workers"])
     gone = sum(bool(row["ended"] or row["restarts"]) for row in own + found["others"])
     coverage = _coverage(len(own), sum(expected.values()), "process", share)
@@ -83,7 +83,7 @@ def merged(
         counts = [int(require(row, f"log.{level}")) for row in own + found["others"] if row["log"]]
         resources[f"log_{level}s"] = sum(counts) if counts else None
     for name, rates in _growth_rates(own, lost, unavailable).items():
-        resources[f"{name}_growth"] = growth = _growth(rates)
+        resources[f"{name}_growth"] = growth = _highest_growth_rate(rates)
         if growth and share is not None and share < 1:
             growth.update(coverage)
         if growth and growth["high"] is None:
@@ -155,7 +155,7 @@ def _unanswered(result: t.Mapping[str, object]) -> str:
     return f"There is no process data for {host}: {reason}."
 
 
-def _largest(rows: list[Row], expected: int, kind: str, share: float | None) -> Measurements | None:
+def _highest_memory_peak(rows: list[Row], expected: int, kind: str, share: float | None) -> Measurements | None:
     """Return the highest peak RSS of any process and the time of that peak, or None if no process was sampled."""
     if not rows:
         return None
@@ -201,7 +201,7 @@ def _container_memory_peak(rows: list[Row]) -> Measurements | None:
     return {"value": round(size, 1), "unit": "MB", "low": None, "high": None, "n": count}
 
 
-def _growth(rates: list[tuple[str, Row]]) -> Row | None:
+def _highest_growth_rate(rates: list[tuple[str, Row]]) -> Row | None:
     """Return the highest growth rate of any process, or None if it is unknown.
 
     If some processes have no known rate, the result is only a lower bound, so it can fail an objective but not pass it.
@@ -263,8 +263,12 @@ def _growth_rates(own: list[Row], lost: list[Row], unavailable: list[str]) -> di
         silent = {text_at(row, "kind") for row in own} - reporting
         rows = (row for row in own + lost if row["kind"] not in silent)
         rates[name] = [(text_at(row, "name"), tree_at(row, f"{name}_growth")) for row in rows]
-        if silent and _growth(rates[name]):
+        if silent and _highest_growth_rate(rates[name]):
             unavailable.append(
                 f"Growth of {_words(name)} covers only {min(reporting)}s: no {min(silent)} reports this figure."
             )
     return rates
+
+
+# Deprecated aliases
+merged = merge_sampler_results

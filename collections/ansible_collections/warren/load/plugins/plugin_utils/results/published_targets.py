@@ -31,17 +31,17 @@ def published_target_metrics(measurements: Measurements) -> dict[str, Measuremen
     resources = tree_at(measurements, "resources")
     managers = rows_at(resources, "managers")
     found = {
-        "busiest_worker": _busiest_worker(tree_at(measurements, "await")),
+        "busiest_worker": _busiest_worker_share(tree_at(measurements, "await")),
         "request_rate": _request_rate(tree_at(measurements, "throughput")),
-        "manager_cpu": _cpu(managers, tree_at(resources, "manager_rss_max")),
-        "worker_cpu": _cpu(rows_at(resources, "workers"), tree_at(resources, "worker_rss_max")),
+        "manager_cpu": _highest_cpu_use(managers, tree_at(resources, "manager_rss_max")),
+        "worker_cpu": _highest_cpu_use(rows_at(resources, "workers"), tree_at(resources, "worker_rss_max")),
         "raft_apply_p99": _slowest_p99(managers, "warren_raft_apply_duration_seconds", "log entry", "log entries"),
         "reconciliation_p99": _slowest_p99(managers, "warren_reconciliation_duration_seconds", "cycle", "cycles"),
     }
     return {name: value for name, value in found.items() if value}
 
 
-def _busiest_worker(awaited: Measurements) -> Measurements | None:
+def _busiest_worker_share(awaited: Measurements) -> Measurements | None:
     """Return the percentage of the run's containers that were placed on the worker with the most containers."""
     counts = list(counts_at(awaited, "placement").values())
     if not counts:
@@ -64,7 +64,7 @@ def _request_rate(throughput: Measurements) -> Measurements | None:
     return {**rate, "at_least": True, "high": None, "coverage": f"limited by the {limit}"}
 
 
-def _cpu(processes: Sequence[Measurements], watched: Measurements) -> Measurements | None:
+def _highest_cpu_use(processes: Sequence[Measurements], watched: Measurements) -> Measurements | None:
     """Return the mean CPU use of the busiest process, marked incomplete unless every process was sampled."""
     shares = [value for row in processes if (value := value_at(row, "cpu_share")) is not None]
     if not shares:

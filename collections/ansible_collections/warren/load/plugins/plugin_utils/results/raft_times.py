@@ -12,7 +12,7 @@ COMMIT = "warren_raft_commit_duration_seconds"  # time from starting a write to 
 APPLY = "warren_raft_apply_duration_seconds"  # the time to write one entry to the database
 
 
-def mean(manager: Measurements, histogram: str) -> float | None:
+def histogram_mean_ms(manager: Measurements, histogram: str) -> float | None:
     """Return the mean of a manager's Raft histogram during the run, in ms.
 
     Return None if the histogram is missing or the manager restarted.

@@ -22,15 +22,26 @@ from .measurement import tree_at
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import CallbackTaskResult, Play
 
-__all__ = ["REMOVED", "Gathered", "Secrets", "is_secret", "known_to", "masked_verdict", "values_in"]
+__all__ = [
+    "REMOVED",
+    "Gathered",
+    "SecretCollector",
+    "Secrets",
+    "collect_secrets",
+    "find_secret_values",
+    "is_secret",
+    "known_to",
+    "masked_verdict",
+    "values_in",
+]
 
 DEPTH = 8  # how many levels of a nested variable are searched
-REPEATED = ("hostvars", "vars", "groups")  # variables not searched, because they only duplicate other data
+SKIPPED_VARIABLES = ("hostvars", "vars", "groups")  # variables not searched, because they only duplicate other data
 
 _is_secret = functools.lru_cache(maxsize=16384)(is_secret)
 
 
-def values_in(
+def find_secret_values(
     variables: t.Mapping[str, object], template: t.Callable[[object], object] = lambda value: value
 ) -> list[str]:
     """Return the values of all variables and nested keys whose names suggest a secret.
@@ -39,7 +50,7 @@ def values_in(
     template is skipped.
     """
     found: list[str] = []
-    for value in _secret_values({name: variables[name] for name in variables if name not in REPEATED}, DEPTH):
+    for value in _secret_values({name: variables[name] for name in variables if name not in SKIPPED_VARIABLES}, DEPTH):
         with contextlib.suppress(Exception):
             _collect_texts(template(value), found)
     return found
@@ -65,16 +76,16 @@ def _collect_texts(value: object, found: list[str]) -> None:
         found.append(str(value))
 
 
-def known_to(task_vars: t.Mapping[str, object], template: t.Callable[[object], object]) -> Secrets:
+def collect_secrets(task_vars: t.Mapping[str, object], template: t.Callable[[object], object]) -> Secrets:
     """Return the secrets in a task's variables, in the variables of every host, and in the controller's environment."""
-    return Secrets({*values_in(task_vars, template), *_of_all_hosts(task_vars)}, _names(task_vars))
+    return Secrets({*find_secret_values(task_vars, template), *_of_all_hosts(task_vars)}, _names(task_vars))
 
 
 def _of_all_hosts(task_vars: t.Mapping[str, object]) -> t.Iterator[str]:
-    yield from values_in(os.environ)
+    yield from find_secret_values(os.environ)
     hosts = _hostvars(task_vars)
     for host in hosts:
-        yield from values_in(*ansible_compat.raw_host_vars(hosts, host))
+        yield from find_secret_values(*ansible_compat.raw_host_vars(hosts, host))
 
 
 def _names(task_vars: t.Mapping[str, object]) -> set[str]:
@@ -97,7 +108,7 @@ def masked_verdict(result: CallbackTaskResult) -> str:
     return line if re.fullmatch(r"warren\.load verdict: [a-z]+", line) and result.result.get("msg") != line else ""
 
 
-class Gathered:
+class SecretCollector:
     """The secrets that a callback has collected so far during a playbook."""
 
     def __init__(self) -> None:
@@ -115,9 +126,9 @@ class Gathered:
             return
         variables = play.get_variable_manager().get_vars(play=play, host=result.host, task=result.task)
         templar = Templar(loader=play.get_loader(), variables=variables)
-        found = {*values_in(variables, templar.template)}
+        found = {*find_secret_values(variables, templar.template)}
         arguments = (result.result.get("invocation") or {}).get("module_args")
-        found.update(values_in(arguments if isinstance(arguments, dict) else {}))
+        found.update(find_secret_values(arguments if isinstance(arguments, dict) else {}))
         if ansible_compat.task_id(result.task) not in self._tasks:
             self._tasks.add(ansible_compat.task_id(result.task))
             found.update(_of_all_hosts(variables))
@@ -129,3 +140,10 @@ class Gathered:
     def out_of(self, text: str) -> str:
         """Mask the collected secrets in a text, and anything else that looks like a secret."""
         return self._secrets.out_of(text)
+
+
+# Deprecated aliases
+REPEATED = SKIPPED_VARIABLES
+values_in = find_secret_values
+known_to = collect_secrets
+Gathered = SecretCollector

@@ -20,7 +20,7 @@ def rollouts(measurements: Measurements) -> dict[str, Measurements]:
     return dict(sorted(found.items(), key=lambda item: require(item[1], "started")))
 
 
-def facts(measurements: Measurements) -> Iterator[tuple[str, str]]:
+def rollout_facts(measurements: Measurements) -> Iterator[tuple[str, str]]:
     """Yield the report's lines about rollouts, as (name, text)."""
     for key, one in rollouts(measurements).items():
         change = f"{one['before']} to {one['desired']} replicas"

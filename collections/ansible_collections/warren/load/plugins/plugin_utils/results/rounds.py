@@ -37,11 +37,16 @@ ADDED = (
 COUNTS = ("causes", "states", "placement")
 SPREADS = ("send_lag", "service_time", "response_time", "scheduling_latency", "create_to_running")
 RESOLUTIONS = ("create_to_running_resolution", "create_to_running_resolution_max")
-MOMENTS = ("first_sent", "last_acknowledged", "started")  # the timestamps that are kept separately for each round
-MOST_SENTENCES = 20
+# The timestamps that are kept separately for each round.
+TIMESTAMP_KEYS = (
+    "first_sent",
+    "last_acknowledged",
+    "started",
+)
+MAX_MESSAGES = 20
 
 
-def over_rounds(results: t.Sequence[Record]) -> Record:
+def merge_rounds(results: t.Sequence[Record]) -> Record:
     """Merge the records of a phase's rounds into one. Return {} if no round has measurements.
 
     A round that raised an error has no measurements and is skipped; the run reports that error separately.
@@ -68,15 +73,15 @@ def in_rounds(measurements: object) -> bool:
 def _prefix_with_round(sentences: list[list[str]]) -> list[str]:
     """Join the messages of all rounds into one list, each prefixed with its round's number."""
     numbered = [f"Round {place}: {text}" for place, texts in enumerate(sentences, 1) for text in texts]
-    return numbered[:MOST_SENTENCES]
+    return numbered[:MAX_MESSAGES]
 
 
 def _measurements(rounds: list[Row]) -> Row:
     found = dict(rounds[-1])
-    if moments := [name for name in MOMENTS if name in found]:
+    if moments := [name for name in TIMESTAMP_KEYS if name in found]:
         found["round_times"] = [{name: one[name] for name in moments} for one in rounds]
     if reads := _subtrees(rounds, "reads"):
-        found["reads"] = _reads(reads)
+        found["reads"] = _merge_reads(reads)
     if deletes := _subtrees(rounds, "delete_time"):
         found["delete_time"] = _worst(deletes)
     if "orphans" in found:  # a settle step's leftover counts are already cumulative, so do not add them up
@@ -89,7 +94,7 @@ def _measurements(rounds: list[Row]) -> Row:
         elif name in SPREADS and (spreads := _subtrees(rounds, name)):
             found[name] = _worst(spreads)
         elif name in RESOLUTIONS and (resolutions := _subtrees(rounds, name)):
-            found[name] = max(resolutions, key=rank)
+            found[name] = max(resolutions, key=duration_sort_key)
     if "settled" in found:
         found["settled"] = all(one["settled"] for one in rounds)
         found["missing"] = _prefix_with_round([texts_at(one, "missing") for one in rounds])
@@ -122,12 +127,12 @@ def _rates(rounds: list[Row]) -> Row:
     return {"rate": rate, "server_rate": number(total / max(unstalled, 1e-6) if spent else None, "1/s", total)}
 
 
-def _reads(rounds: list[Row]) -> Row:
+def _merge_reads(rounds: list[Row]) -> Row:
     """Merge the metrics of the reads that ran alongside writes, taking each statistic from its worst round."""
     found = dict(max(rounds, key=lambda one: _slowness_key(tree_at(one, "response_time"))))
     for spread in ("response_time", "server_time"):
         figures = {name: _subtrees(rounds, f"{spread}.{name}") for name in tree_at(found, spread)}
-        found[spread] = {name: with_gaps(max(own, key=rank), own) for name, own in figures.items()}
+        found[spread] = {name: with_caveats(max(own, key=duration_sort_key), own) for name, own in figures.items()}
     found["errors"] = _counted(rounds, "errors")
     return found | {name: _total(rounds, name) for name in ("calls", "ok", "error_count")}
 
@@ -135,10 +140,10 @@ def _reads(rounds: list[Row]) -> Row:
 def _worst(spreads: list[Row]) -> Row:
     """Return the distribution of the slowest round, flagged as incomplete if any round's data is incomplete."""
     worst = max(spreads, key=_slowness_key)
-    return {name: with_gaps(tree_at(one), _subtrees(spreads, name)) for name, one in worst.items()}
+    return {name: with_caveats(tree_at(one), _subtrees(spreads, name)) for name, one in worst.items()}
 
 
-def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
+def with_caveats(figure: Row, others: t.Iterable[Row]) -> Row:
     """Return a copy of the measured value ``figure`` with the caveats of the values in ``others`` added.
 
     A caveat says that the data is incomplete, that the value is only a lower bound, or that calls went unanswered.
@@ -148,9 +153,9 @@ def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
     if missing := [one for one in others if one.get("missing")]:
         worst = [value_at(one, "worst") for one in missing]
         figure["missing"] = sum(count_at(one, "missing") or 0 for one in missing)
-        figure["worst"] = None if None in worst else max(rank(figure), *filter(None, worst), 0.0)
+        figure["worst"] = None if None in worst else max(duration_sort_key(figure), *filter(None, worst), 0.0)
     if "max" in figure:
-        figure["max"] = max(value_at(one, "max") or rank(one) for one in others)
+        figure["max"] = max(value_at(one, "max") or duration_sort_key(one) for one in others)
     for one in others:
         if one.get("complete") is False:
             figure |= {"complete": False, "coverage": one["coverage"]}
@@ -161,10 +166,10 @@ def with_gaps(figure: Row, others: t.Iterable[Row]) -> Row:
 
 def _slowness_key(spread: Row) -> list[float]:
     """Return a sort key for a distribution: its p99, with its maximum as a fallback for small samples."""
-    return [rank(spread[name]) for name in ("p99", "max")]
+    return [duration_sort_key(spread[name]) for name in ("p99", "max")]
 
 
-def rank(figure: object) -> float:
+def duration_sort_key(figure: object) -> float:
     """Return a sort key for a duration. A missing duration sorts first."""
     value = value_at(figure)
     return -1.0 if value is None else value
@@ -182,3 +187,10 @@ def _total(rounds: list[Row], name: str) -> float | None:
 
 def _counted(rounds: list[Row], name: str) -> dict[str, int]:
     return dict(sum((Counter(counts_at(one, name)) for one in rounds), Counter()).most_common())
+
+
+# Deprecated aliases
+MOMENTS = TIMESTAMP_KEYS
+MOST_SENTENCES = MAX_MESSAGES
+over_rounds = merge_rounds
+with_gaps = with_caveats

@@ -32,11 +32,11 @@ def truncate_to_fit(document: Results, limit: int = LIMIT) -> Results:
     cuts: dict[str, Truncation] = {}
     measured = ("measurements", "audit", "cleanup", "plan")
     for parts, least in ((measured, _TRUNCATION_THRESHOLD), (tuple(document), 4)):
-        while len(encode(_with_cuts(document, cuts))) > limit:
+        while len(encode(_with_truncation_notice(document, cuts))) > limit:
             found = [
                 entry
                 for part in parts
-                for entry in _containers(document.get(part), part)
+                for entry in _nested_collections(document.get(part), part)
                 if len(entry[1]) > (least if isinstance(entry[1], list) else _TRUNCATION_THRESHOLD)
             ]
             longest = max((len(entry) for _path, entry in found), default=0)
@@ -46,8 +46,8 @@ def truncate_to_fit(document: Results, limit: int = LIMIT) -> Results:
                 if len(entry) > longest // 2:
                     kept = max(longest // 2, least)
                     cuts.setdefault(path, {"path": path, "of": len(entry), "kept": kept})["kept"] = kept
-                    _cut(entry, kept)
-    document = _with_cuts(document, cuts)
+                    _truncate(entry, kept)
+    document = _with_truncation_notice(document, cuts)
     if len(encode(document)) > limit:
         raise ResultsError(
             f"The results do not fit into {limit} bytes: report this as a bug, and attach the work folder of the run."
@@ -55,7 +55,7 @@ def truncate_to_fit(document: Results, limit: int = LIMIT) -> Results:
     return document
 
 
-def _with_cuts(document: Results, cuts: dict[str, Truncation]) -> Results:
+def _with_truncation_notice(document: Results, cuts: dict[str, Truncation]) -> Results:
     """Return the document with its truncations listed under the key ``truncated`` and reported in a finding."""
     if not cuts:
         return document
@@ -70,15 +70,15 @@ def _with_cuts(document: Results, cuts: dict[str, Truncation]) -> Results:
     return {**document, "findings": [finding, *document["findings"]], "truncated": list(cuts.values())[:50]}
 
 
-def _containers(value: object, path: str) -> Iterator[tuple[str, _Container]]:
+def _nested_collections(value: object, path: str) -> Iterator[tuple[str, _Container]]:
     """Yield the path and the value of every nested list and mapping."""
     if isinstance(value, (dict, list)):
         yield path, value
         for name, entry in value.items() if isinstance(value, dict) else enumerate(value):
-            yield from _containers(entry, f"{path}.{name}")
+            yield from _nested_collections(entry, f"{path}.{name}")
 
 
-def _cut(value: _Container, kept: int) -> None:
+def _truncate(value: _Container, kept: int) -> None:
     """Truncate a list or mapping in place to its first ``kept`` entries."""
     if isinstance(value, list):
         del value[kept:]

@@ -7,13 +7,13 @@ from __future__ import annotations
 
 from .errors import ResultsError, reporting_damaged_results
 from .loader import SCHEMA, load, parse_timestamp
-from .masking import SAMPLES, encode, mask_file_content, plain
+from .masking import MAX_SAMPLES_BYTES, encode, mask_file_content, plain
 from .run_folders import find_run, point_latest, prepare, run_folder, run_id, runs_in, unlink_previous_results, write
 from .size_limit import LIMIT, truncate_to_fit
 
 __all__ = [
     "LIMIT",
-    "SAMPLES",
+    "MAX_SAMPLES_BYTES",
     "SCHEMA",
     "ResultsError",
     "encode",

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import math
 
-PROFILE = 500_000  # estimated bytes for one set of profiles of one process, at the highest sampling rate
+PROFILE_BYTES = 500_000  # estimated bytes for one set of profiles of one process, at the highest sampling rate
 
 
 def run_space_mb(services: int, replicas: int, calls: int) -> int:
@@ -26,7 +26,7 @@ def hold_space_mb(seconds: float, replaced: float, processes: int, profiled: int
     ``replaced`` is the number of services that are replaced. ``profiled`` is the number of profiled processes.
     """
     samples = processes * min(seconds, 7200.0) * 150  # bytes of samples, including the managers' metrics
-    return math.ceil((samples + profiled * 30 * PROFILE + replaced * 700) / 1_000_000) if seconds else 0
+    return math.ceil((samples + profiled * 30 * PROFILE_BYTES + replaced * 700) / 1_000_000) if seconds else 0
 
 
 # Deprecated aliases

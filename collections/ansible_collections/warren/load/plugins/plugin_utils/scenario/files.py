@@ -84,7 +84,7 @@ class Scenario:
         return f"{self.path}, line {user_yaml.line_of(container, key)}"
 
     def error(self, container: object, key: object, problem: str) -> ScenarioError:
-        return ScenarioError(untrusted.line(f"{self.place(container, key)}: {problem}"))
+        return ScenarioError(untrusted.sanitise_line(f"{self.place(container, key)}: {problem}"))
 
     def resolve_path(self, path: str) -> str:
         """Resolve ``path`` against the scenario file's folder."""

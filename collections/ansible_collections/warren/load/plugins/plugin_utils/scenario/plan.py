@@ -116,9 +116,9 @@ class Plan:
                 low, high = sorted((max(0.0, low - covered[0]), max(0.0, high - covered[1])))
                 spans[step["id"]] = (before[0] + low, before[1] + high)
         if not self._run["keep"]:
-            spans["cleanup"] = timing.cleanup(self._run, self.schedule.demand.records)
+            spans["cleanup"] = timing.estimate_cleanup(self._run, self.schedule.demand.records)
         if self._may_overload:
-            spans["timeouts"] = (0.0, timing.OVERLOAD)
+            spans["timeouts"] = (0.0, timing.OVERLOAD_MARGIN)
         return spans | {"total": (sum(span[0] for span in spans.values()), sum(span[1] for span in spans.values()))}
 
     @functools.cached_property
@@ -271,7 +271,7 @@ def _describe_assumptions(options: RunOptions) -> str:
     if options["earlier"]:
         runs = many(len(options["earlier"]), "earlier run")
         return f"that containers start and stop as fast as in {runs} of this cluster"
-    low, high = timing.per_container(options)
+    low, high = timing.estimate_container_start(options)
     known = {True: "already pulled", False: "not yet pulled", None: "possibly not yet pulled"}[options["image_at_hand"]]
     each = f"{number(low)} to {number(high)} s for each container"
     return f"that a worker takes {each}, with the image {known}; the next plan uses the times of this run"

@@ -25,7 +25,7 @@ class Schedule:
 
     def options(self, step: Step) -> Options:
         """Return the options to pass to the step's phase: the run's options, overridden by the step's settings."""
-        return self._options(step, shared=step["key"] in self.shared)
+        return self._options(step, shared=step["key"] in self.distributed_steps)
 
     def _options(self, step: Step, *, shared: bool = False) -> Options:
         context = {"step": step, "phases": self.phases, "followed_by": self._next_phases.get(step["key"], "")}
@@ -59,7 +59,7 @@ class Schedule:
         return {step["host"]: step["phase"] for step in self.steps if step["beside"]}
 
     @functools.cached_property
-    def shared(self) -> list[str]:
+    def distributed_steps(self) -> list[str]:
         """The keys of the steps whose calls are distributed over several load generators.
 
         In a group of parallel steps, only the first step that supports this is distributed.

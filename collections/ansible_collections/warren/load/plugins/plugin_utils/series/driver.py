@@ -13,7 +13,7 @@ import typing as t
 import xml.etree.ElementTree as ET
 
 from ansible_collections.warren.load.plugins.module_utils.units import clock
-from ansible_collections.warren.load.plugins.plugin_utils._common.wording import shown
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, prepare, runs_in
 
@@ -124,7 +124,9 @@ class Driver:
             folder = self.series.folder / side
             run = next((name for name in runs_in(folder) if name not in before[side]), "")
             verdict, error = _outcome(folder, run, code, folder / "junit.xml")
-            ended.append((Attempt(side, run, error, seconds), f"error: {error} See {shown(log)}" if error else verdict))
+            ended.append(
+                (Attempt(side, run, error, seconds), f"error: {error} See {display_path(log)}" if error else verdict)
+            )
         return ended
 
     def _announce(self, progress: Progress, ended: list[tuple[Attempt, str]]) -> None:

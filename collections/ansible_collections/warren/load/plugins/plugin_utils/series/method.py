@@ -44,22 +44,22 @@ MAX_CONTAINERS, MAX_WORKERS = 300, 10
 HEAP_SAMPLE = 65536  # bytes per heap sample; Go's default yields too few samples to detect a small increase
 
 
-class Choice(t.NamedTuple):
+class SideBySidePlan(t.NamedTuple):
     """The plan of a side-by-side run. If such a run is impossible, ``obstacle`` gives the reason."""
 
     variables: dict[str, object]
     obstacle: str = ""
 
 
-def choose(
+def plan_side_by_side(
     playbook: str, extra: Mapping[str, object], variables: Mapping[str, object], templar: Templar, loader: DataLoader
-) -> Choice:
+) -> SideBySidePlan:
     """Plan a side-by-side run of the load test, if possible. Raises ScenarioError.
 
     ``extra`` holds the extra variables that a sequential run would use.
     """
     if playbook not in _PLAYBOOKS:
-        return Choice({}, "only scenarios and load-small can run side by side")
+        return SideBySidePlan({}, "only scenarios and load-small can run side by side")
     own = {**extra, **_PLAYBOOKS[playbook]}
     scenario = cluster_lookup.scenario({**variables, **own}, templar, loader)
     default = extra.get("warren_load_scenario_file") == QUICK
@@ -70,8 +70,10 @@ def choose(
     planned["load_cluster"] = cluster_lookup.derive(planned, templar, loader)
     run = Run(Variables(planned, templar, loader))
     if obstacle := next(_obstacles(run, public), ""):
-        return Choice({}, obstacle)
-    return Choice(own | {PREFIX + name: value for name, value in _defaults(run).items() if public.given(name) is None})
+        return SideBySidePlan({}, obstacle)
+    return SideBySidePlan(
+        own | {PREFIX + name: value for name, value in _defaults(run).items() if public.given(name) is None}
+    )
 
 
 def _defaults(run: Run) -> dict[str, object]:

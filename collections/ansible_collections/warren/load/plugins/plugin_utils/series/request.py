@@ -82,12 +82,12 @@ def parse_runs(given: object) -> int | None:
     text = str(given).strip()
     if not (text.isascii() and text.isdigit() and MIN_RUNS <= int(text) <= MAX_RUNS):
         raise ResultsError(
-            f"runs is {untrusted.lines(text)[:40]!r}: give a whole number from {MIN_RUNS} to {MAX_RUNS}."
+            f"runs is {untrusted.sanitise_text(text)[:40]!r}: give a whole number from {MIN_RUNS} to {MAX_RUNS}."
         )
     return int(text)
 
 
-def load_test(playbook: str, cluster: Settings) -> tuple[str, dict[str, object]]:
+def resolve_playbook(playbook: str, cluster: Settings) -> tuple[str, dict[str, object]]:
     """Return the playbook that each run executes, and the variables that the playbook needs."""
     if not playbook:
         scenario = cluster["scenario_file"] or (QUICK if cluster["services"] <= QUICK_SERVICES else "load")

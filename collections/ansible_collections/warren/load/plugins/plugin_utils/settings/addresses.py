@@ -25,7 +25,7 @@ def read_endpoint(public: Public) -> str:
     """Return warren_load_endpoint, the API address of a cluster without an inventory, or "" if it is not set."""
     endpoint = public.get("endpoint")
     if endpoint and not _is_address(endpoint):
-        public.refuse("endpoint", endpoint, f"give the API address of one manager, {ADDRESS_FORM}")
+        public.record_invalid("endpoint", endpoint, f"give the API address of one manager, {ADDRESS_FORM}")
     return endpoint
 
 

@@ -30,9 +30,8 @@ DEFAULT_DELAYS = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
 MARGIN = 20.0  # seconds for which creates continue after the fault
 DEFAULT_OUTAGE = 90.0  # default seconds for which a worker is paused or isolated; enough to be marked down
 DETECTION_SECONDS = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
-REPLACEMENT_SECONDS = (
-    RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
-)  # seconds from the detection of a lost node until the replacement containers are running
+# Seconds from the detection of a lost node until the replacement containers are running.
+REPLACEMENT_SECONDS = RECONCILER_TICK + 2 * SCHEDULER_TICK + WORKER_POLL + HEARTBEAT
 HOST_WIDE_FAULTS = ("cut", "packet_loss", "clock_step", "memory_pressure")  # faults that affect the whole host
 ANYWAY = "set warren_load_fault_anyway to true to inject the fault anyway"
 

@@ -93,7 +93,7 @@ def hold_plan(public: Public, services: int) -> HoldSettings:
             "shorter warren_load_churn_interval, or hold the load for longer."
         )
     return {
-        "replaced": replaced(services, churn, hold, interval),
+        "replaced": count_replacements(services, churn, hold, interval),
         # About ten heap profiles are enough to distinguish a leak from a cache that is filling.
         "hold_profile_interval": public.get("profile_interval", max(30.0, hold / 12)),
     }
@@ -134,7 +134,11 @@ def methods(public: Public) -> list[str]:
     return [f"{name}:{parts}" for name, parts in mix.items()]
 
 
-def replaced(services: int, churn: float, hold: float, interval: float) -> int:
+def count_replacements(services: int, churn: float, hold: float, interval: float) -> int:
     """Return how many services are replaced in ``hold`` seconds, at ``churn`` percent every ``interval`` seconds."""
     share = max(1, round(churn * services / 100)) if churn else 0
     return share * max(0, math.ceil(hold / interval) - 1)
+
+
+# Deprecated aliases
+replaced = count_replacements

@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import UNITS
 from . import user_yaml
 
 Row = dict[str, t.Any]
+# Keys whose values are lower-case words.
 LOWER_CASE_KEYS = (
     "id",
     "statistic",
@@ -24,7 +25,7 @@ LOWER_CASE_KEYS = (
     "each",
     "marks",
     "scenarios",
-)  # keys whose values are lower-case words
+)
 
 
 def load(path: str, decrypt: Callable[[str], str]) -> list[Row]:
@@ -75,7 +76,7 @@ def unused_change_warnings(changes: list[Row], merged: list[Row], scale: str, sc
             problem = f"has limits for scale {', '.join(others)}, which have no effect: this run has scale {scale}"
         else:
             continue
-        yield untrusted.line(f"{change['origin']}: Objective '{row['id']}' {problem}.")
+        yield untrusted.sanitise_line(f"{change['origin']}: Objective '{row['id']}' {problem}.")
 
 
 def _rows(document: object, path: str) -> Iterator[Row]:

@@ -38,7 +38,7 @@ INCOMPATIBLE_OPTIONS = (
 
 
 @functools.cache
-def known() -> frozenset[str]:
+def known_setting_names() -> frozenset[str]:
     """Return the prefixed names of all settings that the `cluster` role documents."""
     return frozenset(PREFIX + name for name in SETTINGS)
 
@@ -69,7 +69,7 @@ def public_variables(
         try:
             given[name] = templar.template(variables[name])
         except AnsibleError as error:
-            reason = untrusted.line(error.message).rstrip(".")
+            reason = untrusted.sanitise_line(error.message).rstrip(".")
             unresolved.append(f"{name} cannot be resolved ({reason}): correct its value, or leave it out.")
     layers = [
         {f"warren_load_{name}": value for name, value in (defaults or {}).items()},
@@ -80,7 +80,9 @@ def public_variables(
     for layer in layers:
         replaced = LATENCY_PLAN if LATENCY_PLAN & layer.keys() else ()
         values = {name: value for name, value in values.items() if name not in replaced} | layer
-    public = Public(values, known(), frozenset(name for name in extra_vars if SHORT_NAMES.get(name) not in layers[-1]))
+    public = Public(
+        values, known_setting_names(), frozenset(name for name in extra_vars if SHORT_NAMES.get(name) not in layers[-1])
+    )
     public.errors += unresolved
     python = extra_vars.get(PYTHON)
     if python is not None and templar.template(python) != variables.get("ansible_playbook_python"):
@@ -110,3 +112,4 @@ def host_settings(raw: Variables, template: t.Callable[[object], object]) -> dic
 
 # Deprecated aliases
 UNFIT = INCOMPATIBLE_OPTIONS
+known = known_setting_names

@@ -24,7 +24,7 @@ from . import user_yaml
 
 KEYS = tuple(field.name for field in dataclasses.fields(Kind))
 MOST = {"replicas": 10_000, "weight": 1000}
-MOST_KINDS = 1000
+MAX_KINDS = 1000
 IMAGE = "docker.io/library/nginx:alpine"
 EXAMPLE = f"{{image: {IMAGE}, replicas: 3}}"
 VAULT, LIMIT = user_yaml.VAULT, user_yaml.LIMIT
@@ -75,7 +75,7 @@ def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool 
     return kinds
 
 
-def unused(text: str, path: str, services: int, typed: t.Collection[str] = ()) -> list[str]:
+def unused_entry_warnings(text: str, path: str, services: int, typed: t.Collection[str] = ()) -> list[str]:
     """Return warnings about the parts of a valid services file that this run ignores.
 
     Also warn about command-line settings (``typed``) that the file overrides.
@@ -90,7 +90,7 @@ def unused(text: str, path: str, services: int, typed: t.Collection[str] = ()) -
     for name in ("image", "replicas"):
         if name in typed and all(name in given for _line, given in entries):
             warnings = [*warnings, f"every kind of service has its own {name}, so warren_load_{name} has no effect."]
-    return [untrusted.line(f"{_SETTING} {path}: {warning}") for warning in warnings]
+    return [untrusted.sanitise_line(f"{_SETTING} {path}: {warning}") for warning in warnings]
 
 
 def secrets(kinds: Sequence[Kind]) -> list[str]:
@@ -101,7 +101,7 @@ def secrets(kinds: Sequence[Kind]) -> list[str]:
 
 
 def _error(path: str, line: int, problem: str) -> ServicesFileError:
-    return ServicesFileError(untrusted.line(f"{_SETTING} {path}, line {line}: {problem}"))
+    return ServicesFileError(untrusted.sanitise_line(f"{_SETTING} {path}, line {line}: {problem}"))
 
 
 def _line_list(lines: Sequence[int]) -> str:
@@ -123,9 +123,9 @@ def _load(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[
         raise ServicesFileError(f"{_SETTING} {error}") from None
     if not entries:
         raise ServicesFileError(f"{_SETTING} {path} has no list of services: {_FORMS}")
-    if len(entries) > MOST_KINDS:
+    if len(entries) > MAX_KINDS:
         raise ServicesFileError(
-            f"{_SETTING} {path} has {len(entries)} entries: give {MOST_KINDS} at most, and use `weight` to set each "
+            f"{_SETTING} {path} has {len(entries)} entries: give {MAX_KINDS} at most, and use `weight` to set each "
             "entry's share of the services."
         )
     names = ", ".join(f"{name} ({_line_list(lines)})" for name, lines in dropped.items())
@@ -255,3 +255,8 @@ def _describe(value: object, *, secret: bool = False) -> str:
         return "a string"
     text = str(value)
     return repr(text if len(text) <= 60 else f"{text[:59]}…")
+
+
+# Deprecated aliases
+MOST_KINDS = MAX_KINDS
+unused = unused_entry_warnings

@@ -12,7 +12,11 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
-from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import PLACE, dialect_of, is_url
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import (
+    ARCH_PLACEHOLDER,
+    dialect_of,
+    is_url,
+)
 
 from . import addresses, folders
 from .inventory import HOLLOW_GROUP, LOOPBACK, Surroundings, is_controller, machine_of
@@ -253,7 +257,9 @@ class Cluster:
         if not self.ours:
             return
         binary = self.binary
-        if binary and not (is_url(binary) or PLACE in binary or self.around.is_file(os.path.expanduser(binary))):
+        if binary and not (
+            is_url(binary) or ARCH_PLACEHOLDER in binary or self.around.is_file(os.path.expanduser(binary))
+        ):
             yield (
                 f"warren_load_binary is {displayable_url(binary)!r}, which is not a file on the controller: "
                 "give the path of a Warren program, or "

@@ -43,7 +43,7 @@ USED: dict[str, Collection[str]] = {
     "profile-view": (),
 }
 # The settings that each node reads from its own variables. All other settings come from the generator's variables.
-OF_NODES = (
+PER_NODE_SETTINGS = (
     PER_HOST
     | in_sections("Simulator and hollow workers")
     | {"sandbox", "provider", "worker_kind", "install_runtime", "binary_sha256", "state_dir", "wipe", "wheels"}
@@ -153,7 +153,7 @@ def misplaced_warnings(
         if name in MANAGER_ADDRESS_SETTINGS and having and not set(having) & set(managers):
             yield f"{PREFIX}{name} has no effect on {abbreviate_names(having)}: set it for hosts of the group managers."
         # Per-node settings may differ between hosts. So may the Warren binary, because hosts may need different builds.
-        elif name in OF_NODES or (name == "binary" and reader in having):
+        elif name in PER_NODE_SETTINGS or (name == "binary" and reader in having):
             continue
         elif others := [host for host in having if str(hosts[host][name]) != str(hosts[reader].get(name))]:
             yield (

@@ -125,7 +125,7 @@ def match_keys(mapping: t.Any, known: Iterable[str]) -> None:
 
 
 def _error(name: str, line: int, problem: str) -> YamlError:
-    return YamlError(untrusted.line(f"{name}, line {line}: {problem}"))
+    return YamlError(untrusted.sanitise_line(f"{name}, line {line}: {problem}"))
 
 
 def _start_line(event: yaml.Event) -> int:
@@ -137,7 +137,7 @@ def _duplicate(name: str, key: str, *lines: int) -> YamlError:
 
 
 def _undecryptable(error: Exception) -> str:
-    return f"cannot be decrypted ({untrusted.line(str(error)).rstrip('.')}): give the password of its vault."
+    return f"cannot be decrypted ({untrusted.sanitise_line(str(error)).rstrip('.')}): give the password of its vault."
 
 
 class _Builder:

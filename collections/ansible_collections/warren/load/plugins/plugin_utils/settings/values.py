@@ -77,13 +77,13 @@ class Public:
             try:
                 return (setting if maximum is None else dataclasses.replace(setting, maximum=maximum)).parse(value)
             except ValueError as error:
-                self.refuse(name, value, str(error))
+                self.record_invalid(name, value, str(error))
         default = setting.default if default is None else default
         if default is None:
             return UNSET[setting.kind]() if setting.kind in UNSET else None
         return setting.parse(default) if setting.kind == "List" else default
 
-    def refuse(self, name: str, value: object, remedy: str) -> None:
+    def record_invalid(self, name: str, value: object, remedy: str) -> None:
         """Record an error that quotes the setting's invalid value and says how to fix it."""
         self.errors.append(f"{PREFIX}{name} is {truncated_text(value)!r}: {remedy}.")
 

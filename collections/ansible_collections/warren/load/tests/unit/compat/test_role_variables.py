@@ -13,7 +13,7 @@ import yaml
 from ansible.template import trust_as_template
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils._released.run_variables import value
+from ansible_collections.warren.load.plugins.plugin_utils._released.run_variables import variable_value
 from ansible_collections.warren.load.plugins.plugin_utils._run import conclude, steps
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks, make_run
 
@@ -46,9 +46,9 @@ def test_every_variable_has_a_value_before_and_after_a_run(tmp_path):
     names = re.findall(r"load_(\w+): .*lookup\('warren.load._released', '\1'\)", text)
     assert len(names) == text.count("warren.load._released") > 80
     before = make_run(tmp_path, SCENARIO)
-    assert [name for name in names if value(before, name) is None] == ["objective_changes"]
+    assert [name for name in names if variable_value(before, name) is None] == ["objective_changes"]
     after = load_test(tmp_path).run()
-    found = {name: value(after, name) for name in names}
+    found = {name: variable_value(after, name) for name in names}
     assert (found["run_id"], found["trouble"], found["broken"]) == (RUN_ID, "", {})
     assert found["planned"]["plan"]["containers"] == found["most_containers"] == 150
     assert found["create"]["measurements"] == found["results"]["create"]["measurements"] == {"duration": 1.0}
@@ -97,7 +97,7 @@ def test_the_variables_of_an_earlier_run_do_not_affect_the_next(tmp_path):
     first = Tasks(make_run(tmp_path, SCENARIO, {"load_run_id": ""}))
     first.host.answers["create"] = {"failed": True, "msg": "No leader."}
     first.load_test()
-    published = {f"load_{name}": value(first.run(), name) for name in ("run_id", "trouble", "broken")}
+    published = {f"load_{name}": variable_value(first.run(), name) for name in ("run_id", "trouble", "broken")}
     second = load_test(tmp_path, **published).run()
     assert (published["load_trouble"], second.errors) == ("No leader.", [])
     assert second.id not in ("", published["load_run_id"])
@@ -150,13 +150,13 @@ def test_the_values_of_a_users_step_are_not_written_to_disk(tmp_path):
     tasks("check")
     assert not [file for file in (tmp_path / "run").rglob("*.json") if "from-a-vault" in file.read_text()]
     assert steps.steps_for_host(tasks.run())[0]["vars"] == {"token": "from-a-vault"}
-    assert value(tasks.run(), "scenario_read")["steps"][0]["vars"] == {"token": "from-a-vault"}
+    assert variable_value(tasks.run(), "scenario_read")["steps"][0]["vars"] == {"token": "from-a-vault"}
 
 
 def test_a_run_replaces_the_run_id_of_a_play(tmp_path):
     tasks = Tasks(make_run(tmp_path, SCENARIO, {"load_run_id": "of-the-play"}))
     tasks("begin")
-    published = value(tasks.run(load_begins=True), "run_id")
+    published = variable_value(tasks.run(load_begins=True), "run_id")
     assert published not in ("", "of-the-play")
     on_manager = tasks.run(inventory_hostname="manager-1", hostvars={"localhost": {"load_run_id": published}})
     assert on_manager.id == published
@@ -179,7 +179,7 @@ def test_a_playbooks_own_plan_and_records_are_cleaned_up_and_judged(tmp_path):
 def test_the_plan_of_an_earlier_run_is_not_adopted(tmp_path):
     first = Tasks(make_run(tmp_path, SCENARIO, {"load_run_id": ""}))
     first.load_test()
-    published = {f"load_{name}": value(first.run(), name) for name in ("run_id", "planned", "records")}
+    published = {f"load_{name}": variable_value(first.run(), name) for name in ("run_id", "planned", "records")}
     for stage in ("check", "begin", "inspect"):
         first(stage, **published)
         assert (first.run().state.plan, dict(first.run().state.records)) == (None, {})
@@ -187,7 +187,9 @@ def test_the_plan_of_an_earlier_run_is_not_adopted(tmp_path):
 
 def test_a_second_load_in_one_run_starts_without_the_results_of_the_first(tmp_path):
     tasks = load_test(tmp_path)
-    published = {f"load_{name}": value(tasks.run(), name) for name in ("preflight", "planned", "records", "cleanup")}
+    published = {
+        f"load_{name}": variable_value(tasks.run(), name) for name in ("preflight", "planned", "records", "cleanup")
+    }
     first_task = yaml.safe_load(Path(COLLECTION, "roles/load/tasks/prepare.yml").read_text(encoding="utf-8"))[0]
     tasks.host.answers["preflight"] = {"failed": True, "msg": "No leader."}
     for stage in ("prepare", "check_pulls"):

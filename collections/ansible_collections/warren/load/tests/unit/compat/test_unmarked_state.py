@@ -179,7 +179,7 @@ def test_a_namespace_that_was_recorded_without_its_boot_is_known_by_its_holders_
         holder.stdout.readline()
         start = process_table.start_time(holder.pid)
         host = netns_hosts.Host("manager-1", "managers", "10.213.0.1", holder.pid, start)
-        assert host.running is (running and process_table.has_proc())
+        assert host.is_running is (running and process_table.has_proc())
 
 
 def test_root_keeps_a_former_folder_that_is_the_only_one_or_in_use(tmp_path):

@@ -34,18 +34,18 @@ def test_wrong_replies_on_a_busy_host_are_warrens(tmp_path, monkeypatch):
             wrong = self.rate >= 300 and next(self.calls) % 10 == 0
             return message("ListServicesResponse")() if wrong else self.answer(method)
 
-    warren, measure = Emptying(), trial.Trials._measure
+    warren, measure = Emptying(), trial.TrialRunner._measure
 
     def measure_at_known_rate(self, shape, *rest):
         warren.rate = shape.rate
         return measure(self, shape, *rest)
 
-    monkeypatch.setattr(trial.Trials, "_measure", measure_at_known_rate)
+    monkeypatch.setattr(trial.TrialRunner, "_measure", measure_at_known_rate)
     monkeypatch.setattr(
-        vitals.Vitals, "manager_usage", lambda *_: vitals.ResourceUsage(memory=40.0, cpu=60.0, cpu_wait=25.0)
+        vitals.ResourceMonitor, "manager_usage", lambda *_: vitals.ResourceUsage(memory=40.0, cpu=60.0, cpu_wait=25.0)
     )
     monkeypatch.setattr(
-        vitals.Vitals, "generator_usage", lambda *_: vitals.ResourceUsage(memory=40.0, cpu=20.0, cpu_wait=0.0)
+        vitals.ResourceMonitor, "generator_usage", lambda *_: vitals.ResourceUsage(memory=40.0, cpu=20.0, cpu_wait=0.0)
     )
     sizes = {"dimension": "rate", "start": 280, "max_size": 308, "seconds": 2, "services": 10}
     options = capacity.Options(new_run_id(), IMAGE, objectives(), **sizes)

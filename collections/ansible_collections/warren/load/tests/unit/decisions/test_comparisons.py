@@ -13,7 +13,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
 from ansible_collections.warren.load.plugins.module_utils.phases import retries
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import changes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import compute_changes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
 from ansible_collections.warren.load.tests.support import decisions, stored_runs
@@ -42,7 +42,7 @@ def random_splits(factors, runs):
         drawn = chance.sample(recorded, 2 * runs)
         base = {measure: [run[measure] for run in drawn[::2]] for measure in recorded[0]}
         new = {measure: [run[measure] * factors.get(measure.id, 1) for run in drawn[1::2]] for measure in recorded[0]}
-        yield conclude(changes(base, new, THRESHOLD), THRESHOLD)[:2]
+        yield conclude(compute_changes(base, new, THRESHOLD), THRESHOLD)[:2]
 
 
 def test_an_unchanged_program_is_green(compare):

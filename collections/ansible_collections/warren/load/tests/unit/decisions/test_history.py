@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures imp
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import record
 from ansible_collections.warren.load.plugins.plugin_utils.history.content import short_report
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
-from ansible_collections.warren.load.plugins.plugin_utils.history.groups import groups
+from ansible_collections.warren.load.plugins.plugin_utils.history.groups import group_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.support.decisions import recorded_runs
@@ -33,7 +33,7 @@ def test_three_failed_nights_that_are_100_times_as_slow(tmp_path):
             run["judgement"].update(verdict="fail", green=False)
         stored_runs.store(tmp_path, run)
     runs = read_runs(tmp_path)
-    found = groups(runs.records)
+    found = group_runs(runs.records)
     text = " ".join(part for line in report_lines(short_report(runs, found)) for part, _style in line)
     assert found[0].changes or "fail" in text
 
@@ -47,5 +47,5 @@ def test_weakly_correlated_noise_is_no_change_point():
             noise = {measure: CORRELATION * old + fresh * chance.gauss(0, 1) for measure, old in noise.items()}
             readings = {measure: math.exp(0.05 * value) for measure, value in noise.items()}
             records.append(dataclasses.replace(template, id=str(number), readings=readings))
-        alarms += bool(groups(records)[0].changes)
+        alarms += bool(group_runs(records)[0].changes)
     assert alarms <= 0.1 * HISTORIES

@@ -61,7 +61,7 @@ def find_conflict(cidr: str, interfaces: Sequence[Interface], routes: Sequence[R
     return ""
 
 
-def free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own_interface: str) -> str:
+def find_free_range(interfaces: Sequence[Interface], routes: Sequence[Route], own_interface: str) -> str:
     """Return the first default address range that is not in use. If all are in use, return the first one."""
     return next(
         (one for one in DEFAULT_RANGES if not find_conflict(one, interfaces, routes, own_interface)), DEFAULT_RANGES[0]

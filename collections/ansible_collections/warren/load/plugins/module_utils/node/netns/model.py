@@ -39,7 +39,7 @@ class Host:
     boot: str = ""
 
     @property
-    def running(self) -> bool:
+    def is_running(self) -> bool:
         """Whether the process that keeps the host's namespaces alive is still running.
 
         The boot id is checked too, because the same pid and start time can recur after a reboot.

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Creates and removes the folders, namespaces and links that make up a network of simulated hosts.
 
-PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+PRIVATE_FOLDERS to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
 
 from __future__ import annotations
@@ -19,13 +19,13 @@ from ansible_collections.warren.load.plugins.module_utils.node import namespaces
 
 from . import iproute
 from .cgroups import cgroup_mounts, make_cgroup, remove_cgroups
-from .ip_ranges import AUTO, assign_addresses, find_conflict, free_range
+from .ip_ranges import AUTO, assign_addresses, find_conflict, find_free_range
 from .model import Host, NetnsError, Network, NetworkSpec, Outcome, check_owner, read
 
 # Each simulated host has a private copy of these folders, and shares all other folders with the machine.
 # /tmp is not made private, because programs and Python interpreters that the hosts need may be there.
 # The private folders include the state folder, in which the Ansible roles store a node's files.
-PRIVATE = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.NAMESPACE_STATE_DIR)
+PRIVATE_FOLDERS = ("/run", "/var/lib/containerd", "/var/lib/warren", state_folder.NAMESPACE_STATE_DIR)
 SWITCH = "switch"
 BRIDGE = "br0"
 CONTROLLER = "controller"  # the name of this machine in each host's /etc/hosts
@@ -47,13 +47,13 @@ class NetworkResources:
         self.interface = f"wl-{name}"
         self.mountpoints = os.path.join(directory, "mountpoints.json")
 
-    def holders(self) -> dict[str, int]:
+    def find_holder_pids(self) -> dict[str, int]:
         """Return the pids of the processes that keep this network's namespaces alive.
 
         The keys are the host names, and "switch" for the namespace that contains the bridge.
         """
         prefix = self.folder + "/"
-        return {mark[len(prefix) :]: pid for mark, pid in namespaces.holders(prefix).items()}
+        return {mark[len(prefix) :]: pid for mark, pid in namespaces.find_holder_pids(prefix).items()}
 
     def plan_network(self, wanted: NetworkSpec) -> Network:
         """Load the saved network, or start a new record, and add the requested hosts to it in memory.
@@ -65,7 +65,9 @@ class NetworkResources:
             check_owner(network, wanted.owner, self.name)
         interfaces, routes = iproute.ip_json("address"), iproute.ip_json("route", "show", "table", "all")
         if wanted.range == AUTO:
-            wanted = replace(wanted, range=network.range if network else free_range(interfaces, routes, self.interface))
+            wanted = replace(
+                wanted, range=network.range if network else find_free_range(interfaces, routes, self.interface)
+            )
         if network and network.range != wanted.range:
             raise NetnsError(
                 f"warren_load_netns_range is {wanted.range}, but the existing hosts use {network.range}: take them "
@@ -91,10 +93,10 @@ class NetworkResources:
 
     def pending_changes(self, network: Network, wanted: NetworkSpec) -> Outcome:
         """Return the changes that bring_up() has to make, without making them. Updates the pids in ``network``."""
-        holders = self.holders()
+        holders = self.find_holder_pids()
         known = read(self.directory, self.name)
-        connected = SWITCH in holders and self._connected(holders[SWITCH], network)
-        wired = self._complete_links(holders[SWITCH]) if connected else set()
+        connected = SWITCH in holders and self._is_connected(holders[SWITCH], network)
+        wired = self._ready_link_names(holders[SWITCH]) if connected else set()
         outcome = Outcome(network=not connected or bool(set(holders) - set(network.hosts) - {SWITCH}))
         for name, host in network.hosts.items():
             pid = holders.get(name, 0)
@@ -111,10 +113,10 @@ class NetworkResources:
         """Create or repair the hosts that need it. The network's record is saved before and after the changes."""
         self._write(network)
         self._prepare_host_files(network)
-        holders = self.holders()
+        holders = self.find_holder_pids()
         self._kill_holders(pid for name, pid in holders.items() if name not in network.hosts and name != SWITCH)
         switch = holders.get(SWITCH) or self._start_holder(SWITCH, [])
-        if not self._connected(switch, network):
+        if not self._is_connected(switch, network):
             self._connect(switch, network)
         for host in network.hosts.values():
             if not host.pid:
@@ -151,7 +153,7 @@ class NetworkResources:
         would detach their mounts.
         """
         others = [each.path for each in os.scandir(self.directory) if each.is_dir()]
-        return os.path.exists(self.mountpoints) and not others and not namespaces.holders("/")
+        return os.path.exists(self.mountpoints) and not others and not namespaces.find_holder_pids("/")
 
     # ---- files and folders
 
@@ -159,7 +161,7 @@ class NetworkResources:
         return os.path.join(self.folder, "hosts", host.name, path.lstrip("/"))
 
     def _binds(self, host: Host) -> list[tuple[str, str]]:
-        files = [(self._private_path(host, path), path) for path in (*PRIVATE, "/etc/hosts", "/etc/hostname")]
+        files = [(self._private_path(host, path), path) for path in (*PRIVATE_FOLDERS, "/etc/hosts", "/etc/hostname")]
         return files + [(f"{self._cgroup(mount_point)}/{host.name}", mount_point) for mount_point in cgroup_mounts()]
 
     def _cgroup(self, mount_point: str) -> str:
@@ -183,7 +185,7 @@ class NetworkResources:
             if not host.pid:
                 # A host starts with an empty /run, as after a real boot.
                 shutil.rmtree(self._private_path(host, "/run"), ignore_errors=True)
-            for path in (*PRIVATE, "/etc"):
+            for path in (*PRIVATE_FOLDERS, "/etc"):
                 os.makedirs(self._private_path(host, path), mode=0o755, exist_ok=True)
             os.chmod(self._private_path(host, "/"), 0o700)
             for path, content in (("/etc/hosts", text), ("/etc/hostname", host.name + "\n")):
@@ -196,7 +198,7 @@ class NetworkResources:
 
     def _make_mountpoints(self) -> None:
         """Create the mount points that the machine lacks, recording them first so that they can be removed later."""
-        wanted = {*PRIVATE, *map(os.path.dirname, PRIVATE)}
+        wanted = {*PRIVATE_FOLDERS, *map(os.path.dirname, PRIVATE_FOLDERS)}
         missing = [path for path in sorted(wanted) if not os.path.isdir(path)]
         if missing:
             made = _read_list(self.mountpoints)
@@ -231,12 +233,12 @@ class NetworkResources:
                 f"Process {left[0]} of a host survived SIGKILL: check what it is blocked on, and try again."
             )
 
-    def _connected(self, switch: int, network: Network) -> bool:
+    def _is_connected(self, switch: int, network: Network) -> bool:
         """Return whether the veth link from this machine to the bridge is fully set up.
 
         Bringing the link up is the last step of its setup, so a link that is up is complete.
         """
-        if CONTROLLER not in self._complete_links(switch):
+        if CONTROLLER not in self._ready_link_names(switch):
             return False
         for each in iproute.ip_json("address", "show", "dev", self.interface, may_fail=True):
             if "LOWER_UP" in each.get("flags", []):
@@ -264,7 +266,7 @@ class NetworkResources:
         iproute.ip("address", "add", f"{network.gateway}/{network.range.partition('/')[2]}", "dev", self.interface)
         iproute.ip("link", "set", self.interface, "up")
 
-    def _complete_links(self, switch: int) -> set[str]:
+    def _ready_link_names(self, switch: int) -> set[str]:
         """Return the names of the veth links on the bridge that are fully set up.
 
         Bringing a link up is the last step of its setup, so a link that is up is complete.
@@ -279,7 +281,7 @@ class NetworkResources:
         """Connect each host to the bridge with a veth pair, if its link is missing or incomplete."""
         for name in repaired:  # delete the host's old link, which can linger briefly after its bridge is gone
             iproute.run([*iproute.nsenter(network.hosts[name].pid), "ip", "link", "delete", "eth0"], may_fail=True)
-        wired = self._complete_links(switch)
+        wired = self._ready_link_names(switch)
         incomplete = {each["ifname"] for each in iproute.ip_json("link", "show", "type", "veth", inside=switch)} - wired
         hosts = [host for host in network.hosts.values() if host.name not in wired]
         lines = [f"link delete {host.name}" for host in hosts if host.name in incomplete]

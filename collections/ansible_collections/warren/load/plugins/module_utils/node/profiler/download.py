@@ -27,7 +27,7 @@ class CaptureError(Exception):
     """A profile could not be captured. The message is a sentence fragment, for use in a longer error message."""
 
 
-class NotServed(CaptureError):
+class ProfileNotServed(CaptureError):
     """The server responded, but does not serve the requested profile."""
 
 
@@ -70,7 +70,7 @@ def get(url: str, timeout: float, max_bytes: int = MAX_PROFILE_BYTES) -> bytes:
     finally:
         connection.close()
     if response.status == 404:
-        raise NotServed("the server has no such profile")
+        raise ProfileNotServed("the server has no such profile")
     if response.status != 200:
         raise CaptureError(f"the server answers {response.status}: {_first_line(content)}")
     check(content)
@@ -106,7 +106,7 @@ def _read_body(response: http.client.HTTPResponse, deadline: float, largest: int
 
 def _first_line(content: bytes) -> str:
     lines = content.decode("utf-8", "replace").split("\n")
-    return next((untrusted.line(line.strip()[:120]) for line in lines if line.strip()), "nothing")
+    return next((untrusted.sanitise_line(line.strip()[:120]) for line in lines if line.strip()), "nothing")
 
 
 def check(content: bytes) -> None:
@@ -117,7 +117,7 @@ def check(content: bytes) -> None:
         raise CaptureError(f"the response is not a profile: {_first_line(content)!r}")
     limit = untrusted.profile_limit(len(content))
     try:
-        unpacked = untrusted.unpack(content, "it", limit)
+        unpacked = untrusted.decompress(content, "it", limit)
     except zlib.error as error:
         raise CaptureError(f"the profile is corrupt ({error})") from error
     except untrusted.TooLarge as error:
@@ -136,8 +136,8 @@ def _is_profile_message(content: bytes) -> bool:
             fields += 1
             if fields > untrusted.MAX_PROFILE_FIELDS:
                 return False
-            tag, offset = untrusted.varint(content, offset)
-            size, offset = untrusted.varint(content, offset)
+            tag, offset = untrusted.read_varint(content, offset)
+            size, offset = untrusted.read_varint(content, offset)
             if not 1 <= tag >> 3 <= MAX_FIELD_NUMBER or tag & 7 not in (0, 2):
                 return False
             offset += size if tag & 7 else 0

@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 
 READY_TIMEOUT = 15.0
-GRACE = 20.0  # seconds to wait for the profiler to exit, on top of the time needed to finish a CPU profile
+STOP_GRACE_SECONDS = 20.0  # seconds to wait for the profiler to exit, on top of the time needed to finish a CPU profile
 ARCHIVE = "profiles.tar"
 
 
@@ -116,7 +116,7 @@ def stop(folder: str, graceful: bool = False) -> str:
     If ``graceful`` is true, a capture in progress is allowed to finish first.
     """
     record = identity.running_record(os.path.join(folder, "pid.json"))
-    wait = float(record.labels.get("cpu_seconds") or 0) + GRACE if record is not None and graceful else 1.0
+    wait = float(record.labels.get("cpu_seconds") or 0) + STOP_GRACE_SECONDS if record is not None and graceful else 1.0
     supervision.stop(os.path.join(folder, "pid.json"), wait)
     return record.labels.get("run_id", "?") if record is not None else ""
 

@@ -133,7 +133,7 @@ def workload_counts(target: sampling.Target) -> dict[str, float | None]:
 def port_conflict_message(target: sampling.Target, pid: int) -> str:
     """Return the error message for a target whose profiling port is held by another process."""
     where = urlsplit(base_url(target))
-    owner = process_table.listener(where.port or 80)
+    owner = process_table.listener_pid(where.port or 80)
     sentence = f"{target.name} has no profile: {where.netloc} on {platform.node()}, "
     sentence += f"{f'process {owner}' if owner else 'another process'} listens there"
     if target.kind == "worker":
@@ -144,17 +144,19 @@ def port_conflict_message(target: sampling.Target, pid: int) -> str:
     )
 
 
-def unreachable_message(target: sampling.Target, error: download.CaptureError, pid: int | None, why: str) -> str:
+def unreachable_message(
+    target: sampling.Target, error: download.CaptureError, pid: int | None, not_found_reason: str
+) -> str:
     """Return an error message that explains why a process's profiles cannot be fetched, and how to fix it.
 
-    If ``pid`` is None, ``why`` is the reason that the process was not found.
+    If ``pid`` is None, ``not_found_reason`` is the reason that the process was not found.
     """
     where = urlsplit(base_url(target)).netloc
     sentence = f"{target.name} has no profile: {where} on {platform.node()}, {error}"
     if isinstance(error, download.ConnectionFailed):
         return f"{sentence}: check that this address is valid on the process's host."
     if pid is None and (target.pid or target.pid_file or target.match):
-        reason = "no such process is running on the host" if why.startswith("0 ") else why
+        reason = "no such process is running on the host" if not_found_reason.startswith("0 ") else not_found_reason
         return f"{sentence}, and {reason}: start the process, for example with the playbook cluster-up."
     sentence += f", though its process {pid} runs" if pid else ""
     if target.kind == "worker":
@@ -207,7 +209,7 @@ class ProfileCapturer:
     ) -> None:
         pid, why = sampling.find(target)
         base: ProfileRow = {"process": target.name, "kind": target.kind, "moment": moment, "pid": pid}
-        if pid is not None and not sampling.owns_page(target, pid):
+        if pid is not None and not sampling.serves_metrics_page(target, pid):
             self._append_row(rows, {**base, "profile": "", "error": port_conflict_message(target, pid)})
             return
         idle = self._background_cpu(pid) if pid is not None else 0.0
@@ -252,7 +254,7 @@ class ProfileCapturer:
             where = f"{urlsplit(url).netloc} on {platform.node()}"
             row["error"] = f"{target.name} has no {profile} profile: {where}, {error}; check whether the process hangs."
             row["silent"] = True
-        except (download.NotServed, download.ServerUnreachable) as error:
+        except (download.ProfileNotServed, download.ServerUnreachable) as error:
             if profile in ("mutex", "block"):
                 return None
             row["error"] = unreachable_message(target, error, pid, why)
@@ -315,15 +317,15 @@ def _safe_file_name(name: str) -> str:
     return re.sub(r"[^A-Za-z0-9._-]+", "_", name).lstrip(".") or "process"
 
 
-def read_rows(folder: str, damaged: list[str] | None = None) -> list[ProfileRow]:
-    """Return the folder's capture records. Lines that cannot be parsed are appended to the list ``damaged``."""
+def read_rows(folder: str, corrupt_lines: list[str] | None = None) -> list[ProfileRow]:
+    """Return the folder's capture records. Lines that cannot be parsed are appended to the list ``corrupt_lines``."""
     rows = []
     for line in process_table.read_text(os.path.join(folder, ROWS)).splitlines():
         try:
             rows.append(json.loads(line))
         except ValueError:
-            if damaged is not None:
-                damaged.append(line)
+            if corrupt_lines is not None:
+                corrupt_lines.append(line)
     return rows
 
 

@@ -26,7 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import replacing
 
 from . import metrics_page
 
-REQUESTS = "capture-requests"  # the file to which the controller appends "<reason> <seconds>" to request profiles
+REQUESTS_FILE = "capture-requests"  # the file to which the controller appends "<reason> <seconds>" to request profiles
 FOLDER = "captures"
 ERRORS = "errors"
 MEMORY, LEAKS = "memory", "leaks"  # reason labels for the captures that the sampler starts by itself
@@ -57,10 +57,10 @@ class Captures:
         self._captured_rss: dict[str, float] = {}
         self._threads: dict[tuple[str, str], threading.Thread] = {}
 
-    def new_request(self) -> tuple[str, float] | None:
+    def read_new_requests(self) -> tuple[str, float] | None:
         """Read the new capture requests, and merge them into one ``(reason, seconds)`` pair; None if there are none."""
         try:
-            with open(os.path.join(self._folder, REQUESTS), encoding="ascii", errors="replace") as stream:
+            with open(os.path.join(self._folder, REQUESTS_FILE), encoding="ascii", errors="replace") as stream:
                 requests = _REQUEST.findall(stream.read())
         except OSError:
             return None
@@ -70,7 +70,7 @@ class Captures:
         families = sorted({family for reason, _seconds in new for family in reason.split("+")})
         return "+".join(families), min(MAX_CAPTURE_SECONDS, max(float(seconds) for _reason, seconds in new))
 
-    def needs_heap(self, process: str, kind: str, rss: float) -> bool:
+    def should_capture_heap(self, process: str, kind: str, rss: float) -> bool:
         """Return whether to capture a process's heap, given its resident memory ``rss`` in bytes.
 
         The memory must exceed the process's limit, and must have grown by 50% since the previous capture, if any.
@@ -88,7 +88,7 @@ class Captures:
             self._in_background(process, "cpu", lambda: self._profile_cpu(process, url, folder, end))
             self._in_background(process, "goroutine", lambda: self._dump_goroutines(process, url, folder, end))
 
-    def start_heap(self, process: str, url: str) -> None:
+    def start_heap_capture(self, process: str, url: str) -> None:
         """Capture a heap profile and a series of goroutine dumps in the background.
 
         The dumps show which calls are filling the Raft log.

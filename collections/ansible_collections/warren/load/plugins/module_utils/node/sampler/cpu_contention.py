@@ -52,14 +52,14 @@ def add_contention(
             share = steal_wait_rate(stolen, busy, series.get(row["name"], Series()), window)
             row["stolen"] = measurement(share, "ms/s", None, 1)
         if row["kind"] == "manager" or row["name"] in waited:
-            points = cpu_wait(waited.get(row["name"], {}), stolen, busy, own)
+            points = cpu_wait_series(waited.get(row["name"], {}), stolen, busy, own)
             kept = points[:: -max(1, math.ceil(len(points) / MAX_WAIT_POINTS))][::-1]
             sleeping = sorted(asleep.get(row["name"], {}))[-MAX_WAIT_POINTS:]
             words = [f"{now:.2f}:{1e3 * total:.0f}" for now, total in kept] + [f"@{now:.2f}" for now in sleeping]
             row["cpu_wait"] = " ".join(words)
 
 
-def cpu_wait(
+def cpu_wait_series(
     waited: dict[float, float | None],
     stolen: dict[float, float | None],
     busy: dict[float, float | None],

@@ -29,7 +29,7 @@ class CrashParser:
         self._function = ""
 
     @property
-    def reading(self) -> bool:
+    def needs_more_frames(self) -> bool:
         """Whether a crash message has been found and its stack frames are still being collected."""
         return 0 < len(self.lines) <= MAX_FRAMES and self._goroutines < 2
 

@@ -35,7 +35,7 @@ def no_data_message(target: sampling.Target) -> str:
     url = target.metrics_url
     if url:
         try:
-            metrics_page.parse_metrics(metrics_page.get(url, sampling.PAGE_TIMEOUT))
+            metrics_page.parse_metrics(metrics_page.get(url, sampling.SCRAPE_TIMEOUT))
         except (OSError, ValueError) as error:
             sentence += f", and {url} does not help ({getattr(error, 'strerror', None) or error})"
     return sentence + "."
@@ -48,7 +48,7 @@ def is_hybrid(target: sampling.Target) -> bool:
         return False
     program, _why = host.identify_program(pid)
     try:
-        return program is not None and "--manager-only" in programs.features(program["path"])["flags"]
+        return program is not None and "--manager-only" in programs.detect_features(program["path"])["flags"]
     except (programs.ProgramError, OSError):
         return False
 
@@ -71,7 +71,7 @@ def missing_data_notes(target: sampling.Target, row: ProcessRow) -> list[str]:
             "warren_load_log_file."
         )
     if target.metrics_url and row["goroutines"] is None:
-        if row["pid"] and not sampling.owns_page(target, row["pid"]):
+        if row["pid"] and not sampling.serves_metrics_page(target, row["pid"]):
             notes.append(
                 f"Goroutines and metrics of {{}} are not known: {target.metrics_url} belongs to another process "
                 "(Warren's HTTP address is fixed, and only one manager per host can listen on it)."

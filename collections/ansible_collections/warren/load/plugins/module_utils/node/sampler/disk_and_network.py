@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import process_ta
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement, megabytes
 
 if TYPE_CHECKING:
-    from .row_types import Figure
+    from .row_types import Measurement
 
 # The metrics that the sampler records for a manager's disk, all in bytes.
 FREE, WRITTEN = "disk_free_bytes", "disk_written_bytes"
@@ -61,7 +61,7 @@ def usage(pid: int, files: Mapping[str, str]) -> dict[str, int]:
     return found
 
 
-def sync_times(pid: int) -> list[float]:
+def measure_sync_times(pid: int) -> list[float]:
     """Time repeated one-page writes and syncs on the manager's data disk, and return the durations in ms.
 
     This mimics what each database commit does.
@@ -87,7 +87,7 @@ def parse_address(address: str) -> tuple[str, int]:
     return host.strip("[]"), int(port)
 
 
-def round_trip(address: str) -> float | None:
+def measure_round_trip(address: str) -> float | None:
     """Return the median duration in ms of a TCP handshake with ``host:port``, or None if no connection succeeds."""
     times: list[float] = []
     with contextlib.suppress(OSError, ValueError):
@@ -104,7 +104,7 @@ def round_trip(address: str) -> float | None:
     return round(statistics.median(times), 3) if times else None
 
 
-def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], restarts: int) -> dict[str, Figure]:
+def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], restarts: int) -> dict[str, Measurement]:
     """Summarize a manager's disk sync times and disk usage during a run as a result row."""
     found = {}
     if syncs:

@@ -18,7 +18,7 @@ from .series_files import Series
 if TYPE_CHECKING:
     from collections.abc import Sequence
 
-    from .row_types import Figure, Growth
+    from .row_types import Growth, Measurement
 
 
 MIN_MEMORY_WINDOW = 300.0  # seconds of data needed for a memory trend (2.5 times Go's maximum GC interval)
@@ -78,7 +78,7 @@ def count_growth(
     values: Sequence[float | None],
     window: tuple[float | None, float | None],
     min_seconds: float = MIN_COUNT_WINDOW,
-) -> Figure | None:
+) -> Measurement | None:
     """Return the growth per minute of a count, such as open files, under steady load; None if data is insufficient."""
     begin, end = window
     steady = [

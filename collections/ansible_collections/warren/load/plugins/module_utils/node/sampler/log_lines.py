@@ -83,7 +83,7 @@ class FileSnapshot(NamedTuple):
 
 
 @dataclass
-class Mark:
+class LogPosition:
     """A position in a log, from which new lines are counted later.
 
     For a log file, the position is the field ``held``: a list of snapshots of the rotated files and the current file.
@@ -117,7 +117,7 @@ class Counts:
         """Classify a log line by level, and count it."""
         line = COLOURS.sub(b"", line)
         level = "error" if ERROR.search(line) else "warning" if WARNING.search(line) else None
-        if self.crash.reading or (level == "error" and not self.crash.lines):
+        if self.crash.needs_more_frames or (level == "error" and not self.crash.lines):
             self.crash.add(line.decode("utf-8", "replace").rstrip())
         if level == "error" and REFUSED.search(line):
             level = "refused"
@@ -148,10 +148,10 @@ def find_log(log_file: str | None, pid: int | None, kind: str) -> str | None:
     return journald.DEFAULT_LOCATION if kind != "other" and journald.has_entries(journald.DEFAULT_LOCATION) else None
 
 
-def end_position(path: str) -> Mark:
+def end_position(path: str) -> LogPosition:
     """Return the current end position of a log. ``path`` is a file or ``journal:UNIT``."""
     if path.startswith(journald.PREFIX):
-        return Mark(path, [], journald.last_cursor(path))
+        return LogPosition(path, [], journald.last_cursor(path))
     snapshots = []
     for file in rotated_files(path):
         with contextlib.suppress(OSError, EOFError, zlib.error):
@@ -160,10 +160,10 @@ def end_position(path: str) -> Mark:
         snapshots.append(_snapshot(path))
     except OSError:
         snapshots.append(FileSnapshot(0, _hash(b""), 0))
-    return Mark(path, snapshots)
+    return LogPosition(path, snapshots)
 
 
-def count_since(begin: Mark) -> Counts | None:
+def count_since(begin: LogPosition) -> Counts | None:
     """Count the errors and warnings logged after the position ``begin``. Return None if the log cannot be read."""
     counts = Counts(journald.format_location(begin.path))
     try:
@@ -211,7 +211,7 @@ def rotated_files(path: str) -> list[str]:
 
 def format_line(line: str) -> str:
     """Prepare a log line for display: mask secrets, remove control characters and truncate it."""
-    line = masked(untrusted.line(" ".join(line.split())))
+    line = masked(untrusted.sanitise_line(" ".join(line.split())))
     return line if len(line) <= MAX_LINE_CHARS else line[: MAX_LINE_CHARS - 1] + "…"
 
 

@@ -77,20 +77,20 @@ def get_bytes(url: str, timeout: float, *, first_line: bool = False, max_bytes: 
     return body
 
 
-def parse_metrics(text: str, unreadable: Callable[[str], None] | None = None) -> dict[str, float]:
+def parse_metrics(text: str, on_unreadable: Callable[[str], None] | None = None) -> dict[str, float]:
     """Parse a manager's metrics page into ``{name{labels}: value}``. Raises ValueError if the page is not Warren's.
 
-    ``unreadable`` is called with each line that cannot be parsed.
+    ``on_unreadable`` is called with each line that cannot be parsed.
     """
     # Prometheus also listens on port 9090, and reports its own memory under the same metric name as Warren.
     if "\nwarren_" not in "\n" + text:
         raise ValueError("it is not the metrics page of a Warren manager")
     parts = SAMPLE.split(text)  # the split yields four items per sample: preceding text, name, labels, value
     found = {name + (labels or ""): float(value) for name, labels, value in zip(parts[1::4], parts[2::4], parts[3::4])}
-    if unreadable is not None:
+    if on_unreadable is not None:
         for line in "".join(parts[::4]).split("\n"):
             if not NO_VALUE_LINE.match(line):
-                unreadable(line)
+                on_unreadable(line)
     return {name: value for name, value in found.items() if math.isfinite(value) and not NOISE.search(name)}
 
 

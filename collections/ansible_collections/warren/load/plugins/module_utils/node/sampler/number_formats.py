@@ -11,17 +11,17 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 if TYPE_CHECKING:
-    from .row_types import Figure
+    from .row_types import Measurement
 
 
 MEGABYTE = 1 << 20  # binary megabyte (MiB), to match the script in Warren's load testing guide
 
 
-def megabytes(size: float, count: int) -> Figure:
+def megabytes(size: float, count: int) -> Measurement:
     return {"value": round(size / MEGABYTE, 2), "unit": "MB", "low": None, "high": None, "n": count}
 
 
-def measurement(value: float | None, unit: str, count: int | None, digits: int) -> Figure | None:
+def measurement(value: float | None, unit: str, count: int | None, digits: int) -> Measurement | None:
     if value is None:
         return None
     return {"value": round(value, digits), "unit": unit, "low": None, "high": None, "n": count}

@@ -12,7 +12,7 @@ from collections.abc import Mapping, Sequence
 from typing import TypedDict
 
 
-class Figure(TypedDict):
+class Measurement(TypedDict):
     """A measured value with its unit, its confidence interval if known, and its sample count."""
 
     value: float | None
@@ -29,8 +29,8 @@ class Growth(TypedDict):
     load required to measure it.
     """
 
-    rate: Figure | None
-    window: Figure | None
+    rate: Measurement | None
+    window: Measurement | None
     needs: float | None
     why: str
 
@@ -40,8 +40,8 @@ class Containers(TypedDict):
 
     count: int
     count_peak: int
-    memory_peak: Figure
-    shims_peak: Figure
+    memory_peak: Measurement
+    shims_peak: Measurement
 
 
 class _ProcessFields(TypedDict):
@@ -51,12 +51,12 @@ class _ProcessFields(TypedDict):
     kind: str
     pid: int | None
     source: str
-    rss: Figure
-    rss_peak: Figure
+    rss: Measurement
+    rss_peak: Measurement
     rss_peak_at: float | None
-    cpu: Figure | None
-    cpu_share: Figure | None
-    cpu_share_peak: Figure | None
+    cpu: Measurement | None
+    cpu_share: Measurement | None
+    cpu_share_peak: Measurement | None
     open_files: int | None
     open_files_peak: int | None
     threads: int | None
@@ -66,8 +66,8 @@ class _ProcessFields(TypedDict):
     restarts: int
     ended: bool
     growth: Growth | None
-    open_files_growth: Figure | None
-    goroutines_growth: Figure | None
+    open_files_growth: Measurement | None
+    goroutines_growth: Measurement | None
 
 
 class ProcessRow(_ProcessFields, total=False):
@@ -75,17 +75,17 @@ class ProcessRow(_ProcessFields, total=False):
 
     host: str
     log: dict[str, object] | None
-    mapped_at_peak: Figure
+    mapped_at_peak: Measurement
     cpu_share_peak_at: float | None
     goroutines_peak_at: float | None
     metrics: dict[str, dict[str, float]]
     containers: Containers | None
     counters: dict[str, str]
     rises: dict[str, dict[str, float]]
-    disk: dict[str, Figure]
+    disk: dict[str, Measurement]
     round_trips: dict[str, float]
-    disturbed: Figure | None
-    stolen: Figure | None
+    disturbed: Measurement | None
+    stolen: Measurement | None
     cpu_wait: str
 
 
@@ -99,14 +99,14 @@ class SamplerRow(TypedDict, total=False):
     samples: int
     began: float
     ended: float
-    interval: Figure | None
-    duration: Figure | None
-    cpu_share: Figure | None
-    rss: Figure
+    interval: Measurement | None
+    duration: Measurement | None
+    cpu_share: Measurement | None
+    rss: Measurement
     scrapes: int
-    scrape_time: Figure | None
+    scrape_time: Measurement | None
     scrapes_failed: int
-    slowness: Figure | None
+    slowness: Measurement | None
     missed: float
 
 

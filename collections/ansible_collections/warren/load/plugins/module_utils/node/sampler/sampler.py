@@ -36,7 +36,7 @@ from .cpu_contention import add_contention
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message
 from .growth_rates import MIN_MEMORY_WINDOW
 from .process_rows import add_counters, row_from_metrics, row_from_samples, sampler_row
-from .series_files import Series, data_lines, read_metric, read_metrics, read_series, read_unreadable
+from .series_files import Series, data_lines, read_metric, read_metrics, read_parse_failures, read_series
 
 if TYPE_CHECKING:
     from .row_types import ProcessRow, SamplerResults
@@ -77,11 +77,11 @@ def start(
     supervision.remove([folder])
     state_folder.make(folder)
     managers = {target.name: sampling.find(target)[0] for target in targets if target.kind == "manager"}
-    round_trips = {name: disk_and_network.round_trip(address) for name, address in (peers or {}).items()}
+    round_trips = {name: disk_and_network.measure_round_trip(address) for name, address in (peers or {}).items()}
     settings = {
         "run_id": run_id,
         "memory_limits": dict(memory_limits or {}),
-        "syncs": {name: disk_and_network.sync_times(pid) for name, pid in managers.items() if pid},
+        "syncs": {name: disk_and_network.measure_sync_times(pid) for name, pid in managers.items() if pid},
         "round_trips": {name: ms for name, ms in round_trips.items() if ms is not None},
         "targets": [asdict(target) for target in targets],
         "interval": interval,
@@ -133,7 +133,7 @@ def collect(
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
         with open(os.path.join(folder, "logs.json"), encoding="utf-8") as stream:
-            marks = {name: log_lines.Mark(**raw) for name, raw in json.load(stream).items()}
+            marks = {name: log_lines.LogPosition(**raw) for name, raw in json.load(stream).items()}
     except (OSError, ValueError, TypeError):
         return _empty_result(f"There is no process data for {platform.node()}: no sampler was started there.")
     if settings["run_id"] != run_id:
@@ -144,7 +144,7 @@ def collect(
     ran = bool(stop(folder))
     # Record the time at which sampling ended, because any later resource use belongs to the next run.
     now = time.time()
-    unreadable = read_unreadable(os.path.join(folder, sampling.UNREADABLE_FILE))
+    unreadable = read_parse_failures(os.path.join(folder, sampling.UNREADABLE_FILE))
     series = read_series(os.path.join(folder, FILES["resources"]), unreadable.callback_for(FILES["resources"]))
     metrics = read_metrics(os.path.join(folder, FILES["metrics"]), unreadable.callback_for(FILES["metrics"]))
     goroutines = read_metric(os.path.join(folder, FILES["metrics"]), sampling.GOROUTINES)
@@ -223,7 +223,7 @@ def collect(
 def _capture_growth(captured: captures.Captures, target: sampling.Target, row: ProcessRow) -> None:
     """Capture a goroutine profile if a process's goroutine count kept rising, and a heap profile if its memory did."""
     rose, pid = row.get("rises", {}), row["pid"]
-    if not (rose and pid and target.profiles_url) or row["ended"] or not sampling.owns_page(target, pid):
+    if not (rose and pid and target.profiles_url) or row["ended"] or not sampling.serves_metrics_page(target, pid):
         return
     if "goroutines" in rose:
         captured.take(target.name, target.profiles_url, captures.LEAKS, "goroutine")

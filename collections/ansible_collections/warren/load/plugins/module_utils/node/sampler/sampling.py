@@ -69,11 +69,12 @@ SEARCH_INTERVAL = 5.0  # minimum seconds between scans of the whole process tabl
 # Container scans may use at most this fraction of a core, so a more expensive scan runs less often.
 SCAN_CPU_SHARE = 0.005
 FOLDER_CHECK_INTERVAL = 10.0  # seconds between checks that the sampler's folder still exists
-PAGE_TIMEOUT = 1.0  # scrape timeout in seconds; kept short so that a hung endpoint does not stall the sampler
+SCRAPE_TIMEOUT = 1.0  # scrape timeout in seconds; kept short so that a hung endpoint does not stall the sampler
 MAX_SCRAPE_BACKOFF = 60.0  # maximum backoff in seconds before a failed scrape is retried
 BENCHMARK_ITERATIONS = 50_000  # the CPU benchmark sums the squares of this many integers
-PROFILE_EVERY = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
-REQUEST_POLL = 1.0  # maximum seconds between checks for profiling requests, regardless of the sampling interval
+SCRAPES_PER_PROFILE = 3  # fetch a goroutine profile only on every Nth scrape, because it briefly pauses the program
+# Maximum seconds between checks for profiling requests, regardless of the sampling interval.
+REQUEST_POLL_INTERVAL = 1.0
 MIN_PS_INTERVAL = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
 
 
@@ -176,7 +177,7 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
     return identity.find(pid_file=target.pid_file, match=target.match if everywhere else None, listens=target.listens)
 
 
-def owns_page(target: Target, pid: int) -> bool:
+def serves_metrics_page(target: Target, pid: int) -> bool:
     """Return whether the process ``pid`` serves the target's metrics page. Return True if this cannot be checked.
 
     Only loopback URLs can be checked. Warren's HTTP port is fixed, so only one manager on a host can listen on it.
@@ -184,7 +185,7 @@ def owns_page(target: Target, pid: int) -> bool:
     where = urlsplit(target.metrics_url or target.pprof_url or "")
     if where.hostname not in ("127.0.0.1", "localhost", "::1"):
         return True
-    return process_table.listens(pid, where.port or 80) is not False
+    return process_table.is_listening(pid, where.port or 80) is not False
 
 
 def benchmark_cpu() -> float:
@@ -279,8 +280,8 @@ class Sampler:
                 sys.stdout.flush()
             # Keep to a fixed schedule, so that delays do not accumulate. Samples missed during a stall are skipped.
             due += self.interval * max(1, -(-(time.monotonic() - due) // self.interval))
-            while due - time.monotonic() > REQUEST_POLL:
-                time.sleep(REQUEST_POLL)
+            while due - time.monotonic() > REQUEST_POLL_INTERVAL:
+                time.sleep(REQUEST_POLL_INTERVAL)
                 self._start_captures()
             time.sleep(max(0.0, due - time.monotonic()))
 
@@ -297,23 +298,23 @@ class Sampler:
 
     def _start_captures(self) -> None:
         """Capture the profiles that the controller requested, and the heap of any process over its memory limit."""
-        request = self.captures.new_request()
+        request = self.captures.read_new_requests()
         by_kind = {"manager": request}
         if request and captures.CONTAINERS in request[0].split("+"):
             by_kind["worker"] = (captures.CONTAINERS, request[1])
         for watch in self.watches:
             name, kind, url = watch.target.name, watch.target.kind, watch.target.profiles_url
             rss = watch.rss or watch.told.get("process_resident_memory_bytes", 0)
-            asked, too_large = by_kind.get(kind), self.captures.needs_heap(name, kind, rss)
+            asked, too_large = by_kind.get(kind), self.captures.should_capture_heap(name, kind, rss)
             if not (url and (asked or too_large)):
                 continue
-            if not self._owns_page(watch):
+            if not self._serves_own_page(watch):
                 self.captures.record_error(name, "it is not running, or another process has its profiling port")
                 continue
             if asked:
                 self.captures.start(name, url, *asked)
             if too_large:
-                self.captures.start_heap(name, url)
+                self.captures.start_heap_capture(name, url)
 
     @staticmethod
     def _disk_lines(watch: TargetState, now: float) -> str:
@@ -323,14 +324,16 @@ class Sampler:
         if len(watch.data_files) < len(disk_and_network.SIZES):
             watch.data_files = disk_and_network.data_files(watch.pid)
         values = disk_and_network.usage(watch.pid, watch.data_files).items()
-        return "".join(f"{now:.2f},{csv_cells.cell(watch.target.name)},{name},{value}\n" for name, value in values)
+        return "".join(
+            f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{name},{value}\n" for name, value in values
+        )
 
     def _record_unreadable(self, source: str, watch: TargetState, records: list[str]) -> None:
         """Record the number of unparsable records, with the first one as an example."""
         if records:
             example = " ".join(records[0].split())[:1000]
             words = (source, watch.target.name, str(len(records)), example)
-            self._write(self._unreadable, ",".join(map(csv_cells.cell, words)) + "\n")
+            self._write(self._unreadable, ",".join(map(csv_cells.format_cell, words)) + "\n")
 
     def _sample_target(self, watch: TargetState, now: float, clock: float) -> str:
         """Sample the target, and return its line for resources.csv.
@@ -351,22 +354,22 @@ class Sampler:
             if watch.absent:
                 return ""
             watch.absent = True
-            return f"{now:.2f},{csv_cells.cell(watch.target.name)},,,,,,,\n"
+            return f"{now:.2f},{csv_cells.format_cell(watch.target.name)},,,,,,,\n"
         watch.absent, watch.seen, watch.rss = False, True, usage.rss
         return self._usage_line(now, watch.target.name, usage)
 
     def _scrape_target(self, watch: TargetState, now: float, clock: float) -> str:
         target = watch.target
         url = target.metrics_url or target.pprof_url
-        if url is None or clock < watch.page_at or (not target.metrics_url and self.rounds % PROFILE_EVERY):
+        if url is None or clock < watch.page_at or (not target.metrics_url and self.rounds % SCRAPES_PER_PROFILE):
             return ""
         began = time.monotonic()
         try:
             if watch.owner is None or watch.owner[0] != watch.pid:
-                watch.owner = (watch.pid or 0, self._owns_page(watch))
+                watch.owner = (watch.pid or 0, self._serves_own_page(watch))
             if not watch.owner[1]:
                 return self._mark_unavailable(watch, now)
-            page = metrics_page.get(url, PAGE_TIMEOUT, first_line=not target.metrics_url)
+            page = metrics_page.get(url, SCRAPE_TIMEOUT, first_line=not target.metrics_url)
             received = now + time.monotonic() - clock
             found = self._parse(watch, page)
             self.scrapes += 1
@@ -383,9 +386,9 @@ class Sampler:
         changed = [(name, value) for name, value in found.items() if name in COUNTERS or watch.told.get(name) != value]
         gone = "" if GOROUTINES in found else self._mark_unavailable(watch, now)
         watch.told = found
-        process, timestamps = csv_cells.cell(target.name), dict.fromkeys(COUNTERS, received)
+        process, timestamps = csv_cells.format_cell(target.name), dict.fromkeys(COUNTERS, received)
         return gone + "".join(
-            f"{timestamps.get(name, now):.2f},{process},{csv_cells.cell(name)},{value:.15g}\n"
+            f"{timestamps.get(name, now):.2f},{process},{csv_cells.format_cell(name)},{value:.15g}\n"
             for name, value in changed
         )
 
@@ -414,16 +417,18 @@ class Sampler:
         Also clears the cached values, so that the next successful scrape is written in full.
         """
         previous, watch.told = watch.told, {}
-        return f"{now:.2f},{csv_cells.cell(watch.target.name)},{GOROUTINES},\n" if GOROUTINES in previous else ""
+        return f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{GOROUTINES},\n" if GOROUTINES in previous else ""
 
     @staticmethod
-    def _container_lines(watch: TargetState, now: float, scan: containers.Containers | None) -> str:
+    def _container_lines(watch: TargetState, now: float, scan: containers.ContainerUsage | None) -> str:
         """Return metrics.csv lines with a worker's container count and memory, or "" if it never had a container."""
         if scan is None or not (scan.count or watch.contained):
             return ""
         watch.contained = True
         values = zip(CONTAINERS, (scan.count, scan.memory, scan.shims))
-        return "".join(f"{now:.2f},{csv_cells.cell(watch.target.name)},{name},{value}\n" for name, value in values)
+        return "".join(
+            f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{name},{value}\n" for name, value in values
+        )
 
     def _contention_lines(self, now: float) -> str:
         """Return metrics.csv lines with the CPU contention counters.
@@ -443,7 +448,11 @@ class Sampler:
     def _cpu_time_line(watch: TargetState) -> str:
         """Return a metrics.csv line with a manager's CPU time, stamped with the time of the reading."""
         used = None if watch.pid is None else process_table.cpu_clock(watch.pid)
-        return "" if used is None else f"{time.time():.2f},{csv_cells.cell(watch.target.name)},{CPU_USED},{used:.4f}\n"
+        return (
+            ""
+            if used is None
+            else f"{time.time():.2f},{csv_cells.format_cell(watch.target.name)},{CPU_USED},{used:.4f}\n"
+        )
 
     @staticmethod
     def _cpu_wait_lines(watch: TargetState, now: float) -> str:
@@ -454,25 +463,25 @@ class Sampler:
         waited = None if watch.pid is None else process_table.cpu_wait_seconds(watch.pid)
         if waited is None or watch.pid is None:
             return ""
-        name = csv_cells.cell(watch.target.name)
+        name = csv_cells.format_cell(watch.target.name)
         line = f"{now:.2f},{name},{CPU_WAITED},{waited:.3f}\n"
         if watch.target.kind != "manager":
             return line
         # Take a new timestamp: on a busy host, this check happens noticeably later than the start of the sample.
-        asleep = f"{time.time():.2f},{name},{CPU_IDLE},1\n" if process_table.runnable(watch.pid) is False else ""
+        asleep = f"{time.time():.2f},{name},{CPU_IDLE},1\n" if process_table.is_runnable(watch.pid) is False else ""
         return line + asleep
 
-    def _owns_page(self, watch: TargetState) -> bool:
+    def _serves_own_page(self, watch: TargetState) -> bool:
         """Return whether the target's metrics or pprof page is served by the target's own process.
 
         If that process was never found, return True unless another target listens on the page's port.
         """
         if watch.pid is not None or watch.seen:
-            return watch.pid is not None and owns_page(watch.target, watch.pid)
+            return watch.pid is not None and serves_metrics_page(watch.target, watch.pid)
         url = watch.target.metrics_url or watch.target.pprof_url
         others = [other.pid for other in self.watches if other.pid is not None]
         port = urlsplit(url or "").port or 80
-        return not any(process_table.listens(pid, port) for pid in others)
+        return not any(process_table.is_listening(pid, port) for pid in others)
 
     @staticmethod
     def _usage_line(now: float, name: str, usage: process_table.Usage | None) -> str:
@@ -482,7 +491,7 @@ class Sampler:
         threads = "" if usage.threads is None else usage.threads
         cpu = "" if usage.cpu is None else f"{usage.cpu:.2f}"
         private = "" if usage.private is None else usage.private
-        name = csv_cells.cell(name)
+        name = csv_cells.format_cell(name)
         return f"{now:.2f},{name},{usage.pid},{usage.start},{usage.rss},{private},{cpu},{files},{threads}\n"
 
     @staticmethod

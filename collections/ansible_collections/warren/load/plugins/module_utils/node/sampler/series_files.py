@@ -42,7 +42,7 @@ def _ignore(_record: str) -> None:
     """Discard an unparsable line. Used on a second pass over a file, when such lines have already been counted."""
 
 
-def read_unreadable(path: str) -> Tally:
+def read_parse_failures(path: str) -> Tally:
     """Read unreadable.csv, which lists the records that the sampler could not parse, and return their counts."""
     tally = Tally()
     damaged = tally.callback_for(sampling.UNREADABLE_FILE)
@@ -55,14 +55,14 @@ def read_unreadable(path: str) -> Tally:
     return tally
 
 
-def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, Series]:
-    """Read resources.csv into a Series for each process name. ``unreadable`` is called with each corrupt line."""
+def read_series(path: str, on_unreadable: Callable[[str], None] = _ignore) -> dict[str, Series]:
+    """Read resources.csv into a Series for each process name. ``on_unreadable`` is called with each corrupt line."""
     found: dict[str, Series] = {}
-    for line in data_lines(path, unreadable):
+    for line in data_lines(path, on_unreadable):
         words = line.rstrip("\n").split(",")
         # A full disk can truncate a line, and the next line is then joined to it.
         if len(words) < 9 or JOINED_LINES.search(",".join(words[1:-7])):
-            unreadable(line)
+            on_unreadable(line)
             continue
         # The process name comes from the inventory, and is the only field that may contain commas.
         name = parse_cell(",".join(words[1:-7]))
@@ -76,7 +76,7 @@ def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[
             values = (_finite(words[0]), (int(pid), start_time), int(rss), int(private or rss))
             rest = (_finite(cpu) if cpu else None, int(files) if files else None, int(threads) if threads else None)
         except ValueError:
-            unreadable(line)
+            on_unreadable(line)
             continue
         series.absent = False
         series.times.append(values[0])
@@ -89,10 +89,10 @@ def read_series(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[
     return found
 
 
-def read_metrics(path: str, unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, dict[str, float]]]:
+def read_metrics(path: str, on_unreadable: Callable[[str], None] = _ignore) -> dict[str, dict[str, dict[str, float]]]:
     """Return each metric's first, last and highest value in metrics.csv: ``{process: {metric: {start, end, max}}}``."""
     found: dict[str, dict[str, dict[str, float]]] = {}
-    for _time, name, metric, value in _metric_lines(path, unreadable):
+    for _time, name, metric, value in _metric_lines(path, on_unreadable):
         if value is not None:
             known = found.setdefault(name, {}).setdefault(metric, {"start": value, "end": value, "max": value})
             known["end"] = value
@@ -134,11 +134,11 @@ def _finite(text: str) -> float:
     return number
 
 
-def data_lines(path: str, unreadable: Callable[[str], None] = _ignore) -> Iterator[str]:
+def data_lines(path: str, on_unreadable: Callable[[str], None] = _ignore) -> Iterator[str]:
     """Yield the lines of a CSV file after its header.
 
     A last line without a newline may be truncated in the middle of a number, so it is passed to the callback
-    ``unreadable`` instead.
+    ``on_unreadable`` instead.
     """
     try:
         with open(path, encoding="utf-8", errors="replace", newline="") as stream:
@@ -147,8 +147,8 @@ def data_lines(path: str, unreadable: Callable[[str], None] = _ignore) -> Iterat
                 if line.endswith("\n"):
                     yield line
                 else:
-                    unreadable(line)
+                    on_unreadable(line)
     except FileNotFoundError:
         return  # the file is missing if nothing was sampled; the callers report that case
     except OSError as error:
-        unreadable(f"{error.strerror}")
+        on_unreadable(f"{error.strerror}")

@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from . import charts_calls, charts_capacity, charts_cluster, charts_processes, flame
-from .series import MALFORMED, Run
+from .series import MALFORMED_DATA_ERRORS, Run
 
 if t.TYPE_CHECKING:
     import os
@@ -49,7 +49,7 @@ def charts(document: Results, folder: str | os.PathLike[str]) -> list[Chart]:
     run = Run(document, Path(folder))
     found = []
     for build in BUILDERS:
-        with contextlib.suppress(*MALFORMED, OSError):
+        with contextlib.suppress(*MALFORMED_DATA_ERRORS, OSError):
             for chart in build(run):
                 json.dumps(chart.figure, allow_nan=False)  # raise on NaN, which would break every chart on the page
                 found.append(chart)

@@ -26,7 +26,7 @@ RED, GRAY = "#e5383b", "#858e9b"
 TABLE_ROWS = 12
 
 
-def label(text: object, max_length: int = 60) -> str:
+def escape_label(text: object, max_length: int = 60) -> str:
     """Escape text for Plotly, which would otherwise interpret tags, entities and %{...}."""
     return html.escape(clip(clean(text), max_length), quote=False).replace("%{", "&#37;{")
 
@@ -53,7 +53,7 @@ def title_with_caveats(run: Run, title: str, *marks: str) -> str:
 def line(name: str, x: Sequence[float], y: Sequence[float | None], color: str, **style: object) -> Row:
     """Return a Plotly line trace, with a gap wherever ``y`` is None. ``style`` sets extra line attributes."""
     shown = [None if value is None else round(value, 3) for value in y]
-    trace: Row = {"type": "scatter", "mode": "lines", "name": label(name), "x": list(x), "y": shown}
+    trace: Row = {"type": "scatter", "mode": "lines", "name": escape_label(name), "x": list(x), "y": shown}
     trace["line"] = {"color": color, "width": 1.8, **style}
     padded = [None, *shown, None]
     alone = [padded[at] is None and padded[at + 2] is None and value is not None for at, value in enumerate(shown)]
@@ -75,7 +75,7 @@ def limit_line(name: str, value: float, color: str = RED) -> Row:
         "y0": value,
         "y1": value,
         "line": {"color": color, "width": 1, "dash": "dash"},
-        "label": {"text": label(name), "textposition": "start", "yanchor": "top", "font": {"size": 11}},
+        "label": {"text": escape_label(name), "textposition": "start", "yanchor": "top", "font": {"size": 11}},
     }
 
 
@@ -104,7 +104,7 @@ def over_time(
             areas.append(area | {"fillcolor": "rgba(229,56,59,0.16)"})
         if span.kind == "fault":
             areas.append(area | {"type": "line", "x1": area["x0"], "line": {"color": RED, "width": 1.5}})
-        names.append({"name": label(span.name, 30), "x0": area["x0"], "x1": area["x1"], "kind": span.kind})
+        names.append({"name": escape_label(span.name, 30), "x0": area["x0"], "x1": area["x1"], "kind": span.kind})
     return {
         "data": data,
         "layout": {

@@ -53,7 +53,7 @@ def _log_axis(low: float, high: float) -> Row:
 
 def _markers(run: Run, name: str, points: Points, color: str, symbol: str) -> list[Row]:
     """Return a trace that marks the slowest call in each time bin."""
-    slowest = [(x, max(own)) for x, own in zip(run.centers, run.binned(points), strict=True) if own]
+    slowest = [(x, max(own)) for x, own in zip(run.bin_centers, run.binned(points), strict=True) if own]
     trace: Row = {"type": "scatter", "mode": "markers", "name": name, "marker": {"color": color, "symbol": symbol}}
     trace |= {"x": [x for x, _y in slowest], "y": [round(max(y, MIN_PLOTTED_MS), 3) for _x, y in slowest]}
     return [trace | {"hovertemplate": "%{y:,.2f} ms"}] if slowest else []
@@ -86,7 +86,7 @@ def percentiles(run: Run) -> Iterator[Chart]:
     if reads:
         for name, share, color in (("p50", 0.5, base.BLUE), *middle, (tail, top, base.ORANGE)):
             values = [max(quantile(own, share), MIN_PLOTTED_MS) if own else None for own in bins]
-            data.append(base.line(name, run.centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
+            data.append(base.line(name, run.bin_centers, values, color) | {"hovertemplate": "%{y:,.2f} ms"})
     data += _markers(run, "slowest create", _answered(run, "creates"), base.GREEN, "diamond")
     data += _markers(run, "slowest delete", _answered(run, "deletes"), base.PURPLE, "square")
     data += _failures(run)
@@ -97,12 +97,12 @@ def percentiles(run: Run) -> Iterator[Chart]:
     yaxis = _log_axis(min(plotted), max(plotted + [value for _name, value in limits]))
     shapes = [base.limit_line(f"{name} limit", value) for name, value in limits]
     worst = sorted((at for at, own in enumerate(bins) if own), key=lambda at: -quantile(bins[at], top))[:5]
-    rows = [(at * run.width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], top)) for at in worst]
-    summary = f"Response time of reads and outage polls per {run.width} s, counted from the planned send time"
+    rows = [(at * run.bin_width, len(bins[at]), quantile(bins[at], 0.5), quantile(bins[at], top)) for at in worst]
+    summary = f"Response time of reads and outage polls per {run.bin_width} s, counted from the planned send time"
     for limited, value in _limits(run):
         name, share = ("p50", 0.5) if limited == "p50" else (tail, top)
         if over := [at for at, own in enumerate(bins) if own and quantile(own, share) > value]:
-            summary += f"; {name} first exceeded {quantity(value, 'ms')} at {over[0] * run.width} s"
+            summary += f"; {name} first exceeded {quantity(value, 'ms')} at {over[0] * run.bin_width} s"
     if rows:
         summary += f"; {tail} was highest at {rows[0][0]} s, with {quantity(rows[0][3], 'ms')}"
     yield Chart(
@@ -123,14 +123,14 @@ def heat_map(run: Run) -> Iterator[Chart]:
     low = max(min(times), MIN_PLOTTED_MS)
     high = max(4 * low, *times)
     edges = [round(low * (high / low) ** (row / HEAT_ROWS), 4) for row in range(HEAT_ROWS + 1)]
-    cells = [[0] * len(run.centers) for _row in range(HEAT_ROWS)]
+    cells = [[0] * len(run.bin_centers) for _row in range(HEAT_ROWS)]
     for column, own in enumerate(run.binned(calls)):
         for took in own:
             cells[bisect.bisect_right(edges, took, 1, HEAT_ROWS) - 1][column] += 1
     heat = {
         "type": "heatmap",
-        "x0": run.width / 2,
-        "dx": run.width,
+        "x0": run.bin_width / 2,
+        "dx": run.bin_width,
         "y": edges,
         "zmin": 1,
         "hoverongaps": False,
@@ -178,9 +178,9 @@ def throughput(run: Run) -> Iterator[Chart]:
         {
             "type": "bar",
             "name": kind,
-            "x": run.centers,
-            "width": run.width,
-            "y": [round(len(own) / run.width, 3) or None for own in run.binned(calls)],
+            "x": run.bin_centers,
+            "width": run.bin_width,
+            "y": [round(len(own) / run.bin_width, 3) or None for own in run.binned(calls)],
             "marker": {"color": COLORS.get(kind, base.RED), "line": {"width": 0}},
         }
         for kind, calls in kinds.items()

@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import PREDICTED, fit_growth_curves
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
-from ansible_collections.warren.load.plugins.plugin_utils._phases.capacity import exponent_text, outcome
+from ansible_collections.warren.load.plugins.plugin_utils._phases.capacity import exponent_text, outcome_text
 
 from . import charts_base as base
 
@@ -29,7 +29,7 @@ CHARTS = (
     ("Manager memory", "MB", {"memory": "peak"}),
     ("Manager CPU", "% of a core", {"cpu": "mean"}),
 )
-POINTS = 40  # points per fitted curve
+POINTS_PER_CURVE = 40  # points per fitted curve
 
 
 def against_size(run: Run) -> Iterator[Chart]:
@@ -49,7 +49,9 @@ def against_size(run: Run) -> Iterator[Chart]:
         summary = "Too few sizes held for a fit."
         if name in curves:
             held = [row["size"] for row in measured if not row["failures"]]
-            data += _fit(curves[name], min(held), max(held), search["predict"] if name in PREDICTED else None)
+            data += _fitted_curve_traces(
+                curves[name], min(held), max(held), search["predict"] if name in PREDICTED else None
+            )
             growth = search["growth"][name]
             faster = f"Grows faster than linearly, as {exponent_text(growth['exponent'])}."
             summary = faster if growth["superlinear"] else "The data does not show faster than linear growth."
@@ -60,7 +62,7 @@ def against_size(run: Run) -> Iterator[Chart]:
             "yaxis": base.axis(unit, **({"type": "log"} if len(figures) > 1 else {"rangemode": "tozero"})),
             "shapes": [_limit(failed)] if (failed := search["fails_at"]) else [],
         }
-        cells = [(row["size"], *(row[figure] for figure in figures), outcome(row)) for row in measured]
+        cells = [(row["size"], *(row[figure] for figure in figures), outcome_text(row)) for row in measured]
         yield Chart(
             f"capacity-{name.replace('_', '-')}",
             base.title_with_caveats(run, f"{title} against size", "simulator", "hollow"),
@@ -80,14 +82,14 @@ def _points(label: str, rows: list[Row], figure: str, color: str) -> Row:
     return {"type": "scatter", "mode": "markers", "name": label, "x": sizes, "y": values, "marker": marker}
 
 
-def _fit(curve: Growth, first: int, last: int, predict: int | None) -> list[Row]:
+def _fitted_curve_traces(curve: Growth, first: int, last: int, predict: int | None) -> list[Row]:
     """Return the Plotly traces of a curve fitted to the load sizes that passed in a capacity search.
 
     If the size ``predict`` is larger than ``last``, the curve is extrapolated to it, with a confidence band.
     """
 
     def along(start: int, end: int) -> tuple[list[float], list[tuple[float, float, float]]]:
-        sizes = [start + (end - start) * step / POINTS for step in range(POINTS + 1)]
+        sizes = [start + (end - start) * step / POINTS_PER_CURVE for step in range(POINTS_PER_CURVE + 1)]
         return sizes, [curve.at(size) for size in sizes]
 
     sizes, estimates = along(first, last)

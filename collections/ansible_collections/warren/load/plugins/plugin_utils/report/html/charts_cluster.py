@@ -19,14 +19,14 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import standal
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
 
 from . import charts_base as base
-from .series import MALFORMED, NODES, finite_float, rows, without_round
+from .series import MALFORMED_DATA_ERRORS, NODES, finite_float, rows, without_round
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
     from .series import Points, Row, Run, Span
 
-POINTS = 1500  # maximum points per curve
+MAX_CURVE_POINTS = 1500  # maximum points per curve
 TIMELINE_ROWS = 24
 SPAN_COLORS = {"step": base.BLUE, "beside": base.GRAY, "leader": base.GREEN, "fault": base.RED}
 
@@ -49,7 +49,7 @@ def timeline(run: Run) -> Iterator[Chart]:
             {
                 "type": "bar",
                 "orientation": "h",
-                "name": base.label(title),
+                "name": base.escape_label(title),
                 "y": [row] * len(spans),
                 "width": 0.3,
                 "base": [round(span.start, 3) for span in spans],
@@ -63,7 +63,7 @@ def timeline(run: Run) -> Iterator[Chart]:
         )
         names.append(
             {
-                "text": base.label(title),
+                "text": base.escape_label(title),
                 "showarrow": False,
                 "y": row,
                 "yshift": 12,
@@ -104,7 +104,7 @@ def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
     ended: dict[str, float] = {}
     for event in run.journal:
         kind, now = event["event"], event["t"]
-        with contextlib.suppress(*MALFORMED):
+        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             if kind == "create":
                 named.setdefault(event["service"], _Service(now, int(event["replicas"])))
             elif event.get("id") and event.get("service") in named:
@@ -117,12 +117,14 @@ def _services(run: Run) -> tuple[list[_Service], dict[str, float]]:
                     by_id[key].replicas.append((now, int(event["replicas"][key])))
             elif kind == "containers":
                 for key in by_id.keys() & event["of"]:
-                    by_id[key].placed = dict.fromkeys(event["of"][key], event["at"] - run.zero) | by_id[key].placed
+                    by_id[key].placed = (
+                        dict.fromkeys(event["of"][key], event["at"] - run.start_unix_time) | by_id[key].placed
+                    )
             elif kind == "records":
                 for key in by_id.keys() & event["of"]:
-                    by_id[key].running.append((event["at"] - run.zero, int(event["of"][key])))
+                    by_id[key].running.append((event["at"] - run.start_unix_time, int(event["of"][key])))
                 for container in event["ended"]:
-                    ended.setdefault(container, event["at"] - run.zero)
+                    ended.setdefault(container, event["at"] - run.start_unix_time)
     _add_sampled_start_times(run, named)
     return list(dict.fromkeys(by_id.values())), ended
 
@@ -151,7 +153,7 @@ def _add_sampled_start_times(run: Run, named: dict[str, _Service]) -> None:
 
 def _running_total(run: Run, changes: Points) -> Points:
     """Return the cumulative sum of the (time, change) points, as a curve that spans the whole run."""
-    tick = max(0.01, run.end / POINTS)
+    tick = max(0.01, run.end / MAX_CURVE_POINTS)
     last: dict[int, tuple[float, float]] = {}
     total = 0.0
     for at, change in sorted(one for one in changes if one[0] <= run.end):
@@ -224,7 +226,7 @@ def workers(run: Run) -> Iterator[Chart]:
     down: set[str] = set()
     for change in run.get("measurements.recovery.changes") or []:
         down = down | {change["node"]} if change["status"] == "down" else down - {change["node"]}
-        polled.append((change["time"] - run.zero, run.get("measurements.recovery.ready_most") - len(down)))
+        polled.append((change["time"] - run.start_unix_time, run.get("measurements.recovery.ready_most") - len(down)))
     for event in run.journal:
         ready = ((event.get("result") or {}).get("measurements") or {}).get("nodes_ready")
         if event["event"] == "phase-ended" and ready is not None:
@@ -268,7 +270,7 @@ def start_time(run: Run) -> Iterator[Chart]:
     stages = [one for one in run.get("anatomy") or [] if one["low"] is not None and one["high"] is not None]
     if not stages:
         return
-    names = [base.label(one["step"]) for one in stages]
+    names = [base.escape_label(one["step"]) for one in stages]
     spans = [quantity(one["high"], "s") if number(one["low"]) == number(one["high"]) else None for one in stages]
     texts = [
         text or f"{number(one['low'])} to {quantity(one['high'], 's')}" for text, one in zip(spans, stages, strict=True)
@@ -313,7 +315,7 @@ def placement(run: Run) -> Iterator[Chart]:
     nodes = counts.most_common()
     known = max(len(nodes), run.get("environment.workers_ready") or 0)
     even = counts.total() / known
-    names = [base.label(node, 24) for node, _count in nodes] + ["(unused)"] * (known - len(nodes))
+    names = [base.escape_label(node, 24) for node, _count in nodes] + ["(unused)"] * (known - len(nodes))
     values = [count for _node, count in nodes] + [0] * (known - len(nodes))
     bars = {"type": "bar", "y": values, "customdata": names, "marker": {"color": base.BLUE}}
     bars["hovertemplate"] = "%{customdata}: %{y}<extra></extra>"

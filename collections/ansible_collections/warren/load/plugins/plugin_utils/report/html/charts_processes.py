@@ -30,7 +30,7 @@ if t.TYPE_CHECKING:
 MEGABYTE = 1 << 20
 MAX_SEPARATE_LINES = 6  # with more workers or hosts than this, a chart shows one band instead of a line for each
 OUTLIERS = 3
-SATURATED = 95  # the CPU use, in percent of all cores, at which a host counts as saturated
+SATURATED_CPU_PERCENT = 95  # the CPU use, in percent of all cores, at which a host counts as saturated
 LEAKS = {
     "heap": "Heap",
     "goroutines": "Goroutines",
@@ -73,8 +73,8 @@ def _fill_gauge(run: Run, process: Process, points: Points) -> Points:
     filled = []
     for (at, value), (until, _next) in itertools.pairwise([*points, (last, math.nan)]):
         if not math.isnan(value):
-            starts = range(max(0, math.ceil(at / run.width)), math.ceil(min(until, run.end) / run.width))
-            filled += [(at, value), *((float(index * run.width), value) for index in starts)]
+            starts = range(max(0, math.ceil(at / run.bin_width)), math.ceil(min(until, run.end) / run.bin_width))
+            filled += [(at, value), *((float(index * run.bin_width), value) for index in starts)]
     return filled
 
 
@@ -84,7 +84,7 @@ def _curve_points(run: Run, curve: Curve) -> tuple[list[float], Curve]:
     pairs = list(itertools.pairwise(filled))
     usual = statistics.median_low([after - before for before, after in pairs] or [1])
     shown = sorted(filled + [before + 1 for before, after in pairs if after - before > 2 * usual])
-    return [run.centers[index] for index in shown], [curve[index] for index in shown]
+    return [run.bin_centers[index] for index in shown], [curve[index] for index in shown]
 
 
 def _peak(curve: Curve) -> float:
@@ -96,7 +96,7 @@ def _band(run: Run, what: str, curves: list[Curve]) -> list[Row]:
 
     def across(name: str, pick: Callable[[list[float]], float], width: float) -> Row:
         values = [pick(column) if column else None for column in columns]
-        return base.line(name, run.centers, values, base.GRAY, width=width) | {"legendgroup": what, "mode": "lines"}
+        return base.line(name, run.bin_centers, values, base.GRAY, width=width) | {"legendgroup": what, "mode": "lines"}
 
     return [
         across(f"{what}: lowest", min, 0) | {"showlegend": False, "connectgaps": True},
@@ -143,7 +143,7 @@ def _chart_by_process(
             own = [one for one in own[:OUTLIERS] if peaks[one] > usual + abs(usual) / 4]
         style: Row = {"dash": "dot", "width": 1.3} if kind == "other" else {}
         lines += [base.line(names[one], *_curve_points(run, curves[one]), next(colors), **style) for one in sorted(own)]
-    rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.width) for one in ranked]
+    rows = [(names[one], peaks[one], curves[one].index(peaks[one]) * run.bin_width) for one in ranked]
     top = next((row for one, row in zip(ranked, rows, strict=True) if kinds[one] != "other"), rows[0])
     summary = f"{what}; {top[0]} peaked at {quantity(top[1], unit)} after {top[2]} s"
     traces = [trace | {"connectgaps": True} if connect_gaps else trace for trace in bands + lines]
@@ -179,10 +179,13 @@ def host_cpu(run: Run) -> Iterator[Chart]:
         if "cpu_busy_s" in own and cores.get(one.host)
     }
     what = "CPU use of all programs on a host, where 100 % is all its cores"
-    saturated = {one.host: sum((value or 0) >= SATURATED for value in curve) for one, curve in curves.items()}
+    saturated = {
+        one.host: sum((value or 0) >= SATURATED_CPU_PERCENT for value in curve) for one, curve in curves.items()
+    }
     if any(saturated.values()):
         host = max(saturated, key=saturated.__getitem__)
-        what += f"; {clean(host)} reached {SATURATED} % in {saturated[host]} of {len(run.centers)} intervals"
+        intervals = f"{saturated[host]} of {len(run.bin_centers)} intervals"
+        what += f"; {clean(host)} reached {SATURATED_CPU_PERCENT} % in {intervals}"
     yield from _chart_by_process(
         run, "host-cpu", "CPU by host", what, "%", curves, height=230, yaxis={"range": [0, 105]}
     )
@@ -234,7 +237,7 @@ def soak(run: Run) -> Iterator[Chart]:
     start = run.get("measurements.hold.started")
     if start is None:
         return
-    start -= run.zero
+    start -= run.start_unix_time
     end = max(
         (span.end or run.end for span in run.spans if span.start <= start + 1 and span.kind == "step"), default=run.end
     )
@@ -276,7 +279,7 @@ def leaks(run: Run) -> Iterator[Chart]:
             for row, color in zip(rows, base.PALETTE, strict=False)
         ]
         unit, growing = rows[0]["unit"], sum(row["grew"] for row in rows)
-        layout = {"height": 270, "showlegend": True, "yaxis": base.axis(base.label(unit), fixedrange=True)}
+        layout = {"height": 270, "showlegend": True, "yaxis": base.axis(base.escape_label(unit), fixedrange=True)}
         yield Chart(
             f"leak-{thing.replace('_', '-')}",
             base.title_with_caveats(run, f"Leak trend: {title.lower()}", "simulator"),

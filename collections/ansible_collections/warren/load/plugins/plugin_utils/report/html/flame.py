@@ -15,7 +15,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.flame import Node
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
-from ansible_collections.warren.load.plugins.module_utils.pprof.views import origin, shortened
+from ansible_collections.warren.load.plugins.module_utils.pprof.views import origin, strip_import_path
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import clean
 from ansible_collections.warren.load.plugins.plugin_utils.profiles.summary import MODULE
@@ -31,7 +31,7 @@ if t.TYPE_CHECKING:
 
 MAX_FRAMES = 400  # maximum number of frames drawn, widest first; limited because each frame is an SVG element
 WIDTH_CHARS = 170  # characters that fit across the graph
-LEVELS = 24  # stack levels shown at once; a click reveals deeper levels
+VISIBLE_LEVELS = 24  # stack levels shown at once; a click reveals deeper levels
 COLORS = {"warren": "#ee8a5f", "own": "#f6c68a", "library": "#f3dc8c", "runtime": "#d5dbe3"}
 
 
@@ -81,13 +81,16 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
     icicle = {
         "type": "icicle",
         "branchvalues": "total",
-        "maxdepth": LEVELS,
+        "maxdepth": VISIBLE_LEVELS,
         "tiling": {"orientation": "v", "pad": 0},
         "ids": [f"f{index}" for index in range(len(frames))],
         "parents": [f"f{caller}" if caller >= 0 else "" for _node, caller, _depth in frames],
-        "labels": [base.label(shortened(node.name), 80) for node in nodes],
+        "labels": [base.escape_label(strip_import_path(node.name), 80) for node in nodes],
         # Plotly hides a label that overflows its frame, so truncate each label to what fits on a wide screen.
-        "text": [base.label(shortened(node.name), max(12, WIDTH_CHARS * node.width // root.width)) for node in nodes],
+        "text": [
+            base.escape_label(strip_import_path(node.name), max(12, WIDTH_CHARS * node.width // root.width))
+            for node in nodes
+        ],
         "textinfo": "text",
         "values": [node.width for node in nodes],
         "customdata": [text(node.width) for node in nodes],
@@ -101,7 +104,7 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
         "leaf": {"opacity": 1},
         "root": {"color": COLORS["runtime"]},
     }
-    levels = min(LEVELS, max(depth for _node, _caller, depth in frames))
+    levels = min(VISIBLE_LEVELS, max(depth for _node, _caller, depth in frames))
     layout = {"height": 40 + 22 * levels, "margin": {"l": 0, "r": 0, "t": 28, "b": 0}}
     what = "CPU time" if row["profile"] == "cpu" else "heap in use"
     return Chart(
@@ -112,6 +115,6 @@ def _chart(run: Run, row: Row, profile: Profile) -> Chart:
         {"data": [icicle], "layout": layout | {"uniformtext": {"minsize": 9, "mode": "hide"}}},
         base.table(
             ["Function", "Self", "Share (%)"],
-            [(shortened(name), text(value), 100 * value / root.width) for name, value in flat.most_common(10)],
+            [(strip_import_path(name), text(value), 100 * value / root.width) for name, value in flat.most_common(10)],
         ),
     )

@@ -58,12 +58,12 @@ def report_page(report: Report, folder: Path) -> bytes:
     script = _read("charts.js") + _read("loader.js")
     page = _template().render(
         report=report,
-        headline=_headline(report),
+        headline=_headline_objectives(report),
         mask=lambda value: _map_strings(value, mask),
         href=functools.partial(_href, folder),
         plot=_dot_plot,
         plotly=plotly,
-        policy=_policy([script, plotly.source] if plotly else []),
+        policy=_content_security_policy([script, plotly.source] if plotly else []),
         style=Markup(_read("page.css") + (_read("sections.css") if report.sections else "")),
         script=Markup(script),
         figures=Markup(json.dumps(figures, separators=(",", ":"), allow_nan=False).translate(_JSON_ESCAPES)),
@@ -101,7 +101,7 @@ def _dot_plot(sides: t.Mapping[str, t.Sequence[float]]) -> dict[str, object]:
     return {"low": number(low), "high": number(low + span), "rows": rows}
 
 
-def _headline(report: Report) -> list[Objective]:
+def _headline_objectives(report: Report) -> list[Objective]:
     """Return the objectives to show as tiles at the top of the page.
 
     The key objectives come first. Any remaining tiles show objectives that define a limit for the "acceptable" level.
@@ -111,7 +111,7 @@ def _headline(report: Report) -> list[Objective]:
     return [judged[name] for name in names if name in judged][: len(_HEADLINE)]
 
 
-def _policy(scripts: t.Sequence[str]) -> str:
+def _content_security_policy(scripts: t.Sequence[str]) -> str:
     """Return a Content-Security-Policy that allows these scripts and no network. Plotly needs inline styles."""
     hashes = [f"'sha256-{base64.b64encode(hashlib.sha256(script.encode()).digest()).decode()}'" for script in scripts]
     allowed = " ".join(hashes) or "'none'"

@@ -33,8 +33,15 @@ if t.TYPE_CHECKING:
 Row = dict[str, t.Any]
 Points = list[tuple[float, float]]
 
-MALFORMED = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)  # errors caused by malformed data
-BINS = 300  # maximum number of bins on the time axis
+# Errors caused by malformed data.
+MALFORMED_DATA_ERRORS = (
+    ArithmeticError,
+    AttributeError,
+    LookupError,
+    TypeError,
+    ValueError,
+)
+MAX_TIME_BINS = 300  # maximum number of bins on the time axis
 LONGEST_RUN = 90 * 86400.0  # in seconds; timestamps further than this into a run are treated as corrupt
 GAUGES = ("go_goroutines", "cpu_busy_s", "process_resident_memory_bytes", "process_cpu_seconds_total")
 RAFT = "warren_raft_commit_duration_seconds"
@@ -125,11 +132,11 @@ class Run:
         return sorted(found.items())
 
     @functools.cached_property
-    def zero(self) -> float:
+    def start_unix_time(self) -> float:
         """The start of the run, in Unix seconds."""
-        with contextlib.suppress(*MALFORMED):
+        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             return finite_float(self.get("timeline.zero"))
-        with contextlib.suppress(*MALFORMED):
+        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             return datetime.datetime.fromisoformat(self.get("run.started")).timestamp()
         return float(self._events[0]["t"]) if self._events else 0.0
 
@@ -137,7 +144,7 @@ class Run:
     def _events(self) -> list[Row]:
         events = []
         for line in _lines(self.folder / "samples" / "journal.jsonl"):
-            with contextlib.suppress(*MALFORMED, RecursionError):
+            with contextlib.suppress(*MALFORMED_DATA_ERRORS, RecursionError):
                 event = json.loads(line)
                 events.append({**event, "t": finite_float(event["t"]), "event": str(event["event"])})
         return events
@@ -145,7 +152,11 @@ class Run:
     @functools.cached_property
     def journal(self) -> list[Row]:
         """The journal's events, with ``t`` in seconds since the run began."""
-        return [{**one, "t": one["t"] - self.zero} for one in self._events if abs(one["t"] - self.zero) < LONGEST_RUN]
+        return [
+            {**one, "t": one["t"] - self.start_unix_time}
+            for one in self._events
+            if abs(one["t"] - self.start_unix_time) < LONGEST_RUN
+        ]
 
     @functools.cached_property
     def calls(self) -> list[Calls]:
@@ -161,7 +172,7 @@ class Run:
         if "done_s" not in header:
             return calls
         # Sample files from the first release lack the column origin_unix_s, so fall back to the time of the first call.
-        fallback, zero = self.get(f"measurements.{name}.first_sent") or "nan", self.zero
+        fallback, zero = self.get(f"measurements.{name}.first_sent") or "nan", self.start_unix_time
         columns = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
         for origin, intended, sent, done, error, status in rows(path, *columns):
             try:
@@ -181,12 +192,12 @@ class Run:
     def _sampler_files(self, stem: str) -> Iterator[tuple[str, float, Path]]:
         """Yield (host, start of the run on that host's clock, path) for each sampler file."""
         ahead: dict[str, tuple[float, float]] = {}
-        with contextlib.suppress(*MALFORMED):
+        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             ahead = offsets(self.get("environment.hosts") or [], self.get("environment.generator") or "")
         shifts = {host_label(host): shift for host, (shift, _within) in ahead.items()}
         for name, path in self.files(f"{stem}-*"):
             host = name.removeprefix(f"{stem}-")
-            yield host, self.zero + shifts.get(host, 0.0), path
+            yield host, self.start_unix_time + shifts.get(host, 0.0), path
 
     @functools.cached_property
     def usage(self) -> dict[Process, dict[str, Points]]:
@@ -238,20 +249,20 @@ class Run:
         return float(math.floor(max([0.0, *(time for time in times if time < latest)])) + 1)
 
     @functools.cached_property
-    def width(self) -> int:
+    def bin_width(self) -> int:
         """The width of one bin of the time axis, in seconds."""
-        least = self.end / BINS
+        least = self.end / MAX_TIME_BINS
         return next((size for size in (1, 2, 5, 10, 15, 30) if size >= least), 60 * math.ceil(least / 60))
 
     @functools.cached_property
-    def centers(self) -> list[float]:
+    def bin_centers(self) -> list[float]:
         """The middle of each time bin."""
-        return [(index + 0.5) * self.width for index in range(math.ceil(self.end / self.width))]
+        return [(index + 0.5) * self.bin_width for index in range(math.ceil(self.end / self.bin_width))]
 
     def binned(self, points: Iterable[tuple[float, float]]) -> list[list[float]]:
         """Return the values in each time bin. Points outside the time axis are dropped."""
-        bins: list[list[float]] = [[] for _center in self.centers]
-        end, width = self.end, self.width
+        bins: list[list[float]] = [[] for _center in self.bin_centers]
+        end, width = self.end, self.bin_width
         for at, value in points:
             if 0 <= at < end:
                 bins[int(at // width)].append(value)
@@ -275,7 +286,7 @@ class Run:
                 spans.append(Span("beside" if beside else "step", name, event["t"], None))
             if name in running and (event["event"] == "phase-ended" or phase not in marked):
                 spans[running[name]] = spans[running[name]]._replace(end=event["t"])
-        with contextlib.suppress(*MALFORMED):
+        with contextlib.suppress(*MALFORMED_DATA_ERRORS):
             spans += self._incidents()
         return sorted(spans, key=lambda span: span.start)
 

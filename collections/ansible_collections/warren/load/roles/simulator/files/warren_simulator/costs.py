@@ -61,7 +61,7 @@ class IdealCosts:
     async def scan(self, records: int, *, loop: bool = False) -> None:
         """Return immediately: table scans are free in this cost model."""
 
-    async def disk(self) -> None:
+    async def wait_for_disk(self) -> None:
         """Return immediately: disk writes are free in this cost model."""
 
 
@@ -89,10 +89,10 @@ class MeasuredCosts:
 
     async def commit(self, submit: Callable[[], Awaitable[t.Any]]) -> t.Any:
         """Wait for earlier commits and for the simulated disk write, then submit the commit."""
-        await self.disk()
+        await self.wait_for_disk()
         return await submit()
 
-    async def disk(self) -> None:
+    async def wait_for_disk(self) -> None:
         """Queue for the simulated disk, and wait for as long as one commit takes."""
         turn: asyncio.Future[None] = asyncio.get_running_loop().create_future()
         self._queue.append(turn)

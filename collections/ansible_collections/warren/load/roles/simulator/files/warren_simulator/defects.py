@@ -102,7 +102,7 @@ class Defects:
         """Return the timer period in seconds that the defect ``name`` sets, or ``default`` if it is not enabled."""
         return self.switches.get(name, default)
 
-    def hits(self, name: str, count: int) -> bool:
+    def triggers(self, name: str, count: int) -> bool:
         """Return whether the defect ``name`` triggers on event number ``count`` (1-based).
 
         An enabled defect triggers on every Nth event, where N is its parameter.

@@ -53,7 +53,7 @@ if t.TYPE_CHECKING:
 # The timers of Warren's worker, in simulated seconds (divide by the clock factor to get real seconds).
 CALL_DEADLINE = 5.0
 REGISTER_DEADLINE = 10.0
-STOPPED_KEPT = 2.0
+STOPPED_RETENTION = 2.0
 
 MIN_CALL_TIMEOUT = 1.0  # minimum call timeout in real seconds, because the network is not sped up like the timers
 MAX_STATUSES = 800  # maximum container statuses per heartbeat when only changed statuses are sent
@@ -61,7 +61,7 @@ LATE_FRACTION = 0.1  # a timer counts as late if it is delayed by more than this
 QUIET_TIMEOUT = 60.0  # real seconds after which quiet mode (heartbeats without container states) expires
 STATS_INTERVAL = 1.0  # real seconds between writes of the stats file
 REGISTER_PAUSE = 0.5
-REGISTERING_AT_ONCE = 16
+MAX_CONCURRENT_REGISTRATIONS = 16
 MAX_ERROR_MESSAGES = 50  # maximum distinct error messages to count; further ones are counted as "other errors"
 
 PENDING, RUNNING, FAILED, COMPLETE = "pending", "running", "failed", "complete"
@@ -89,7 +89,7 @@ def has_registry(image: str) -> bool:
     return bool(slash) and ("." in host or ":" in host or host == "localhost")
 
 
-class Beat(t.NamedTuple):
+class EncodedHeartbeat(t.NamedTuple):
     """A heartbeat to send: the encoded request, and the container states in it, keyed by container id."""
 
     request: bytes
@@ -127,9 +127,10 @@ class HollowWorker:
         self._leaks_shutdowns = "leaked-shutdown" in behaviour.defects
         self._due: list[tuple[float, str]] = []  # heap of (due time, container id) for delayed starts and removals
         self._last_reply: bytes | None = None
-        self._empty_beat = Beat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
-        self._full_beat: Beat | None = None  # cached heartbeat with all container states, which is slow to encode
-        self._acknowledged: Beat | None = None
+        self._empty_beat = EncodedHeartbeat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
+        # Cached heartbeat with all container states, which is slow to encode.
+        self._full_beat: EncodedHeartbeat | None = None
+        self._acknowledged: EncodedHeartbeat | None = None
 
     def observe(self, reply: bytes, now: float) -> None:
         """Apply an encoded ListContainersResponse: start, stop and forget containers to match the manager's records."""
@@ -160,7 +161,7 @@ class HollowWorker:
         elif not held.stopped:
             self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
             if self._leaks_shutdowns:
-                heapq.heappush(self._due, (now + STOPPED_KEPT, container_id))
+                heapq.heappush(self._due, (now + STOPPED_RETENTION, container_id))
 
     def advance(self, now: float) -> None:
         """Advance to time ``now``: each pending container whose start delay has elapsed starts or fails.
@@ -202,7 +203,7 @@ class HollowWorker:
     async def check(self) -> None:
         """Detect containers that have exited on their own. Does nothing here; subclasses override it."""
 
-    def beats(self, quiet: bool = False) -> list[Beat]:
+    def heartbeats_to_send(self, quiet: bool = False) -> list[EncodedHeartbeat]:
         """Return the heartbeats to send now.
 
         `full` mode returns one heartbeat with all container states, and `changes` mode returns the unreported states in
@@ -219,7 +220,7 @@ class HollowWorker:
             self._encode_beat(changed[start : start + MAX_STATUSES]) for start in range(0, len(changed), MAX_STATUSES)
         ] or [self._empty_beat]
 
-    def _encode_beat(self, container_ids: Iterable[str]) -> Beat:
+    def _encode_beat(self, container_ids: Iterable[str]) -> EncodedHeartbeat:
         states = {container_id: self.held[container_id].state for container_id in container_ids}
         request = message("HeartbeatRequest")(node_id=self.node_id)
         for container_id, state in states.items():
@@ -228,9 +229,9 @@ class HollowWorker:
             request.container_statuses.add(
                 container_id=container_id, actual_state=state, runtime_container_id=runtime_id
             )
-        return Beat(request.SerializeToString(), states)
+        return EncodedHeartbeat(request.SerializeToString(), states)
 
-    def mark_acknowledged(self, beat: Beat) -> None:
+    def mark_acknowledged(self, beat: EncodedHeartbeat) -> None:
         """Mark the states in an acknowledged heartbeat as reported, and forget the containers reported as stopped."""
         if beat is self._acknowledged:  # the cached heartbeat was sent again, so no state has changed
             return
@@ -373,7 +374,7 @@ class Fleet:
         return detected
 
     async def _register_all(self, dialect: Dialect) -> None:
-        semaphore = asyncio.Semaphore(REGISTERING_AT_ONCE)
+        semaphore = asyncio.Semaphore(MAX_CONCURRENT_REGISTRATIONS)
         tasks = [asyncio.create_task(self._register(worker, semaphore, dialect)) for worker in self.workers]
         stopped = asyncio.create_task(self._stop.wait())
         try:
@@ -492,7 +493,7 @@ class Fleet:
 
     async def _heartbeat(self, worker: HollowWorker) -> None:
         worker.advance(self.now())
-        for beat in worker.beats(self.quiet):
+        for beat in worker.heartbeats_to_send(self.quiet):
             if await self._call("Heartbeat", beat.request, "heartbeats", worker.node_id) is None:
                 return
             worker.mark_acknowledged(beat)

@@ -38,7 +38,7 @@ class Leaks:
     def on_services_listed(self) -> None:
         self._leak(0, self._amount("list-threads"), self._amount("list-files"))
 
-    def created_service(self) -> None:
+    def on_service_created(self) -> None:
         self._leak(self._amount("create-memory") * 2**20, 0, 0)
 
     def heartbeat(self) -> None:

@@ -17,9 +17,9 @@ if t.TYPE_CHECKING:
     from .defects import Defects
     from .store import Store
 
-SLOW_LIST = 0.3  # seconds by which the simulated bug `list-limit` delays ListServices
-SLOW_TICKS = 6  # with the simulated bug `scheduler-limit`, the scheduler runs only once in this many ticks
-BALLAST = 100 << 20  # bytes that the simulated bug `memory-limit` allocates
+LIST_DELAY = 0.3  # seconds by which the simulated bug `list-limit` delays ListServices
+SCHEDULER_SLOWDOWN = 6  # with the simulated bug `scheduler-limit`, the scheduler runs only once in this many ticks
+BALLAST_BYTES = 100 << 20  # bytes that the simulated bug `memory-limit` allocates
 
 
 class Limits:
@@ -44,7 +44,7 @@ class Limits:
 
     async def before_list(self) -> None:
         if self._services_exceed("list-limit"):
-            await asyncio.sleep(SLOW_LIST)
+            await asyncio.sleep(LIST_DELAY)
         if "rate-limit" in self._defects:
             now = time.monotonic()
             self._list_free_at = max(now, self._list_free_at) + 1 / self._defects.number("rate-limit")
@@ -56,6 +56,6 @@ class Limits:
 
     def skips_tick(self) -> bool:
         """Return whether the scheduler should skip this tick. Also applies the simulated bug `memory-limit`."""
-        self._ballast = (self._ballast or b"\x01" * BALLAST) if self._services_exceed("memory-limit") else b""
+        self._ballast = (self._ballast or b"\x01" * BALLAST_BYTES) if self._services_exceed("memory-limit") else b""
         self._ticks += 1
-        return self._services_exceed("scheduler-limit") and self._ticks % SLOW_TICKS != 0
+        return self._services_exceed("scheduler-limit") and self._ticks % SCHEDULER_SLOWDOWN != 0

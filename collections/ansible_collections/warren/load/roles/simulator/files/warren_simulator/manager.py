@@ -100,7 +100,7 @@ class Manager:
 
     # -- background tasks
 
-    async def announce_itself(self) -> None:
+    async def register_self(self) -> None:
         """Wait to become the leader, then commit this manager's id and address so that joining managers learn them."""
         await self.replica.leading.wait()
         try:

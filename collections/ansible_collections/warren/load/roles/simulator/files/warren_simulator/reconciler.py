@@ -11,7 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_AFTER
 
-from .store import SECOND, time_of
+from .store import SECOND, timestamp_to_ns
 
 if t.TYPE_CHECKING:
     from .manager import Manager
@@ -21,7 +21,7 @@ if t.TYPE_CHECKING:
 def plan_nodes(store: Store, now: int, down_after: float) -> list[Command]:
     """Return commands that mark nodes down after ``down_after`` seconds without a heartbeat. ``now`` is in ns."""
     limit = now - int(down_after * SECOND)
-    late = [node for node in store.nodes if node.status != "down" and time_of(node.last_heartbeat) < limit]
+    late = [node for node in store.nodes if node.status != "down" and timestamp_to_ns(node.last_heartbeat) < limit]
     return [("node_status", node.id, "down") for node in late]
 
 
@@ -66,11 +66,11 @@ class Reconciler:
         record_id = command[2]
         if record_id not in self._orphans:
             self._deletes += 1
-            if self._manager.defects.hits("orphan", self._deletes):
+            if self._manager.defects.triggers("orphan", self._deletes):
                 self._orphans.add(record_id)
         return record_id in self._orphans
 
-    def _collect(self) -> list[Command]:
+    def _delete_healthy_record(self) -> list[Command]:
         """Return a command that deletes a healthy container's record, to simulate the bug `collect`."""
         manager = self._manager
         if "collect" not in manager.defects:
@@ -79,7 +79,7 @@ class Reconciler:
         for one in manager.store.containers:
             if (
                 one.actual_state == "running"
-                and time_of(one.created_at) < limit
+                and timestamp_to_ns(one.created_at) < limit
                 and manager.store.services.get(one.service_id)
             ):
                 return [("delete", "containers", one.id)]
@@ -94,7 +94,9 @@ class Reconciler:
             if "unnoticed" not in manager.defects:
                 await manager.try_commit_all(plan_nodes(manager.store, time.time_ns(), down_after))
             await manager.costs.scan(2 * len(manager.store.containers), loop=True)
-            commands = plan_containers(manager.store, stranded="stranded" in manager.defects) + self._collect()
+            commands = (
+                plan_containers(manager.store, stranded="stranded" in manager.defects) + self._delete_healthy_record()
+            )
             await manager.try_commit_all([command for command in commands if not self._deletes_orphan(command)])
         manager.metrics.observe("warren_reconciliation_duration_seconds", time.perf_counter() - start)
         if manager.metrics.fed:

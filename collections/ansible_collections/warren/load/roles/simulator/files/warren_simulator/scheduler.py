@@ -126,7 +126,7 @@ class Scheduler:
                 await asyncio.sleep(0)
                 planned, slice_start = [], time.monotonic()
             await manager.costs.scan(len(store.containers), loop=True)
-            if self._is_younger(service, "late-schedule"):
+            if self._is_within_defect_age(service, "late-schedule"):
                 continue
             containers = store.containers.of_service(service.id)
             if service.mode == "global":
@@ -153,7 +153,7 @@ class Scheduler:
         self._passes += 1
         if "scheduler-nap" in defects and self._passes % NAP_EVERY == 0:
             await asyncio.sleep(manager.clock.real(defects.number("scheduler-nap")))
-        if defects.hits("replace", self._passes):
+        if defects.triggers("replace", self._passes):
             services = manager.store.services.records
             running = [
                 one
@@ -163,7 +163,7 @@ class Scheduler:
             if running:
                 await self._commit([("steer", running[self._passes % len(running)].id, "shutdown", "", "")])
 
-    def _is_younger(self, service: t.Any, defect: str) -> bool:
+    def _is_within_defect_age(self, service: t.Any, defect: str) -> bool:
         """Return whether ``defect`` is enabled and the service's age in seconds is below the defect's parameter."""
         defects = self._manager.defects
         return defect in defects and _age(service) < defects.number(defect)

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, SERVICE, message
 
 from .raft import CommitError
-from .store import SECOND, set_time, time_of, wrap_as_field_one
+from .store import SECOND, set_time, timestamp_to_ns, wrap_as_field_one
 
 if t.TYPE_CHECKING:
     from .manager import Manager
@@ -130,7 +130,7 @@ class Service:
         manager = self.manager
         self._get_or_refuse(self.store.nodes, request.node_id, "node")
         self.heartbeats += 1
-        if manager.defects.hits("refused-heartbeat", self.heartbeats):
+        if manager.defects.triggers("refused-heartbeat", self.heartbeats):
             raise Refused("heartbeat queue is full")
         manager.leaks.heartbeat()
         await manager.limits.before_heartbeat(len(request.container_statuses))
@@ -159,7 +159,7 @@ class Service:
             state = (status.container_id, status.actual_state, status.runtime_container_id)
             try:
                 if (stored.actual_state, stored.runtime_container_id) == state[1:]:
-                    await manager.costs.disk()  # Warren commits the state even if it is unchanged
+                    await manager.costs.wait_for_disk()  # Warren commits the state even if it is unchanged
                 else:
                     await manager.commit(("states", [state]))
             except CommitError:
@@ -224,15 +224,15 @@ class Service:
             service = self._stored_service(request)
             encoded = service.SerializeToString()
             self.creates += 1
-            if defects.hits("refused-create", self.creates) or self.manager.limits.refuses_create():
+            if defects.triggers("refused-create", self.creates) or self.manager.limits.refuses_create():
                 raise Refused(f"failed to create service: {NO_SPACE}")
-            if not defects.hits("lost-write", self.creates):
+            if not defects.triggers("lost-write", self.creates):
                 await self._commit(("put", "services", encoded), "create service")
-            if defects.hits("duplicate-write", self.creates):
+            if defects.triggers("duplicate-write", self.creates):
                 clone = message("Service").FromString(encoded)
                 clone.id = _new_id()
                 await self._commit(("put", "services", clone.SerializeToString()), "create service")
-            self.manager.leaks.created_service()
+            self.manager.leaks.on_service_created()
             self.manager.service_created.set()
             if "crash" in defects and self.creates >= defects.number("crash"):
                 asyncio.get_running_loop().call_later(0.05, self.manager.crash, "panic: defect crash (simulated)")
@@ -245,7 +245,7 @@ class Service:
         try:
             self._require_leader()
             self.updates += 1
-            if self.manager.defects.hits("refused-update", self.updates):
+            if self.manager.defects.triggers("refused-update", self.updates):
                 raise Refused(f"failed to update service: {NO_SPACE}")
             service = message("Service")()
             service.CopyFrom(self._get_or_refuse(self.store.services, request.id, "service"))
@@ -270,7 +270,7 @@ class Service:
             self.delete_calls += 1
             if "hung-delete" in self.manager.defects and self.delete_calls > self.manager.defects.number("hung-delete"):
                 await asyncio.Event().wait()
-            if self.manager.defects.hits("lost-delete", self.delete_calls):
+            if self.manager.defects.triggers("lost-delete", self.delete_calls):
                 return _status_response("ok")
             service = self.store.services.get(request.id)
             await self._commit(("delete", "services", request.id), "delete service")
@@ -292,7 +292,7 @@ class Service:
         if service.id in self._undead:
             return
         self.deletes += 1
-        if self.manager.defects.hits("undead", self.deletes):
+        if self.manager.defects.triggers("undead", self.deletes):
             self._undead.add(service.id)
             self._spawn(self._resurrect(service))
 
@@ -330,18 +330,18 @@ class Service:
         await self.manager.costs.scan(len(services) * (2 if "double-read" in defects else 1))
         self.lists += 1
         self.manager.leaks.on_services_listed()
-        if defects.hits("list-crash", self.lists):
+        if defects.triggers("list-crash", self.lists):
             self.manager.crash("panic: assignment to entry in nil map (simulated)", "api.(*Server).ListServices")
         if "newest-missing" in defects:
-            return services.join(sorted(services, key=lambda service: time_of(service.created_at))[:-1])
-        if defects.hits("empty-list", self.lists):
+            return services.join(sorted(services, key=lambda service: timestamp_to_ns(service.created_at))[:-1])
+        if defects.triggers("empty-list", self.lists):
             return b""
-        if defects.hits("short-list", self.lists):
+        if defects.triggers("short-list", self.lists):
             return services.join(list(services)[:-1])
-        if defects.hits("twice-listed", self.lists):
+        if defects.triggers("twice-listed", self.lists):
             listed = list(services)
             return services.join(listed[:-1] + listed[:1])
-        if defects.hits("wrong-field", self.lists):
+        if defects.triggers("wrong-field", self.lists):
             reply = message("ListServicesResponse")(services=list(services))
             for service in reply.services:
                 service.replicas += 1
@@ -438,7 +438,7 @@ class Service:
         await self.manager.costs.scan(len(containers))
         if request.service_id:
             return containers.join(containers.of_service(request.service_id))
-        return containers.list_of_node(request.node_id) if request.node_id else containers.list()
+        return containers.encoded_list_for_node(request.node_id) if request.node_id else containers.list()
 
     async def get_container(self, request: t.Any) -> bytes:
         container = self._get_or_refuse(self.store.containers, request.id, self.noun)

@@ -48,7 +48,7 @@ JOIN_TIMEOUT = 30.0
 STATE_FILE = "raft-log.db"  # as in Warren, this file marks a data directory as in use
 STOP_GRACE = 2.0
 FREEZE_PERIOD = 5.0  # seconds between the stalls that the simulated bug `freeze` causes
-STOP_PERIOD = 15.0  # seconds between the stalls that the simulated bug `periodic-stop` causes
+PERIODIC_STOP_INTERVAL = 15.0  # seconds between the stalls that the simulated bug `periodic-stop` causes
 RULE = "━" * 51
 
 
@@ -197,11 +197,11 @@ async def _run_manager(manager: Manager, identity: certificates.Identity | None)
     if "freeze" in manager.defects:
         loops.append(every(FREEZE_PERIOD, manager.freeze))
     if "periodic-stop" in manager.defects:
-        loops.append(every(STOP_PERIOD, lambda: manager.freeze("periodic-stop")))
+        loops.append(every(PERIODIC_STOP_INTERVAL, lambda: manager.freeze("periodic-stop")))
     if manager.leaks.leaks_over_time:
         loops.append(every(manager.clock.factor, manager.leaks.leak_one_second))  # once per real second
     if not options.leader:
-        loops.append(manager.announce_itself())
+        loops.append(manager.register_self())
     tasks = [asyncio.ensure_future(each) for each in loops]
     say("✓ Scheduler started")
     say("✓ Reconciler started")
@@ -328,7 +328,7 @@ async def _join_cluster(options: ManagerOptions) -> None:
     manager = await _make_manager(options)
     _print_joining(options)
     await _send_join(options, Security(mode="plaintext"))
-    if not await manager.replica.joined(JOIN_TIMEOUT):
+    if not await manager.replica.wait_until_joined(JOIN_TIMEOUT):
         raise StartError(
             "failed to join cluster: the leader accepted this manager but does not replicate to it; if "
             "an earlier version started the others, take the cluster down and up again"

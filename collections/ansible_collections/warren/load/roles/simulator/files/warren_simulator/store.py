@@ -62,7 +62,7 @@ def set_time(stamp: t.Any, nanoseconds: int) -> None:
     stamp.seconds, stamp.nanos = divmod(nanoseconds, SECOND)
 
 
-def time_of(stamp: t.Any) -> int:
+def timestamp_to_ns(stamp: t.Any) -> int:
     """Return the protobuf Timestamp ``stamp`` as a Unix time in nanoseconds."""
     return int(stamp.seconds) * SECOND + int(stamp.nanos)
 
@@ -100,7 +100,7 @@ class Table:
         self.records[record.id] = record
         if name := getattr(record, "name", ""):
             self._by_name.setdefault(name, set()).add(record.id)
-        self.changed(record)
+        self.invalidate(record)
 
     def delete(self, record_id: str) -> None:
         """Delete the record with this id, if it exists."""
@@ -112,9 +112,9 @@ class Table:
             self._by_name[name].discard(record_id)
             if not self._by_name[name]:
                 del self._by_name[name]
-        self.changed(record)
+        self.invalidate(record)
 
-    def changed(self, record: t.Any) -> None:
+    def invalidate(self, record: t.Any) -> None:
         """Invalidate the cached encodings that contain ``record``."""
         self._encoded.pop(record.id, None)
         self._encoded_list = None
@@ -160,8 +160,8 @@ class Containers(Table):
                     del index[key]
         super().delete(record_id)
 
-    def changed(self, record: t.Any) -> None:
-        super().changed(record)
+    def invalidate(self, record: t.Any) -> None:
+        super().invalidate(record)
         self._node_lists.pop(record.node_id, None)
 
     def of_service(self, service_id: str) -> list[t.Any]:
@@ -172,7 +172,7 @@ class Containers(Table):
         """Return a node's container records, sorted by id."""
         return [self.records[record_id] for record_id in sorted(self._ids_by_node.get(node_id, ()))]
 
-    def list_of_node(self, node_id: str) -> bytes:
+    def encoded_list_for_node(self, node_id: str) -> bytes:
         """Return a node's container records as an encoded list response."""
         cached = self._node_lists.get(node_id)
         if cached is None:
@@ -238,13 +238,13 @@ class Store:
         node.status = "ready"
         if resources is not None:
             node.resources.ParseFromString(resources)
-        self.nodes.changed(node)
+        self.nodes.invalidate(node)
 
     def _node_status(self, node_id: str, status: str) -> None:
         node = self.nodes.get(node_id)
         if node is not None:
             node.status = status
-            self.nodes.changed(node)
+            self.nodes.invalidate(node)
 
     def _states(self, states: list[tuple[str, str, str]]) -> None:
         """Apply the container states that a worker reported, each as (container id, actual state, runtime id)."""
@@ -253,7 +253,7 @@ class Store:
             if container is not None:
                 container.actual_state = actual
                 container.runtime_container_id = runtime_id
-                self.containers.changed(container)
+                self.containers.invalidate(container)
 
     def _steer(self, container_id: str, desired: str, actual: str, error: str) -> None:
         """Set a container's desired state, actual state and error. An empty string leaves that field unchanged."""
@@ -263,7 +263,7 @@ class Store:
         container.desired_state = desired or container.desired_state
         container.actual_state = actual or container.actual_state
         container.error = error or container.error
-        self.containers.changed(container)
+        self.containers.invalidate(container)
 
     def _health(self, container_id: str, healthy: bool, text: str) -> None:
         if healthy:

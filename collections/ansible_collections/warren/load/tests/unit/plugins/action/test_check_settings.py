@@ -179,7 +179,7 @@ def test_the_environment_is_not_read(check, monkeypatch):
 def test_the_tables_name_real_playbooks_and_settings():
     text = "".join(path.read_text() for path in Path(COLLECTION, "playbooks").glob("*.yml"))
     assert set(re.findall(r"(?:settings_playbook|\{playbook|load_series): ([\w-]+)", text)) == set(unused.USED)
-    assert set().union(*unused.USED.values(), unused.OF_NODES, *unused.FAULT_KINDS.values()) == set(SETTINGS)
+    assert set().union(*unused.USED.values(), unused.PER_NODE_SETTINGS, *unused.FAULT_KINDS.values()) == set(SETTINGS)
 
 
 def test_durations_of_roles():

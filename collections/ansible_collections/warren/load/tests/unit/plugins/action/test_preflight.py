@@ -14,7 +14,7 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import preflight
-from ansible_collections.warren.load.plugins.module_utils.ownership.claim import SILENCE
+from ansible_collections.warren.load.plugins.module_utils.ownership.claim import CLAIM_TIMEOUT
 from ansible_collections.warren.load.plugins.plugin_utils.actions import owners
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import Ended
 
@@ -61,7 +61,7 @@ def test_a_run_from_elsewhere_is_over_when_both_clocks_say_so_and_it_is_silent(
     monkeypatch.setattr(owners, "time", Mock(sleep=slept.append))
     action.run(None, {})
     assert asked == tries
-    assert slept == [SILENCE] * (len(tries) > 1)
+    assert slept == [CLAIM_TIMEOUT] * (len(tries) > 1)
 
 
 def test_a_playbook_that_was_killed_claims_nothing(monkeypatch, playbook, action):

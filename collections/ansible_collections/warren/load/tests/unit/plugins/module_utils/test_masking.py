@@ -82,7 +82,7 @@ def test_a_known_value_is_found_in_whatever_it_was_packed(value):
         assert value not in found
         assert REMOVED in found
         assert found.startswith("it is ")
-        assert secrets.found_in(f"x{form}").out_of(form) == secrets.out_of(form)
+        assert secrets.restricted_to(f"x{form}").out_of(form) == secrets.out_of(form)
 
 
 @pytest.mark.parametrize("word", ["worker", "manager", "ansible", "managers", "container-records", "1234", "sandbox"])
@@ -137,7 +137,7 @@ def test_no_text_of_others_makes_a_search_slow(part):
 def test_nothing_is_left_of_a_known_value_that_a_host_masked_by_form(before, value):
     for line in (value, " ".join(value.split()), json.dumps(value)[1:-1]):
         text = masked(f"{before}{line} failed")
-        assert Secrets([value]).found_in(text).out_of(text) == f"{before}{REMOVED} failed"
+        assert Secrets([value]).restricted_to(text).out_of(text) == f"{before}{REMOVED} failed"
 
 
 @pytest.mark.parametrize(
@@ -150,6 +150,8 @@ def test_nothing_is_left_of_a_known_value_that_a_host_masked_by_form(before, val
 def test_the_work_grows_with_the_length_and_not_with_its_square(start, part):
     def work(length):
         text = start + part * (length // len(part))
-        return min(timeit.repeat(lambda: masked(untrusted.lines(text)), timer=time.thread_time, number=1, repeat=3))
+        return min(
+            timeit.repeat(lambda: masked(untrusted.sanitise_text(text)), timer=time.thread_time, number=1, repeat=3)
+        )
 
     assert work(16_000) < 80 * work(1000)  # 16 times as much if linear, 256 times if quadratic

@@ -34,17 +34,17 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.reading import p
     ],
 )
 def test_a_text_of_others_keeps_its_words_alone(wild, tame):
-    assert untrusted.line(wild) == tame
+    assert untrusted.sanitise_line(wild) == tame
     assert untrusted.clean({wild: [wild, 3, None]}) == {tame: [tame, 3, None]}
 
 
 def test_sentences_of_our_own_keep_their_lines():
-    assert untrusted.lines("No worker.\n\tNo \x1b[1mleader\x1b[0m.") == "No worker.\n\tNo leader."
+    assert untrusted.sanitise_text("No worker.\n\tNo \x1b[1mleader\x1b[0m.") == "No worker.\n\tNo leader."
 
 
 @given(st.text(st.characters(exclude_categories=())))
 def test_nothing_that_moves_a_screen_is_left(text):
-    for found, kept in ((untrusted.line(text), ""), (untrusted.lines(text), "\n\t")):
+    for found, kept in ((untrusted.sanitise_line(text), ""), (untrusted.sanitise_text(text), "\n\t")):
         assert not [each for each in found if unicodedata.category(each) in ("Cc", "Cs") and each not in kept]
         found.encode()
 
@@ -55,8 +55,8 @@ def test_what_is_too_large_is_named_with_the_limit_and_the_remedy(tmp_path):
     assert len(untrusted.read(io.BytesIO(b"x" * (1 << 20)), "the log", 1 << 20)) == 1 << 20
     packed = gzip.compress(b"0" * (5 << 20))
     with pytest.raises(untrusted.TooLarge, match=r"^samples unpacks to more than 4 MB"):
-        untrusted.unpack(packed, "samples", 4 << 20)
-    assert untrusted.unpack(packed + packed, "samples", 10 << 20) == b"0" * (10 << 20)
+        untrusted.decompress(packed, "samples", 4 << 20)
+    assert untrusted.decompress(packed + packed, "samples", 10 << 20) == b"0" * (10 << 20)
 
 
 def test_json_that_is_nested_deeply_is_refused():

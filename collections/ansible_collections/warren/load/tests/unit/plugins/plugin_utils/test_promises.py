@@ -41,7 +41,7 @@ def row(measurements, objective, audit=None):
         ({"latency": CALLS | {"rate_planned": 10}}, "API latency p50"),
         ({"latency": PLANNED | {"window": {"enough": True}}}, "API latency p99"),
         ({"throughput": {"planned": None}}, "API latency p50"),
-        ({"resources": process_figures.merged([MANAGER | {"started": True}], 1)}, "Manager memory"),
+        ({"resources": process_figures.merge_sampler_results([MANAGER | {"started": True}], 1)}, "Manager memory"),
     ],
 )
 def test_a_promised_objective_without_evidence_is_not_green(measurements, label):
@@ -57,7 +57,7 @@ def test_a_promised_objective_without_evidence_is_not_green(measurements, label)
         {"latency": PLANNED | {"window": {"enough": False}}},
         {"latency": CALLS | {"rate_planned": None}},  # a closed loop
         {"latency": CALLS | {"rate_planned": 10, "response_time": {"p50": FAST | {"unjudged": "the rate rose"}}}},
-        {"resources": process_figures.merged([MANAGER], 1)},  # preflight said that nobody can log in
+        {"resources": process_figures.merge_sampler_results([MANAGER], 1)},  # preflight said that nobody can log in
     ],
 )
 def test_an_objective_that_does_not_apply_stays_green(measurements):

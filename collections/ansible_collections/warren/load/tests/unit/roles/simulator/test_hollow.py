@@ -44,7 +44,7 @@ def test_a_new_container_runs_and_every_heartbeat_carries_it():
     one = worker()
     one.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
     for _twice in range(2):
-        (beat,) = one.beats()
+        (beat,) = one.heartbeats_to_send()
         assert statuses(beat) == {"a": ("running", "a"), "b": ("running", "b")}
         one.mark_acknowledged(beat)
 
@@ -52,11 +52,11 @@ def test_a_new_container_runs_and_every_heartbeat_carries_it():
 def test_a_start_delay_is_reported_as_pending_without_a_runtime_id():
     one = worker(start_delay=2.0)
     one.observe(reply(("a", "running", "pending")), now=10)
-    assert statuses(one.beats()[0]) == {"a": ("pending", "")}
+    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("pending", "")}
     one.advance(11.9)
-    assert statuses(one.beats()[0]) == {"a": ("pending", "")}
+    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("pending", "")}
     one.advance(12.0)
-    assert statuses(one.beats()[0]) == {"a": ("running", "a")}
+    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("running", "a")}
 
 
 def test_a_stopped_container_is_reported_until_acknowledged_and_then_forgotten():
@@ -64,18 +64,18 @@ def test_a_stopped_container_is_reported_until_acknowledged_and_then_forgotten()
     one.observe(reply(("a", "running", "pending")), now=0)
     stopping = reply(("a", "shutdown", "running"))
     one.observe(stopping, now=3)
-    (beat,) = one.beats()
+    (beat,) = one.heartbeats_to_send()
     assert statuses(beat) == {"a": ("complete", "a")}
-    assert statuses(one.beats()[0])  # nobody acknowledged it
+    assert statuses(one.heartbeats_to_send()[0])  # nobody acknowledged it
     one.mark_acknowledged(beat)
-    assert one.beats()[0].states == {}
+    assert one.heartbeats_to_send()[0].states == {}
     # The manager may have dropped the status without a word: the same reply again makes us say it again.
     one.observe(stopping, now=6)
-    assert statuses(one.beats()[0]) == {"a": ("complete", "a")}
+    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
     one.observe(reply(("a", "shutdown", "complete")), now=9)
-    one.mark_acknowledged(one.beats()[0])
+    one.mark_acknowledged(one.heartbeats_to_send()[0])
     one.observe(reply(("a", "shutdown", "complete")), now=12)
-    assert one.beats()[0].states == {}
+    assert one.heartbeats_to_send()[0].states == {}
 
 
 def test_a_stop_overtakes_a_start():
@@ -83,58 +83,58 @@ def test_a_stop_overtakes_a_start():
     one.observe(reply(("a", "running", "pending")), now=0)
     one.observe(reply(("a", "shutdown", "pending")), now=3)
     one.advance(6)
-    assert statuses(one.beats()[0]) == {"a": ("complete", "a")}
+    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
 
 
 def test_stops_of_containers_that_it_never_knew_are_reported_too():
     one = worker()
     one.observe(reply(("old", "shutdown", "failed"), ("done", "shutdown", "complete")), now=0)
-    assert statuses(one.beats()[0]) == {"old": ("complete", "old")}
+    assert statuses(one.heartbeats_to_send()[0]) == {"old": ("complete", "old")}
 
 
 def test_what_has_no_record_any_more_is_forgotten():
     one = worker()
     one.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
     one.observe(reply(("b", "running", "running")), now=3)
-    assert list(one.beats()[0].states) == ["b"]
+    assert list(one.heartbeats_to_send()[0].states) == ["b"]
 
 
 def test_what_a_cleanup_reports_failed_is_not_reported_running_again():
     one = worker()
     one.observe(reply(("a", "running", "pending"), ("b", "running", "running")), now=0)
     one.observe(reply(("a", "running", "failed"), ("b", "running", "running")), now=3)
-    assert one.beats()[0].states == {"a": "failed", "b": "running"}
+    assert one.heartbeats_to_send()[0].states == {"a": "failed", "b": "running"}
     one.observe(reply(("a", "shutdown", "failed"), ("b", "running", "running")), now=6)
-    assert one.beats()[0].states == {"a": "complete", "b": "running"}
+    assert one.heartbeats_to_send()[0].states == {"a": "complete", "b": "running"}
 
 
 def test_an_unacknowledged_change_meanwhile_is_not_lost():
     """The acknowledgement of `running` must not count for `complete`."""
     one = worker(heartbeats="changes")
     one.observe(reply(("a", "running", "pending")), now=0)
-    (beat,) = one.beats()
+    (beat,) = one.heartbeats_to_send()
     one.observe(reply(("a", "shutdown", "running")), now=3)
     one.mark_acknowledged(beat)
-    assert statuses(one.beats()[0]) == {"a": ("complete", "a")}
+    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
 
 
 def test_changes_only_in_chunks():
     one = worker(heartbeats="changes")
     ids = [f"c{number:04d}" for number in range(1700)]
     one.observe(reply(*((each, "running", "pending") for each in ids)), now=0)
-    beats = one.beats()
+    beats = one.heartbeats_to_send()
     assert [len(beat.states) for beat in beats] == [800, 800, 100]
     for beat in beats[:2]:
         one.mark_acknowledged(beat)
-    assert [len(beat.states) for beat in one.beats()] == [100]
-    one.mark_acknowledged(one.beats()[0])
-    assert [len(beat.states) for beat in one.beats()] == [0]  # still a heartbeat
+    assert [len(beat.states) for beat in one.heartbeats_to_send()] == [100]
+    one.mark_acknowledged(one.heartbeats_to_send()[0])
+    assert [len(beat.states) for beat in one.heartbeats_to_send()] == [0]  # still a heartbeat
 
 
 def test_quiet_heartbeats_carry_nothing():
     one = worker()
     one.observe(reply(("a", "running", "pending")), now=0)
-    (beat,) = one.beats(quiet=True)
+    (beat,) = one.heartbeats_to_send(quiet=True)
     assert statuses(beat) == {}
     assert message("HeartbeatRequest").FromString(beat.request).node_id == "worker-1"
 
@@ -143,7 +143,7 @@ def test_a_fraction_fails_by_seed():
     def outcomes(seed):
         one = HollowWorker("worker-1", Behaviour(fail_fraction=0.25), seed)
         one.observe(reply(*((f"{number}", "running", "pending") for number in range(400))), now=0)
-        return [state for state, _runtime in statuses(one.beats()[0]).values()]
+        return [state for state, _runtime in statuses(one.heartbeats_to_send()[0]).values()]
 
     assert outcomes(1) == outcomes(1) != outcomes(2)
     assert 60 < outcomes(1).count("failed") < 140
@@ -166,19 +166,19 @@ def test_images_without_a_registry(image, found):
     for defects, state in ((frozenset(), "running"), (frozenset({"pull-failure"}), "running" if found else "failed")):
         one = worker(defects=defects)
         one.observe(reply(("a", "running", "pending", image)), now=0)
-        assert statuses(one.beats()[0])["a"][0] == state
+        assert statuses(one.heartbeats_to_send()[0])["a"][0] == state
 
 
 def test_images_that_exit_at_once_stay_complete_until_they_are_stopped():
     one = worker(defects=frozenset({"complete-respawn"}))
     one.observe(reply(("a", "running", "pending", "docker.io/library/alpine:3.20"), ("b", "running", "pending")), now=0)
     for _twice in range(2):
-        (beat,) = one.beats()
+        (beat,) = one.heartbeats_to_send()
         assert statuses(beat) == {"a": ("complete", "a"), "b": ("running", "b")}
         one.mark_acknowledged(beat)
     one.observe(reply(("a", "shutdown", "complete"), ("b", "running", "running")), now=3)
-    one.mark_acknowledged(one.beats()[0])
-    assert list(one.beats()[0].states) == ["b"]
+    one.mark_acknowledged(one.heartbeats_to_send()[0])
+    assert list(one.heartbeats_to_send()[0].states) == ["b"]
 
 
 def test_the_leak_of_real_workers():
@@ -187,12 +187,12 @@ def test_the_leak_of_real_workers():
     one.observe(reply(("a", "running", "pending")), now=0)
     stopping = reply(("a", "shutdown", "running"), ("old", "shutdown", "running"))
     one.observe(stopping, now=3)
-    one.mark_acknowledged(one.beats()[0])
-    assert statuses(one.beats()[0]) == {"a": ("complete", "a")}
+    one.mark_acknowledged(one.heartbeats_to_send()[0])
+    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
     one.advance(5.1)
-    assert one.beats()[0].states == {}
+    assert one.heartbeats_to_send()[0].states == {}
     one.observe(stopping, now=6)
-    assert one.beats()[0].states == {}
+    assert one.heartbeats_to_send()[0].states == {}
 
 
 @given(
@@ -219,7 +219,7 @@ def test_whatever_happens_it_reports_exactly_what_it_holds(steps, mode):
     assigned: set[str] = set()
     for now, step in enumerate(steps):
         if isinstance(step, bool):
-            for beat in one.beats():
+            for beat in one.heartbeats_to_send():
                 if step:
                     one.mark_acknowledged(beat)
         else:
@@ -229,7 +229,7 @@ def test_whatever_happens_it_reports_exactly_what_it_holds(steps, mode):
             assigned = {record[0] for record in step}
             stopped = (stopped - again | {record[0] for record in step if record[1] == "shutdown"}) & assigned
         reported = {}
-        for beat in one.beats():
+        for beat in one.heartbeats_to_send():
             reported.update(beat.states)
         assert set(reported) <= assigned
         assert all(reported[each] == "complete" for each in stopped & set(reported))

@@ -37,9 +37,9 @@ def test_defects_are_read_with_and_without_a_number():
     assert found.number("crash") == 7
     assert found.number("slow-list") == defects.DEFECTS["slow-list"][0]
     assert "leak" not in found
-    assert found.hits("crash", 14)
-    assert not found.hits("crash", 13)
-    assert not found.hits("leak", 1)
+    assert found.triggers("crash", 14)
+    assert not found.triggers("crash", 13)
+    assert not found.triggers("leak", 1)
 
 
 @pytest.mark.parametrize(

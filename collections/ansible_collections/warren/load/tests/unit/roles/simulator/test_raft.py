@@ -51,7 +51,7 @@ async def cluster(count):
             members.append((replica, store))
             if number:
                 await members[0][0].add_voter(replica.address)
-                assert await replica.joined(PATIENCE)
+                assert await replica.wait_until_joined(PATIENCE)
             else:
                 async with asyncio.timeout(PATIENCE):
                     await replica.leading.wait()
@@ -120,7 +120,7 @@ def test_a_joiner_gets_the_state_where_the_log_is_gone(monkeypatch):
             await late.start()
             try:
                 await leader.add_voter(late.address)
-                assert await late.joined(PATIENCE)
+                assert await late.wait_until_joined(PATIENCE)
                 await until(lambda: late_store.dump() == store.dump())
                 assert len(late_store.secrets) == 50
             finally:
@@ -141,7 +141,7 @@ def test_who_died_comes_back_empty_and_is_filled_again():
             await again.start()
             try:
                 await leader.add_voter(again.address)
-                assert await again.joined(PATIENCE)
+                assert await again.wait_until_joined(PATIENCE)
                 members[1][0].close()  # now its vote counts
                 await leader.commit(put("b"))
                 await until(lambda: again_store.dump() == store.dump())
@@ -233,7 +233,7 @@ def test_managers_with_another_key_are_strangers():
             try:
                 with pytest.raises(CommitError):
                     await leader.add_voter(other.address)
-                assert not await other.joined(0)
+                assert not await other.wait_until_joined(0)
                 assert len(other_store.secrets) == 0
             finally:
                 other.close()
@@ -290,7 +290,7 @@ def test_strangers_who_say_nothing_make_room():
                 other = Replica(free_address(), KEY, Store(), bootstrap=False)
                 await other.start()
                 await leader.add_voter(other.address)
-                assert await other.joined(PATIENCE)
+                assert await other.wait_until_joined(PATIENCE)
                 other.close()
                 assert await silent[0][0].read() == b""  # the first was sent away
             finally:

@@ -143,7 +143,7 @@ class Simulation:
         wanted = {each for each in self.members if not each.startswith(name[0])} | {name}
         changes = sorted(core.members - wanted) + sorted(wanted - core.members)
         if changes and core.may_change_members():
-            core.change(self.now, core.members ^ {changes[0]})
+            core.change_members(self.now, core.members ^ {changes[0]})
             self.settle(name)
 
     def all_agree(self):
@@ -253,7 +253,7 @@ def test_members_change_one_at_a_time():
     assert not core.may_change_members()  # nothing of its own term is committed
     core.replicate()
     assert core.may_change_members()
-    core.change(0, "ab")
+    core.change_members(0, "ab")
     core.replicate()
     assert not core.may_change_members()
     core.receive(0, "b", AppendReply(core.term, 9, True, 2))
@@ -283,11 +283,11 @@ def test_the_log_forgets_its_beginning_alone():
     log = Log()
     for number in range(1, 11):
         log.append(Entry(number, "command", b"x" * number))
-    log.drop(4)
+    log.compact(4)
     assert (log.start, log.last, log.term(4), log.term(3), log.term(11), log.size) == (4, 10, 4, None, None, 45)
     assert [entry.term for entry in log.after(5, 14)] == [6, 7]
     assert [entry.term for entry in log.after(5, 1)] == [6]
-    log.cut(9)
+    log.truncate(9)
     assert (log.last, log.last_term, log.size) == (8, 8, 26)
 
 

@@ -10,7 +10,7 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from warren_simulator.store import MESSAGES, Store, set_time, time_of, wrap_as_field_one
+from warren_simulator.store import MESSAGES, Store, set_time, timestamp_to_ns, wrap_as_field_one
 
 IDS = st.text("abcXYZ09-", min_size=1, max_size=3)
 STATES = st.sampled_from(("pending", "running", "failed", "complete"))
@@ -41,7 +41,7 @@ def test_lists_and_snapshots_are_what_the_records_are(commands):
     for command in commands:
         store.apply(command)
         store.containers.list()  # fill the caches on the way: they must not go stale
-        store.containers.list_of_node("a")
+        store.containers.encoded_list_for_node("a")
     copy = Store()
     copy.load(store.dump())
     for kind in MESSAGES:
@@ -54,7 +54,7 @@ def test_lists_and_snapshots_are_what_the_records_are(commands):
     assert copy.unhealthy == store.unhealthy
     reply = message("ListContainersResponse").FromString(store.containers.list())
     for node_id in {each.node_id for each in reply.containers} | {"a"}:
-        of_node = message("ListContainersResponse").FromString(store.containers.list_of_node(node_id))
+        of_node = message("ListContainersResponse").FromString(store.containers.encoded_list_for_node(node_id))
         assert [each.id for each in of_node.containers] == [
             each.id for each in reply.containers if each.node_id == node_id
         ]
@@ -84,7 +84,7 @@ def test_a_heartbeat_makes_a_down_node_ready_and_an_unknown_one_does_nothing():
     resources = message("NodeResources")(cpu_cores=7).SerializeToString()
     store.apply(("batch", [("beat", "w", 1_500_000_000, resources), ("beat", "x", 1, None)]))
     node = store.nodes.get("w")
-    assert (node.status, node.resources.cpu_cores, time_of(node.last_heartbeat)) == ("ready", 7, 1_500_000_000)
+    assert (node.status, node.resources.cpu_cores, timestamp_to_ns(node.last_heartbeat)) == ("ready", 7, 1_500_000_000)
     assert len(store.nodes) == 1
 
 
@@ -92,7 +92,7 @@ def test_a_heartbeat_makes_a_down_node_ready_and_an_unknown_one_does_nothing():
 def test_times_survive_their_message(nanoseconds):
     stamp = message("Node")().last_heartbeat
     set_time(stamp, nanoseconds)
-    assert time_of(stamp) == nanoseconds
+    assert timestamp_to_ns(stamp) == nanoseconds
 
 
 @given(st.binary(max_size=300))

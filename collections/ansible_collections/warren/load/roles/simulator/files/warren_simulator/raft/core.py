@@ -158,7 +158,7 @@ class Core:
             and all(self.log[index].kind != "members" for index in range(self.commit + 1, self.log.last + 1))
         )
 
-    def change(self, now: float, members: Iterable[str]) -> int:
+    def change_members(self, now: float, members: Iterable[str]) -> int:
         """Add or remove one member, and return the log entry's index. The change takes effect before it commits."""
         members = frozenset(members)
         assert self.may_change_members()
@@ -176,7 +176,7 @@ class Core:
             if entry.kind == "members":
                 self._applied_members = frozenset(json.loads(entry.data))
         if len(self.log) > MAX_LOG_ENTRIES or self.log.size > MAX_LOG_BYTES:
-            self.log.drop(min(self.applied, self.log.start + (len(self.log) + 1) // 2))
+            self.log.compact(min(self.applied, self.log.start + (len(self.log) + 1) // 2))
 
     # -- elections
 
@@ -303,7 +303,7 @@ class Core:
             known = log.term(index)
             if known is not None and known != entry.term:
                 assert index > self.commit
-                log.cut(index)
+                log.truncate(index)
                 self._restore_members()
                 known = None
             if known is None:

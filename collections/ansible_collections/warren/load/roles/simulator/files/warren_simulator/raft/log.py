@@ -69,13 +69,13 @@ class Log:
             end += 1
         return tuple(self._entries[first:end])
 
-    def cut(self, index: int) -> None:
+    def truncate(self, index: int) -> None:
         """Truncate the log: remove the entry at ``index`` and all later entries."""
         position = index - self.start - 1
         self.size -= sum(len(entry.data) for entry in self._entries[position:])
         del self._entries[position:]
 
-    def drop(self, index: int) -> None:
+    def compact(self, index: int) -> None:
         """Compact the log: remove the entries up to and including ``index``, which must be in the log."""
         term = self.term(index)
         assert term is not None

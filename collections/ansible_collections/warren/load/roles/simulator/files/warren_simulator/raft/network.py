@@ -118,7 +118,7 @@ class _Connection(asyncio.Protocol):
             return False
         code, data = self._take(start)[HEAD.size :], self._take(size)
         self._received += 1
-        other = _Caller if isinstance(self, _Listener) else _Listener
+        other = _Dialer if isinstance(self, _Listener) else _Listener
         if not hmac.compare_digest(code, self._frame_hmac(other, self._received, data)):
             self.abort()
             return False
@@ -150,7 +150,7 @@ class _Listener(_Connection):
             self._transport.write(self._nonce + network.life + self._proof(b"listener"))
 
 
-class _Caller(_Connection):
+class _Dialer(_Connection):
     """The connecting end of a connection. ``life`` is a future that resolves to the peer's random process id."""
 
     def __init__(self, network: Network, address: str) -> None:
@@ -198,7 +198,7 @@ class Network:
         self._server: asyncio.Server | None = None
         self._unauthenticated: dict[_Listener, asyncio.TimerHandle] = {}
         self._authenticated: set[_Listener] = set()
-        self._outgoing: dict[str, _Caller] = {}  # outgoing connections by peer name
+        self._outgoing: dict[str, _Dialer] = {}  # outgoing connections by peer name
         self._dial_tasks: dict[str, asyncio.Task[None]] = {}
         self._queued: dict[str, list[bytes]] = {}
 
@@ -244,7 +244,7 @@ class Network:
         host, port = split_address(address)
         async with asyncio_compat.timeout(HANDSHAKE_TIMEOUT):
             _transport, link = await asyncio.get_running_loop().create_connection(
-                lambda: _Caller(self, address), host, port
+                lambda: _Dialer(self, address), host, port
             )
             try:
                 name = f"{address}#{await link.life}"

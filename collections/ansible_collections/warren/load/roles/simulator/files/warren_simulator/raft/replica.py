@@ -240,9 +240,9 @@ class Replica:
             await asyncio.sleep(0.01)  # another membership change is in progress
         if not self.is_leader:
             raise CommitError(LEADERSHIP_LOST)
-        await self._wait_for_commit(self._core.change(self._loop.time(), self._core.members ^ {name}))
+        await self._wait_for_commit(self._core.change_members(self._loop.time(), self._core.members ^ {name}))
 
-    async def joined(self, timeout: float) -> bool:
+    async def wait_until_joined(self, timeout: float) -> bool:
         """Wait until this manager has joined the cluster and caught up. Return False after ``timeout`` seconds."""
         try:
             async with asyncio_compat.timeout(timeout):

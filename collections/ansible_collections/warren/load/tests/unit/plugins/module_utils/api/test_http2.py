@@ -165,7 +165,7 @@ def test_the_shortcut_does_not_join_frames_of_two_streams(kind: int, flags: int)
 
 
 def test_the_shortcut_is_taken_and_keeps_deadlines_and_windows(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(http2, "WINDOW_GIVEN", 1 << 16)
+    monkeypatch.setattr(http2, "RECEIVE_WINDOW", 1 << 16)
 
     async def scenario() -> None:
         connection, wire, sent = _connected(3)

@@ -118,7 +118,7 @@ def test_the_same_bytes_as_grpc(replies: list[int], requests: list[int]) -> None
 
 def test_more_than_the_windows_hold_each_way(monkeypatch: pytest.MonkeyPatch) -> None:
     """3 MB to the server, past its 64 KiB; and replies past the window we give, made small for it."""
-    monkeypatch.setattr(http2, "WINDOW_GIVEN", 1 << 17)
+    monkeypatch.setattr(http2, "RECEIVE_WINDOW", 1 << 17)
 
     async def scenario() -> None:
         manager = _echo()
@@ -241,7 +241,7 @@ def test_a_refusal_is_the_error_that_grpc_gives(code: str, text: str, kind: type
             assert type(error) is type(caught.value) is kind
             assert (error.code, error.details, error.method) == (
                 code,
-                untrusted.line(text[:MAX_ERROR_LENGTH]),
+                untrusted.sanitise_line(text[:MAX_ERROR_LENGTH]),
                 "GetSecretByName",
             )
             assert vars(error) == vars(caught.value)

@@ -8,7 +8,7 @@ import time
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import Fleets, describe_failed_calls
+from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses, describe_failed_calls
 
 
 def stats(seconds=0.0, cpu=0.0, missed_by=None, errors=None, **heartbeats):
@@ -50,6 +50,6 @@ def test_refusals_are_quoted():
     ],
 )
 def test_workers_that_fall_short_are_named(tmp_path, after, words):
-    found = Fleets(None, [], "20261123-120102-4f1a", tmp_path).health_problem(stats(), stats(**after))
+    found = WorkerProcesses(None, [], "20261123-120102-4f1a", tmp_path).health_problem(stats(), stats(**after))
     assert words in found
     assert bool(found) == bool(words)

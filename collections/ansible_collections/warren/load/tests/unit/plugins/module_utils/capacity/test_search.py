@@ -6,7 +6,7 @@
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.search import next_size, size_text
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import format_load_size, next_size
 
 
 def search(limit, first, least=1, most=100_000, landmarks=()):
@@ -47,7 +47,7 @@ def test_a_target_inside_the_bracket_is_tried(limit, bracket):
 
 
 def test_sizes_as_text():
-    assert [size_text(1, "nodes"), size_text(2, "services"), size_text(1, "rate")] == [
+    assert [format_load_size(1, "nodes"), format_load_size(2, "services"), format_load_size(1, "rate")] == [
         "1 node",
         "2 services",
         "1 calls/s",

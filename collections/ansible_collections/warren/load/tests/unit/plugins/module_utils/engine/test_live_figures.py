@@ -4,11 +4,11 @@
 from __future__ import annotations
 
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
-from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveFigures, final_text
+from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics, final_text
 
 
 def test_a_sampled_burst_counts_with_all_its_calls():
-    figures, recording = LiveFigures(), Recording()
+    figures, recording = LiveMetrics(), Recording()
     watch = figures.update_callback()
     assert figures.progress_text() == ", 0 errors"
     for count, seconds, failure in ((20000, 0.002, None), (150, 9.0, None), (150, 0.3, None), (3, 60.0, "refused")):

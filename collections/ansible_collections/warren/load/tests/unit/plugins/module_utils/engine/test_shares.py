@@ -20,13 +20,13 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import Re
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Stalls
 from ansible_collections.warren.load.plugins.module_utils.engine.replies import Reply
 from ansible_collections.warren.load.plugins.module_utils.engine.shares import (
+    GeneratorResults,
     MergedRecording,
-    Part,
     merge_audits,
     pack,
     unpack,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.calling import totals
+from ansible_collections.warren.load.plugins.module_utils.phases.calling import summarize_calls
 
 FIT = {
     **dict.fromkeys(("send_lag_p99_ms", "run_delay_ms_per_s", "gc_pause_max_ms", "loop_stall_max_ms"), 1.0),
@@ -46,7 +46,7 @@ def recorded(calls):
     for call in sorted(calls, key=lambda call: call[3]):
         recording.add(*call)
     recording.sending = recording.duration = 10.0
-    return Part(recording, Stalls(), FIT)
+    return GeneratorResults(recording, Stalls(), FIT)
 
 
 def sent(offsets, share, **options):
@@ -90,8 +90,10 @@ def test_merged_parts_have_the_statistics_of_one_recording(seed):
     ]
     merged = MergedRecording([unpack(pack(recorded(calls[place::3])), range(place, 1000, 3)) for place in range(3)])
     whole = recorded(calls).recording
-    assert totals(merged, 1000) == totals(whole, 1000)
-    assert totals(merged.only(lambda at: at < 400), 400) == totals(whole.only(lambda at: at < 400), 400)
+    assert summarize_calls(merged, 1000) == summarize_calls(whole, 1000)
+    assert summarize_calls(merged.only(lambda at: at < 400), 400) == summarize_calls(
+        whole.only(lambda at: at < 400), 400
+    )
 
 
 def test_a_stall_excuses_only_the_calls_of_the_generator_that_stalled():

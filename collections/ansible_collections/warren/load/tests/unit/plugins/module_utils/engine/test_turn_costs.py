@@ -8,10 +8,10 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.engine import turn_costs
 from ansible_collections.warren.load.plugins.module_utils.engine.recording import Recording
-from ansible_collections.warren.load.plugins.module_utils.engine.turns import Slots, alternating_offsets
+from ansible_collections.warren.load.plugins.module_utils.engine.turns import SendTimes, alternating_offsets
 
 OFFSETS = alternating_offsets(100, 2000, 1)
-SLOTS = Slots(0.0, OFFSETS[::2], OFFSETS[1::2])
+SLOTS = SendTimes(0.0, OFFSETS[::2], OFFSETS[1::2])
 
 
 def simulate(call, burst):

@@ -428,11 +428,11 @@ def test_only_the_very_process_is_signalled():
     process = subprocess.Popen([PYTHON, "-c", "import time; time.sleep(60)"])
     try:
         start = process_table.start_time(process.pid)
-        assert process_faults.send(process.pid, "1", signal.SIGKILL) is False
+        assert process_faults.signal_process(process.pid, "1", signal.SIGKILL) is False
         assert process.poll() is None
-        assert process_faults.send(process.pid, start, signal.SIGKILL) is True
+        assert process_faults.signal_process(process.pid, start, signal.SIGKILL) is True
         assert process.wait(10) == -9
-        assert process_faults.send(process.pid, start, signal.SIGKILL) is False
+        assert process_faults.signal_process(process.pid, start, signal.SIGKILL) is False
     finally:
         process.kill()
         process.wait()

@@ -392,7 +392,7 @@ def test_an_undo_that_fails_is_said_and_can_be_tried_again(folder, sleeper, monk
         raise PermissionError(1, "Operation not permitted")
 
     with monkeypatch.context() as patched:
-        patched.setattr(process_faults, "send", refuse)
+        patched.setattr(process_faults, "signal_process", refuse)
         with pytest.raises(FaultError, match=r"^Fault `pause` on manager-1: Operation not permitted"):
             faults.undo(folder)
     assert faults.read(f"{folder}/one").needs_undo

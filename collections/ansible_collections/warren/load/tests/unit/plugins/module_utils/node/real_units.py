@@ -50,11 +50,11 @@ def test_a_real_unit(tmp_path: Path, unit: Callable[[str], Program]) -> None:
     assert systemd.exit_code(program.unit) is None
     assert supervision.running_record(program.pid_file) == record
     assert supervision.stop(program.pid_file, 30.0) == (True, False)
-    assert not record.running
+    assert not record.is_running
     # A second one gets the name again, also after a crash.
     record, _seconds = supervision.start(program)
     os.kill(record.pid, 9)
-    eventually(lambda: not record.running, 30.0, lambda: "what was killed has ended")
+    eventually(lambda: not record.is_running, 30.0, lambda: "what was killed has ended")
     assert supervision.running_record(program.pid_file) is None
     record, _seconds = supervision.start(program)
     assert supervision.stop(program.pid_file, 30.0) == (True, False)

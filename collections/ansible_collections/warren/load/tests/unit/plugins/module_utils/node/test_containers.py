@@ -59,13 +59,13 @@ def shim(tmp_path: Path) -> Iterator[Shim]:
 @pytest.fixture
 def alone(monkeypatch: pytest.MonkeyPatch) -> None:
     """Hides what does not descend from this process: other tests run real containers meanwhile."""
-    everybody = process_table.table
+    everybody = process_table.read_process_table
 
     def table() -> dict[int, tuple[str, int]]:
         found = everybody()
         return {pid: found[pid] for pid in containers._with_descendants([os.getpid()], process_table.children(found))}
 
-    monkeypatch.setattr(process_table, "table", table)
+    monkeypatch.setattr(process_table, "read_process_table", table)
 
 
 @pytest.mark.usefixtures("alone")
@@ -84,7 +84,7 @@ def test_a_strangers_shim_is_none(shim: Shim, monkeypatch: pytest.MonkeyPatch) -
     """Everybody can call a process so; it would be measured, and taken for what is left of a run."""
     shim("warren", IDLE)
     assert containers.shim_pids({"0f3c"})
-    monkeypatch.setattr(process_table, "users", lambda _pid: {65534})
+    monkeypatch.setattr(process_table, "user_ids", lambda _pid: {65534})
     assert containers.shim_pids({"0f3c"}) == {}
 
 
@@ -110,5 +110,5 @@ def test_where_the_kernel_hides_what_is_shared(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr(process_table, "read_text", lambda path: "")
     usage = process_table.usage(os.getpid())
     assert usage is not None
-    assert abs(containers.memory(os.getpid()) - usage.rss) < 1 << 20
-    assert containers.memory(2**22 + 1) == 0
+    assert abs(containers.process_memory(os.getpid()) - usage.rss) < 1 << 20
+    assert containers.process_memory(2**22 + 1) == 0

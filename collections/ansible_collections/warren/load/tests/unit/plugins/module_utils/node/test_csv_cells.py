@@ -43,6 +43,6 @@ def test_the_name_of_a_process_is_guarded_and_read_back(name, tmp_path):
     assert len(cells(line)) == 9
     assert not cells(line)[1].lstrip(" ").startswith(tuple("=+-@\t"))
     (tmp_path / "resources.csv").write_text(f"{sampling.COLUMNS}\n{line}")
-    (tmp_path / "metrics.csv").write_text(f"{sampling.METRIC_COLUMNS}\n1.0,{csv_cells.cell(name)},m,-1\n")
+    (tmp_path / "metrics.csv").write_text(f"{sampling.METRIC_COLUMNS}\n1.0,{csv_cells.format_cell(name)},m,-1\n")
     assert list(series_files.read_series(str(tmp_path / "resources.csv"))) == [name]
     assert series_files.read_metric(str(tmp_path / "metrics.csv"), "m") == {name: {1.0: -1.0}}

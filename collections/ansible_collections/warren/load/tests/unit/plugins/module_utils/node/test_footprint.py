@@ -33,7 +33,7 @@ def bolt(path, metas, free=None, pages=10, entries=()):
 
 def test_free_pages_hold_nothing(tmp_path):
     path = bolt(tmp_path / "warren.db", [meta(6, 8, 2), meta(7, 9, 2)], entries=(4, 5, 6))
-    assert footprint.database_stats(path) == footprint.Database(10 * PAGE, 6 * PAGE, 7)
+    assert footprint.database_stats(path) == footprint.DatabaseStats(10 * PAGE, 6 * PAGE, 7)
 
 
 def test_the_later_transaction_holds_and_a_broken_page_does_not(tmp_path):
@@ -73,7 +73,7 @@ def test_what_a_process_holds(tmp_path, monkeypatch):
         return "heap profile: 0\n# runtime.MemStats\n# HeapAlloc = 4203704\n# HeapObjects = 9114\n"
 
     monkeypatch.setattr(metrics_page, "get", page)
-    monkeypatch.setattr(sampling, "owns_page", lambda _target, _pid: True)
+    monkeypatch.setattr(sampling, "serves_metrics_page", lambda _target, _pid: True)
     program = [sys.executable, "-c", f"f = open({path!r}, 'rb'); print('ready', flush=True); input()"]
     with subprocess.Popen(program, stdin=subprocess.PIPE, stdout=subprocess.PIPE) as child:
         try:
@@ -138,9 +138,9 @@ def test_containers_that_containerd_knows_are_counted(fake_ctr, monkeypatch):
 
 
 def test_where_ctr_does_not_say_nothing_is_known(fake_ctr, monkeypatch):
-    monkeypatch.setattr(containers, "measure_containers", lambda: containers.Containers(3, 1, 1))
+    monkeypatch.setattr(containers, "measure_containers", lambda: containers.ContainerUsage(3, 1, 1))
     fake_ctr.write_text("#!/bin/sh\nexit 1\n")
     assert worker() == (None, ["The containers on the host of worker-1 cannot be counted: ctr did not list them."])
-    monkeypatch.setattr(containers, "measure_containers", lambda: containers.Containers(0, 0, 0))
+    monkeypatch.setattr(containers, "measure_containers", lambda: containers.ContainerUsage(0, 0, 0))
     monkeypatch.setattr(containerd, "SOCKETS", ())
     assert worker() == (None, [])

@@ -122,15 +122,15 @@ def test_a_broken_record_is_a_sentence(tmp_path: Path, content: str) -> None:
 
 
 def test_a_pid_that_another_process_has_got_is_no_host() -> None:
-    assert not Host("worker-1", "workers", "10.9.0.1").running
-    assert not Host("worker-1", "workers", "10.9.0.1", pid=os.getpid(), start_time="1").running
+    assert not Host("worker-1", "workers", "10.9.0.1").is_running
+    assert not Host("worker-1", "workers", "10.9.0.1", pid=os.getpid(), start_time="1").is_running
 
 
 def test_a_host_does_not_outlive_a_restart_of_the_machine(monkeypatch: pytest.MonkeyPatch) -> None:
     """Whoever gets the pid at the same time after it would have root enter their namespaces."""
     host = Host("worker-1", "workers", "10.9.0.1")
     assert not host.record_holder(os.getpid())
-    assert host.running
+    assert host.is_running
     assert host.record_holder(os.getpid())
     monkeypatch.setattr(process_table, "boot_id", lambda: "the next")
-    assert not host.running
+    assert not host.is_running

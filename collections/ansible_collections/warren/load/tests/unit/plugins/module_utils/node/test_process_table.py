@@ -57,23 +57,23 @@ def test_a_process_is_told_from_the_next_one_with_its_number() -> None:
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_open_files_are_counted() -> None:
-    before = process_table.open_files(os.getpid())
+    before = process_table.count_open_files(os.getpid())
     with open(os.devnull), open(os.devnull):
-        assert process_table.open_files(os.getpid()) == before + 2
+        assert process_table.count_open_files(os.getpid()) == before + 2
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
 def test_who_listens_on_a_port() -> None:
     with socket.create_server(("127.0.0.1", 0)) as server:
         port = server.getsockname()[1]
-        assert process_table.listens(os.getpid(), port) is True
+        assert process_table.is_listening(os.getpid(), port) is True
         child = subprocess.Popen(["sleep", "60"], close_fds=True)
         try:
-            assert process_table.listens(child.pid, port) is False
+            assert process_table.is_listening(child.pid, port) is False
         finally:
             child.kill()
             child.wait()
-    assert process_table.listens(os.getpid(), port) is None  # nobody does
+    assert process_table.is_listening(os.getpid(), port) is None  # nobody does
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -96,8 +96,8 @@ def test_a_stopped_process_is_not_runnable():
         try:
             child.send_signal(signal.SIGSTOP)
             os.waitpid(child.pid, os.WUNTRACED)
-            assert process_table.runnable(child.pid) is False
+            assert process_table.is_runnable(child.pid) is False
         finally:
             child.kill()
-    assert process_table.runnable(os.getpid()) is True
-    assert process_table.runnable(child.pid) is None
+    assert process_table.is_runnable(os.getpid()) is True
+    assert process_table.is_runnable(child.pid) is None

@@ -37,21 +37,21 @@ def elf(path: Path, machine: int) -> str:
 
 @pytest.mark.parametrize(("machine", "name"), [(62, "amd64"), (183, "arm64"), (999, "machine 999")])
 def test_the_header_tells_the_architecture(tmp_path: Path, machine: int, name: str) -> None:
-    assert programs.architecture(elf(tmp_path / "p", machine)) == name
+    assert programs.binary_architecture(elf(tmp_path / "p", machine)) == name
 
 
 def test_what_is_no_elf_file_is_for_any(tmp_path: Path) -> None:
-    assert programs.architecture(script(tmp_path / "p", "")) == "any"
+    assert programs.binary_architecture(script(tmp_path / "p", "")) == "any"
     (tmp_path / "empty").touch()
-    assert programs.architecture(str(tmp_path / "empty")) == "any"
+    assert programs.binary_architecture(str(tmp_path / "empty")) == "any"
 
 
 def test_features_are_asked_for(tmp_path: Path) -> None:
-    old = programs.features(script(tmp_path / "old", OLD))
+    old = programs.detect_features(script(tmp_path / "old", OLD))
     assert old == {"dialect": "tasks", "flags": [], "version": "warren version dev", "writes": []}
-    new = programs.features(script(tmp_path / "new", NEW))
+    new = programs.detect_features(script(tmp_path / "new", NEW))
     assert (new["dialect"], new["flags"]) == ("containers", ["--manager-only", "--external-containerd"])
-    newer = programs.features(script(tmp_path / "newer", f"{NEW}\n# unix:///var/run/warren.sock"))
+    newer = programs.detect_features(script(tmp_path / "newer", f"{NEW}\n# unix:///var/run/warren.sock"))
     assert newer["writes"] == ["/var/run/warren.sock"]
 
 
@@ -60,7 +60,7 @@ def test_another_architecture_is_refused_before_it_runs(tmp_path: Path, monkeypa
     monkeypatch.setattr(programs, "local_architecture", lambda: "amd64")
     monkeypatch.setattr(commands, "output", lambda *_: pytest.fail("it was run"))
     with pytest.raises(programs.ProgramError, match="was built for arm64, and this host is amd64"):
-        programs.features(elf(tmp_path / "p", 183))
+        programs.detect_features(elf(tmp_path / "p", 183))
 
 
 @pytest.mark.parametrize(
@@ -91,7 +91,7 @@ def test_a_mac_runs_its_own_build_and_refuses_a_linux_one(tmp_path):
 
 def test_another_program_is_refused(tmp_path: Path) -> None:
     with pytest.raises(programs.ProgramError, match="is not a Warren program that runs on this host"):
-        programs.features(script(tmp_path / "p", "exit 1"))
+        programs.detect_features(script(tmp_path / "p", "exit 1"))
 
 
 def test_a_disk_that_runs_no_programs_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -100,4 +100,4 @@ def test_a_disk_that_runs_no_programs_is_named(tmp_path: Path, monkeypatch: pyte
     monkeypatch.setattr(os, "ST_NOEXEC", 8, raising=False)
     monkeypatch.setattr(os, "statvfs", lambda _path: SimpleNamespace(f_flag=8 | os.ST_NOSUID))
     with pytest.raises(programs.ProgramError, match="is mounted noexec: set warren_load_state_dir to a folder on"):
-        programs.features(path)
+        programs.detect_features(path)

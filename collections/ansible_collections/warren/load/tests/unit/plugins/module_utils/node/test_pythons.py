@@ -59,7 +59,7 @@ def test_libraries_are_replaced_when_nothing_uses_them(tmp_path: Path) -> None:
         if not number:
             program = "import sys, version; print(version.NUMBER, sys.flags.no_site, flush=True); input()"
             user = subprocess.Popen(
-                [pythons.launcher(folder), "-c", program], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+                [pythons.launcher_path(folder), "-c", program], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
             )
             assert user.stdout is not None
             assert user.stdout.readline() == "0 1\n"

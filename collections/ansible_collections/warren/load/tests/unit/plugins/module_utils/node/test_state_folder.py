@@ -194,11 +194,11 @@ def test_nothing_is_done_in_a_planted_folder(open_place: Path, as_nobody: AsNobo
             )["changed"],
             True,
         ),
-        (lambda path, _digest: simulator_archive.put(path, {"x": PLANTED}, True), True),
+        (lambda path, _digest: simulator_archive.write_files(path, {"x": PLANTED}, True), True),
         (lambda path, _digest: settle_libraries(path)["changed"], True),
         (
             lambda path, digest: program_sources.find(
-                "https://example.org/x", digest, Path(path), lambda _url: None, only_look=True
+                "https://example.org/x", digest, Path(path), lambda _url: None, skip_download=True
             ),
             {},
         ),
@@ -409,7 +409,7 @@ def test_a_mark_that_a_stranger_gives_a_process_is_not_ours(open_place: Path, mo
         [str(program), "60"], env=marks, user=NOBODY.pw_uid, group=NOBODY.pw_gid, extra_groups=[], cwd="/"
     ) as planted:
         try:
-            assert namespaces.holders(str(open_place)) == {}
+            assert namespaces.find_holder_pids(str(open_place)) == {}
             assert identity.recover_record(str(pid_file)) is None
             assert identity.running_node_names(str(open_place / "sandbox")) == []
         finally:

@@ -147,7 +147,7 @@ def test_a_program_whose_pid_file_cannot_be_written_does_not_stay(
     monkeypatch.setattr(supervision, "_write_record", full)
     with pytest.raises(OSError, match=r"No space left"):
         supervision.start(program(folder))
-    assert [record.running for record in started] == [False]
+    assert [record.is_running for record in started] == [False]
 
 
 @pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -207,8 +207,8 @@ def test_a_broken_pid_file_names_no_process(tmp_path: Path, content: str) -> Non
 @pytest.mark.parametrize("path", ["", "..", "../other", "/", "n/../.."])
 def test_only_the_nodes_own_directory_can_be_wiped(tmp_path: Path, path: str) -> None:
     with pytest.raises(SupervisionError, match="is not inside"):
-        supervision.check_wipe(str(tmp_path / "n/pid.json"), [str(tmp_path / path)])
-    supervision.check_wipe(str(tmp_path / "n/pid.json"), [str(tmp_path / "n"), str(tmp_path / "n/data")])
+        supervision.check_safe_to_delete(str(tmp_path / "n/pid.json"), [str(tmp_path / path)])
+    supervision.check_safe_to_delete(str(tmp_path / "n/pid.json"), [str(tmp_path / "n"), str(tmp_path / "n/data")])
 
 
 def test_wiping_goes_before_the_start_and_the_old_log_is_kept(folder: Path) -> None:

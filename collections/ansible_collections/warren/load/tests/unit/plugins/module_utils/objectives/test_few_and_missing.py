@@ -13,7 +13,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import latency_summary
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import percentiles
-from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import with_gaps
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import with_caveats
 
 
 def judged(times, missing=0, statistic="p99", **keys):
@@ -78,7 +78,7 @@ def test_merged_rounds_keep_their_missing_calls_and_their_maximum():
         latency_summary([], 3)["p99"],
         latency_summary([*fast(200), 50], 0)["p99"],
     ]
-    merged = with_gaps(rounds[0], rounds)
+    merged = with_caveats(rounds[0], rounds)
     assert (merged["missing"], merged["worst"], merged["max"]) == (3, None, 50)
 
 

@@ -116,7 +116,7 @@ def test_of_two_that_claim_at_once_the_older_claim_wins(cluster):
 
 
 def test_a_run_renews_its_claim_until_its_phase_is_over(cluster, monkeypatch):
-    monkeypatch.setattr(claims, "RENEWAL", 0.01)
+    monkeypatch.setattr(claims, "RENEWAL_INTERVAL", 0.01)
     seen: list[float] = []
 
     async def phase():
@@ -132,7 +132,7 @@ def test_a_run_renews_its_claim_until_its_phase_is_over(cluster, monkeypatch):
 
 def test_a_phase_goes_on_where_the_claim_cannot_be_renewed(cluster, monkeypatch):
     """It may have been removed by hand, or there is no leader."""
-    monkeypatch.setattr(claims, "RENEWAL", 0.001)
+    monkeypatch.setattr(claims, "RENEWAL_INTERVAL", 0.001)
 
     async def phase():
         async with claims.renewing(cluster, RUN_ID):

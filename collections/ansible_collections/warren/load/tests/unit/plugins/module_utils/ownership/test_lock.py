@@ -92,11 +92,11 @@ def test_an_owner_on_another_host_is_known_by_its_run_s_lease(
     lease = tmp_path / "runs/one/lease"
     lease.parent.mkdir(parents=True)
     with pytest.raises(locks.Locked):
-        locks.acquire(path, lock("two"), NOW + locks.SILENCE, runs)  # it has just begun
+        locks.acquire(path, lock("two"), NOW + locks.LEASE_TIMEOUT, runs)  # it has just begun
     lease.touch()
     with pytest.raises(locks.Locked):
-        locks.release(path, None, NOW + 1 + locks.SILENCE, runs)
-    set_back(lease, locks.SILENCE + 1)
+        locks.release(path, None, NOW + 1 + locks.LEASE_TIMEOUT, runs)
+    set_back(lease, locks.LEASE_TIMEOUT + 1)
     held = locks.read(path)
     assert held is not None
     assert held.stale_reason(NOW + 5000, runs) == f"its owner {held.owner} has been silent for 601 s"
@@ -133,7 +133,7 @@ def test_a_clock_that_is_set_takes_no_lock_from_an_owner_that_lives(path: str, t
     try:
         eventually(lambda: abs(lease.stat().st_mtime - time.time()) > 1800, 30, lambda: "the lease is renewed")
         with pytest.raises(locks.Locked):
-            locks.acquire(path, lock("two"), NOW + locks.SILENCE + 1, runs)
+            locks.acquire(path, lock("two"), NOW + locks.LEASE_TIMEOUT + 1, runs)
     finally:
         owner.kill()
         owner.wait()

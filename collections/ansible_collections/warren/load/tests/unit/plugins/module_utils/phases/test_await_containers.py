@@ -121,7 +121,7 @@ def test_what_fails_again_and_again_is_not_waited_for(run_phase, cluster):
 
 
 def test_without_a_ready_worker_there_is_no_use_in_waiting(run_phase, cluster, monkeypatch):
-    monkeypatch.setattr(await_containers, "NODES_EVERY", 0.0)
+    monkeypatch.setattr(await_containers, "NODE_POLL_INTERVAL", 0.0)
     monkeypatch.setattr(await_containers, "NO_WORKER_TIMEOUT", 0.05)
     create_services(run_phase, services=1, replicas=1)
     cluster.nodes.append(message("Node")(id="worker-2", role="worker", status="down"))

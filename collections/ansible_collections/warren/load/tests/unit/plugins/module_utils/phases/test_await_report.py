@@ -31,7 +31,7 @@ def missing(records, nodes, **more):
 
 
 def test_ticks_count_what_was_there_at_the_end_of_each():
-    rows = await_report.ticks([(0.0, 3), (6.0, 3)], [1.0, 1.0, 1.0, 11.0], [9.0, 9.5, 9.9])
+    rows = await_report.container_timeline([(0.0, 3), (6.0, 3)], [1.0, 1.0, 1.0, 11.0], [9.0, 9.5, 9.9])
     assert rows == [
         {"t": 5.0, "created": 3, "assigned": 3, "running": 0},
         {"t": 10.0, "created": 6, "assigned": 3, "running": 3},
@@ -40,14 +40,14 @@ def test_ticks_count_what_was_there_at_the_end_of_each():
 
 
 def test_a_long_wait_has_longer_ticks_and_no_more_rows():
-    rows = await_report.ticks([(0.0, 1)], [], [3600.0])
+    rows = await_report.container_timeline([(0.0, 1)], [], [3600.0])
     assert len(rows) <= await_report.MAX_ROWS
     assert rows[0]["t"] == 20.0
     assert rows[-1]["running"] == 1
 
 
 def test_nothing_yet_is_a_row_of_nothing():
-    assert await_report.ticks([], [], []) == [{"t": 5.0, "created": 0, "assigned": 0, "running": 0}]
+    assert await_report.container_timeline([], [], []) == [{"t": 5.0, "created": 0, "assigned": 0, "running": 0}]
 
 
 def test_a_tick_of_the_scheduler_is_told_by_the_order_of_its_services():

@@ -41,7 +41,7 @@ def test_words_that_are_no_mix(words, message):
 
 @given(MIXES, st.integers(1, 500), st.integers(0, 5))
 def test_every_call_has_a_method_in_the_shares_of_the_mix(mix, calls, seed):
-    plan = methods.interleaved(mix, calls, seed)
+    plan = methods.shuffled_methods(mix, calls, seed)
     assert len(plan) == calls
     for name, parts in mix.items():
         assert abs(plan.count(name) - calls * parts / sum(mix.values())) < 1
@@ -49,8 +49,8 @@ def test_every_call_has_a_method_in_the_shares_of_the_mix(mix, calls, seed):
 
 def test_the_order_is_mixed_and_the_seed_s():
     mix = {"ListServices": 8, "UpdateService": 2}
-    plan = methods.interleaved(mix, 100, 1)
-    assert plan == methods.interleaved(mix, 100, 1)
-    assert plan != methods.interleaved(mix, 100, 2)
+    plan = methods.shuffled_methods(mix, 100, 1)
+    assert plan == methods.shuffled_methods(mix, 100, 1)
+    assert plan != methods.shuffled_methods(mix, 100, 2)
     assert "UpdateService" in plan[:40]
     assert "UpdateService" in plan[60:]

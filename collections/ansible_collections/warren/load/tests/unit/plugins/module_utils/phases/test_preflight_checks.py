@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import (
-    Wanted,
+    Requirements,
     findings,
     memory_needed,
     no_leader_message,
@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.preflight_check
 )
 
 RAFT = {f"manager-{number}": f"10.0.0.{number}:7946" for number in (1, 2, 3)}
-WANTED = Wanted(workers=2, worker_names=["worker-1", "worker-2"], listed=True, image="registry.k8s.io/pause:3.9")
+WANTED = Requirements(workers=2, worker_names=["worker-1", "worker-2"], listed=True, image="registry.k8s.io/pause:3.9")
 
 
 def manager(number: int, **other: Any) -> dict[str, Any]:

@@ -234,7 +234,7 @@ def test_a_stalled_generator_hides_no_outage_that_it_saw(refused, recovered):
     for turn, sent in enumerate([*(0.05 * number for number in range(20 + refused)), 5.0]):
         for place in range(2):
             recording.add(2 * turn + place, sent, sent, sent + 0.001, None if turn < 20 else "no leader")
-    measured = probe._measurements(recording, streams, probe.Views({}), probe.Options(RUN_ID, 5.0), 0.0)
+    measured = probe._measurements(recording, streams, probe.LeaderTracker({}), probe.Options(RUN_ID, 5.0), 0.0)
     assert measured["writes"]["recovered"] is recovered
 
 

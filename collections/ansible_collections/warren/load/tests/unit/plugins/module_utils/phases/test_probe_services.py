@@ -31,7 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     slow_calls,
     throughput,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import by_run, foreign_service_names
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import count_by_run, foreign_service_names
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import (
     Probe,
     add_scheduler_ticks,
@@ -72,7 +72,10 @@ def test_a_probe_is_owned_by_its_run_but_is_no_part_of_its_load(cluster):
     assert (run_id_of_probe(name), owning_run(name), run_id_of(name)) == (RUN_ID, RUN_ID, None)
     assert run_id_of_probe(service_name(RUN_ID, 7)) is owning_run(f"{name}-mine") is None
     services = [cluster.add_service(name)]
-    assert (foreign_service_names(services), by_run(services, [])) == ([], {RUN_ID: {"services": 1, "containers": 0}})
+    assert (foreign_service_names(services), count_by_run(services, [])) == (
+        [],
+        {RUN_ID: {"services": 1, "containers": 0}},
+    )
 
 
 def test_each_slot_has_one_probe_at_a_seeded_moment():

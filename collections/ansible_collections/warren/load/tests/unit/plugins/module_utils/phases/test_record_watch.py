@@ -72,7 +72,7 @@ def test_a_container_that_starts_and_fails_between_two_polls_ends_at_the_second(
 
 def test_beside_a_phase_ids_are_journaled_at_once(service, cluster, tmp_path, monkeypatch):
     monkeypatch.setattr(record_watch, "HEARTBEAT", 0.001)
-    monkeypatch.setattr(record_watch, "SHARE", 0)
+    monkeypatch.setattr(record_watch, "POLL_INTERVAL_FACTOR", 0)
     looked = asyncio.Event()
 
     def on_look(looks):

@@ -260,7 +260,7 @@ def beating(cluster, *nodes):
 
 @pytest.mark.parametrize("lost", [["worker-1"], []], ids=["killed", "stranded by the loss of the leader"])
 def test_a_warren_that_marks_workers_down_later_is_waited_for(look, cluster, monkeypatch, lost):
-    monkeypatch.setattr(recovery, "UNCHANGED", 0.0)
+    monkeypatch.setattr(recovery, "STALL_TIMEOUT", 0.0)
     monkeypatch.setattr(recovery, "DETECTION_TIMEOUT", 60 * FAST)
     beating(cluster, "worker-1", "worker-2")
     look.hit("worker-1" if lost else "manager-1", time.time() + 0.2)

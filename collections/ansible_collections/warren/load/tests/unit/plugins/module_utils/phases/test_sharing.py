@@ -134,12 +134,12 @@ def test_each_generator_gets_the_start_on_its_own_clock(share, tmp_path):
 
 
 def damaged(own, folder):
-    (folder / shares.part_file(2)).write_bytes(b"x")
+    (folder / shares.results_file_name(2)).write_bytes(b"x")
     own.end("")
 
 
 def missing(own, folder):
-    (folder / shares.part_file(2)).unlink()
+    (folder / shares.results_file_name(2)).unlink()
     own.end("")
 
 
@@ -167,7 +167,7 @@ def test_a_lost_generator_is_named_and_nothing_passes_on_less_load(share, monkey
 
 def test_the_replies_of_the_other_generators_are_checked(share):
     def garbled(own, folder):
-        path = folder / shares.part_file(2)
+        path = folder / shares.results_file_name(2)
         part = shares.unpack(path.read_bytes(), range(2, 200, 3))
         part.recording.replies.add(Reply("ListServices", b"", b"\xff", 0.0, array.array("l", [2, 5])))
         path.write_bytes(shares.pack(part))

@@ -96,7 +96,7 @@ def test_the_highest_rate_says_whose_limit_it_is(run_phase, cluster, monkeypatch
     if at_a_time:
         cluster.clients["manager-1"].lean = lambda: Slow(at_a_time, streams)
     if limit != "generator":  # however busy this machine is
-        monkeypatch.setattr(throughput, "WAITED", 1000.0)
+        monkeypatch.setattr(throughput, "CPU_WAIT_LIMIT_PERCENT", 1000.0)
         monkeypatch.setattr(throughput, "BUSY", 1000.0)
     monkeypatch.setattr(throughput, "GROWTH", 2.0)  # four times as many callers reach four times as much, or no more
     measured = run_phase(throughput, options(clients=5, calls_each=12)).measurements

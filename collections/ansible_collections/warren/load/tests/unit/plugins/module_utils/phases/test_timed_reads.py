@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     create,
     timed_reads,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import merge_rounds
 from ansible_collections.warren.load.tests.confusion.concurrent_reads import reads
 from ansible_collections.warren.load.tests.confusion.worlds import rows
 
@@ -146,14 +146,14 @@ def test_a_manager_that_lost_the_leadership_may_be_behind_for_any_time(run_phase
 
 def test_the_worst_round_is_judged():
     rounds = [{"orphans": 0, "deleted": 1, "duration": 1, "reads": reads(3, random.Random(1), lock)} for lock in (1, 0)]
-    merged = over_rounds([{"measurements": one} for one in rounds])["measurements"]
+    merged = merge_rounds([{"measurements": one} for one in rounds])["measurements"]
     assert verdict({"settle": merged}, "reads-during-delete-p99", "leak-detection") == "fail"
     assert merged["reads"]["calls"] == sum(one["reads"]["calls"] for one in rounds)
 
 
 def test_a_paced_rate_never_exceeds_its_cap(run_phase):
     measured = run_phase(create, options(2, rate=10.0)).measurements
-    merged = over_rounds([{"measurements": measured}] * 2)["measurements"]
+    merged = merge_rounds([{"measurements": measured}] * 2)["measurements"]
     for one in (measured, merged):
         assert max(one["rate"]["value"], one["server_rate"]["value"]) <= 10
 
@@ -161,7 +161,7 @@ def test_a_paced_rate_never_exceeds_its_cap(run_phase):
 def test_a_cap_below_the_limit_is_no_failure(run_phase, cluster):
     measured = run_phase(create, options(1, rate=0.25)).measurements
     assert measured["rate"]["value"] == pytest.approx(0.25)
-    merged = over_rounds([{"measurements": measured}] * 2)["measurements"]
+    merged = merge_rounds([{"measurements": measured}] * 2)["measurements"]
     assert [verdict({"create": one}, "service-creation") for one in (measured, merged)] == ["not judged"] * 2
 
 

@@ -14,10 +14,15 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
     ValueType,
     difference,
     drop_matching_samples,
-    pruned,
+    prune_frames,
 )
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import read
-from ansible_collections.warren.load.plugins.module_utils.pprof.views import by_stack, origin, package, shortened
+from ansible_collections.warren.load.plugins.module_utils.pprof.views import (
+    by_stack,
+    origin,
+    package,
+    strip_import_path,
+)
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.made import heap
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 
@@ -29,7 +34,7 @@ def location(*functions):
 def left_of(stack, drop, keep=""):
     """The functions that are left of a stack, which is given from the outermost on."""
     given = Sample(tuple(reversed(stack)), (1, 1, 1, 1), ())
-    found = pruned(heap([given])._replace(drop=drop, keep=keep)).samples[0]
+    found = prune_frames(heap([given])._replace(drop=drop, keep=keep)).samples[0]
     return [frame.function for where in reversed(found.stack) for frame in reversed(where.frames)]
 
 
@@ -172,7 +177,7 @@ def test_goroutines_are_grouped_by_stack_and_labels():
     ],
 )
 def test_functions_tell_their_package_and_whose_they_are(function, home, short, whose):
-    assert (package(function), shortened(function), origin(function)) == (home, short, whose)
+    assert (package(function), strip_import_path(function), origin(function)) == (home, short, whose)
 
 
 @pytest.mark.parametrize(

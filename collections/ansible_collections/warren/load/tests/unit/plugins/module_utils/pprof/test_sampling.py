@@ -14,12 +14,12 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import P
 from ansible_collections.warren.load.plugins.module_utils.pprof.reading import read
 from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import (
     estimate,
+    estimate_heap_use,
     growth,
     leaks,
-    live,
     smallest_detectable_leak,
 )
-from ansible_collections.warren.load.plugins.module_utils.pprof.views import anywhere, functions, top
+from ansible_collections.warren.load.plugins.module_utils.pprof.views import all_frame_keys, functions, top
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.made import (
     KIB,
@@ -78,26 +78,26 @@ def test_the_counts_behind_a_profile_are_found_again():
     for period in (1, FINE, COARSE):
         for size in (8, 48, 4096, 70_000, 1 << 20, 40 << 20):
             for noted in (1, 2, 7, 1000):
-                (found,) = live(heap([sample("f", size, noted, period=period)], period)).values()
+                (found,) = estimate_heap_use(heap([sample("f", size, noted, period=period)], period)).values()
                 assert found.noted == noted, (period, size)
 
 
 def test_figures_are_those_of_the_profile_and_within_their_intervals():
     profile = read(HERE / "heap-after.pb.gz")
     for kind in ("inuse_space", "inuse_objects", "alloc_space", "alloc_objects"):
-        found = live(profile, kind)
+        found = estimate_heap_use(profile, kind)
         assert {name: each.value for name, each in found.items()} == {
             row.name: row.flat for row in top(profile, kind) if row.flat
         }
         assert all(each.low <= each.value <= each.high for each in found.values())
-    by_cum = live(profile, places=anywhere(functions))
+    by_cum = estimate_heap_use(profile, places=all_frame_keys(functions))
     assert {name: each.value for name, each in by_cum.items()} == {row.name: row.cum for row in top(profile) if row.cum}
 
 
 def test_the_true_content_of_a_real_program_is_within_the_intervals():
     """3000 entries of 4 KiB; 3400 records of 4 KiB and 3 of 3 MiB, of which 3000 and the 3 came in between."""
     before, after = read(HERE / "heap-before.pb.gz"), read(HERE / "heap-after.pb.gz")
-    found = {name.rpartition(".")[2]: each for name, each in live(after).items()}
+    found = {name.rpartition(".")[2]: each for name, each in estimate_heap_use(after).items()}
     assert found["newEntry"].low < 3000 * 4096 < found["newEntry"].high
     assert found["record"].low < 3400 * 4096 + 3 * (3 << 20) < found["record"].high
     grown = {each.place.rpartition(".")[2]: each for each in growth(before, after)}
@@ -119,15 +119,15 @@ def test_stacks_that_look_the_same_are_added_up():
 
 
 def test_a_large_object_is_nearly_certain():
-    small = live(heap([sample("f", 512, 40)]))["f"]
-    large = live(heap([sample("f", 4 << 20, 5)]))["f"]
+    small = estimate_heap_use(heap([sample("f", 512, 40)]))["f"]
+    large = estimate_heap_use(heap([sample("f", 4 << 20, 5)]))["f"]
     assert (small.high - small.low) / small.value > 0.5
     assert large.low >= 5 * (4 << 20)
     assert (large.high - large.low) / large.value < 0.15
 
 
 def test_with_every_allocation_noted_there_is_no_doubt():
-    found = live(heap([sample("f", 512, 40, period=1)], period=1))["f"]
+    found = estimate_heap_use(heap([sample("f", 512, 40, period=1)], period=1))["f"]
     assert (found.low, found.value, found.high) == (20480, 20480, 20480)
     grown = one([sample("f", 512, 40, period=1)], [sample("f", 512, 41, period=1)], period=1)
     assert (grown.low, grown.value, grown.high, grown.significant) == (512, 512, 512, True)
@@ -268,7 +268,7 @@ def test_a_shrinking_place_is_not_growing():
 def test_wrong_profiles_are_named():
     cpu, before = read(HERE / "cpu.pb.gz"), read(HERE / "heap-before.pb.gz")
     with pytest.raises(ProfileError, match="for heap profiles; this one holds samples, cpu"):
-        live(cpu)
+        estimate_heap_use(cpu)
     with pytest.raises(ProfileError, match="sampled every 16384 bytes, the other every 4096: run both"):
         growth(before, before._replace(period=4096))
     with pytest.raises(ProfileError, match="two heap profiles"):
@@ -277,7 +277,7 @@ def test_wrong_profiles_are_named():
 
 def test_a_sample_without_the_size_of_its_objects_still_counts():
     values = scaled(40, 4096, COARSE) * 2
-    (found,) = live(heap([Sample((place("f"),), values, ())])).values()
+    (found,) = estimate_heap_use(heap([Sample((place("f"),), values, ())])).values()
     assert found.noted == pytest.approx(40, abs=1)
 
 

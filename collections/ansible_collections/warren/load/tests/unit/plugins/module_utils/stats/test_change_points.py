@@ -13,7 +13,7 @@ import pytest
 from scipy import stats
 
 from ansible_collections.warren.load.plugins.module_utils.stats.change_points import (
-    SHORTEST,
+    MIN_SIDE_LENGTH,
     change_points,
     min_series_length,
     rank_p_value,
@@ -44,7 +44,7 @@ def test_the_share_of_each_split_is_students_t():
 
 @pytest.mark.parametrize("t", [2.0, 5.0, 20.0])
 def test_the_chance_of_a_single_split_is_students(t):
-    assert split_p_value(t * t / (t * t + 4), 2 * SHORTEST) == pytest.approx(2 * stats.t.sf(t, 4), rel=1e-3)
+    assert split_p_value(t * t / (t * t + 4), 2 * MIN_SIDE_LENGTH) == pytest.approx(2 * stats.t.sf(t, 4), rel=1e-3)
 
 
 @pytest.mark.parametrize("n", [12, 40])

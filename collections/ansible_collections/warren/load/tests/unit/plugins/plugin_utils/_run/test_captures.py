@@ -10,7 +10,7 @@ import types
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import REQUESTS
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import REQUESTS_FILE
 from ansible_collections.warren.load.plugins.plugin_utils._run import captures
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
@@ -19,14 +19,14 @@ REAL = {"binary": sys.executable}
 
 
 def test_the_limits_are_those_that_fail_the_run(run):
-    limits = captures.limits(run(STEPS, **REAL))
+    limits = captures.profiling_thresholds(run(STEPS, **REAL))
     assert (limits["api-latency-p50"], limits["scheduler-latency"]) == (100, 10)
     assert (limits["failed-creations"], "delete-p99" in limits) == (0, False)  # delete-p99 is advisory
     assert captures.memory_limits(run(STEPS, **REAL))["manager"] == 512
 
 
 def test_the_simulator_is_not_profiled(run):
-    assert captures.limits(run(STEPS)) == {}
+    assert captures.profiling_thresholds(run(STEPS)) == {}
 
 
 @pytest.mark.parametrize(("reason", "written"), [("calls", ["calls 5\n"]), ("calls\n../x", [])])
@@ -41,7 +41,7 @@ def test_a_request_reaches_the_samplers_and_the_step_continues(run, reason, writ
     request = tasks("start_step", load_step=step)
     for host in request["hosts"]:
         tasks(request["stage"], host, load_step_started=request)
-    assert [text for path, text in tasks.host.written.items() if path.endswith(REQUESTS)] == written
+    assert [text for path, text in tasks.host.written.items() if path.endswith(REQUESTS_FILE)] == written
     assert "next" not in tasks("start_step", load_step=step)
     assert "latency" in tasks.run().state.records
 

@@ -67,7 +67,7 @@ def test_each_target_is_chosen_when_its_turn_comes(inject):
     first, second = tasks.host.called("fault_target")
     assert (first["count"], first["hit"], first["beside"]) == (2, [], "/work")
     assert (second["count"], second["hit"], second.get("beside")) == (1, ["worker-1"], None)
-    assert (times(tasks, None), times(tasks, "renewed")) == ([0, 30 - faults.SETUP], [])
+    assert (times(tasks, None), times(tasks, "renewed")) == ([0, 30 - faults.MIN_SETUP_SECONDS], [])
     rows = tasks.run().state.records["faults"]["measurements"]["rows"]
     assert [(one["target"], one["host"], one["own_clock"], bool(one["ended"])) for one in rows] == [
         ("worker-1", "localhost", False, True),

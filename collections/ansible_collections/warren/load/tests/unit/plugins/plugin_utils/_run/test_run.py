@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.resuming import
 from ansible_collections.warren.load.plugins.module_utils.objectives import per_step
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
-from ansible_collections.warren.load.plugins.module_utils.ownership.lock import SILENCE
+from ansible_collections.warren.load.plugins.module_utils.ownership.lock import LEASE_TIMEOUT
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import summary
 from ansible_collections.warren.load.plugins.plugin_utils._run import lanes, unfinished
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
@@ -161,8 +161,8 @@ def test_the_lock_outlasts_image_pulls_and_own_tasks(run):
     hosts = {"container_hosts": [f"worker-{number}" for number in range(25)], "images": ["a:1", "b:1"]}
     plain, pulling = run("load", {"cluster": hosts}), run("load", {"cluster": hosts | {"pull_before": True}})
     assert pulling.lock_expiry == plain.lock_expiry + 4 * 600
-    assert (plain.lock_stale_after, pulling.lock_stale_after) == (SILENCE, SILENCE + 4 * 600)
-    assert run("steps: [{tasks: mine-tasks.yml, timeout: 1h}]").lock_stale_after == SILENCE + 3600
+    assert (plain.lock_stale_after, pulling.lock_stale_after) == (LEASE_TIMEOUT, LEASE_TIMEOUT + 4 * 600)
+    assert run("steps: [{tasks: mine-tasks.yml, timeout: 1h}]").lock_stale_after == LEASE_TIMEOUT + 3600
 
 
 def journal(state, finished, running=None):

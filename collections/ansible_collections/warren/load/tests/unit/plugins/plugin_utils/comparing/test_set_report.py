@@ -15,7 +15,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import width
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import one_set, set_report, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import changes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import compute_changes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.conditions import conditions, differences
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import conclude, parse_threshold
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG, readings
@@ -69,7 +69,7 @@ def fail(documents, name):
     ],
 )
 def test_verdicts(measure, values, factor, threshold, verdict, green):
-    found = changes({measure: values}, {measure: times(values, factor)}, threshold)
+    found = compute_changes({measure: values}, {measure: times(values, factor)}, threshold)
     assert conclude(found, threshold)[:2] == (verdict, green)
 
 
@@ -83,7 +83,7 @@ def test_verdicts(measure, values, factor, threshold, verdict, green):
     ],
 )
 def test_an_undecided_measurement_beside_a_decided_one(noisy, factor, expected):
-    found = changes({LATENCY: STEADY, noisy: NOISY}, {LATENCY: STEADY, noisy: times(NOISY, factor)}, 5)
+    found = compute_changes({LATENCY: STEADY, noisy: NOISY}, {LATENCY: STEADY, noisy: times(NOISY, factor)}, 5)
     assert conclude(found, 5)[:2] == expected
 
 
@@ -99,7 +99,7 @@ def test_many_measurements_raise_no_more_false_alarms():
         base, new = (
             {one: [chance.lognormvariate(0, 0.01) for _each in range(6)] for one in measures} for _each in "ab"
         )
-        alarms += any(one.verdict in ("slower", "faster") for one in changes(base, new, 5))
+        alarms += any(one.verdict in ("slower", "faster") for one in compute_changes(base, new, 5))
     assert alarms <= 14  # 40 % without the correction
 
 
@@ -108,9 +108,9 @@ def test_the_suggested_runs_mostly_decide():
     decided = []
     for _trial in range(100):
         base, new = ([chance.lognormvariate(0, 0.08) for _each in range(6)] for _each in "ab")
-        if more := changes({LATENCY: base}, {LATENCY: new}, 5)[0].more_runs:
+        if more := compute_changes({LATENCY: base}, {LATENCY: new}, 5)[0].more_runs:
             base, new = (side + [chance.lognormvariate(0, 0.08) for _each in range(more)] for side in (base, new))
-            decided.append(changes({LATENCY: base}, {LATENCY: new}, 5)[0].verdict != "not enough runs")
+            decided.append(compute_changes({LATENCY: base}, {LATENCY: new}, 5)[0].verdict != "not enough runs")
     assert len(decided) > 80
     assert sum(decided) > len(decided) / 2
 
@@ -354,7 +354,7 @@ def compared(name, before, after, **fields):
 
 def test_a_change_follows_from_the_values_beside_it():
     base, new = {LATENCY: NOISY, SEND_LAG: NOISY}, {LATENCY: times(NOISY, 0.78), SEND_LAG: times(NOISY, 0.7)}
-    assert [one.percent for one in changes(base, new, 5)] == [pytest.approx(-22)]
+    assert [one.percent for one in compute_changes(base, new, 5)] == [pytest.approx(-22)]
 
 
 SLOPES = [0.5, -0.4, 0.1, -0.2, 0.3]
@@ -460,6 +460,6 @@ def test_runs_are_known_by_their_id(tmp_path):
 @pytest.mark.parametrize(("factor", "verdict"), [(0.97, "no change"), (0.8, "faster")])
 def test_a_gain_must_outweigh_the_losses_that_are_not_ruled_out(factor, verdict):
     loose = [1, 1.04, 0.96, 1.02, 0.98]
-    found = changes({LATENCY: loose, TAIL: STEADY}, {LATENCY: loose, TAIL: times(STEADY, factor)}, 5)
+    found = compute_changes({LATENCY: loose, TAIL: STEADY}, {LATENCY: loose, TAIL: times(STEADY, factor)}, 5)
     assert [one.verdict for one in found] == ["no change", "faster"]
     assert conclude(found, 5)[:2] == (verdict, True)

@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts import (
 )
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known_setting_names
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 from ansible_collections.warren.load.tests.support import documented
 from ansible_collections.warren.load.tests.support.clouds import fake_warren
@@ -315,7 +315,9 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, tm
                 given["scale"] = playbook.removeprefix("load-")
                 for name in ("scale", "warren_load_worker_kind") if provider != "google" else ():
                     assert given.get(name) == checked.get(name), "hosts-up checked another load"
-            cluster = cluster_facts.derive(Public({"warren_load_provider": provider, **given}, known(), given), around)
+            cluster = cluster_facts.derive(
+                Public({"warren_load_provider": provider, **given}, known_setting_names(), given), around
+            )
             assert cluster["errors"] == [], command
             assert cluster["image_archive"] or not cluster["container_hosts"], "real workers would use a registry"
             large = playbook in ("load-medium", "capacity") and provider != "google"  # gcloud creates those hosts

@@ -285,7 +285,7 @@ def test_rows_come_from_what_the_modules_return() -> None:
         "placement": {"availability_zone": "eu-central-1a"},
         "tags": {"warren-load-run": "a", "warren-load-role": "worker"},
     }
-    (one,) = cloud_listing.rows("aws", [aws])
+    (one,) = cloud_listing.host_rows("aws", [aws])
     assert (one["run"], one["role"], one["name"], one["address"], one["place"]) == (
         "a",
         "worker",
@@ -294,7 +294,7 @@ def test_rows_come_from_what_the_modules_return() -> None:
         "eu-central-1a",
     )
     server = {"id": 5, "name": "a-worker-1", "status": "off", "labels": {"warren-load-host": "worker-1"}}
-    (one,) = cloud_listing.rows("hetzner", [server])
+    (one,) = cloud_listing.host_rows("hetzner", [server])
     assert (one["id"], one["name"], one["state"], one["run"]) == ("5", "worker-1", "off", "")
 
 

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import profile_lines
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import banner, render
-from ansible_collections.warren.load.plugins.plugin_utils.report.reports import shown
+from ansible_collections.warren.load.plugins.plugin_utils.report.reports import display_path
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
 
@@ -316,7 +316,8 @@ def test_a_capture_is_compared_with_the_last_one_of_the_same_process(tmp_path):
     found = profiles.earlier_of([old, tmp_path / "none"], kept)
     assert found is not None
     assert profiles.since(kept, found) == (
-        f"Heaps are compared with those captured 15 min earlier in {shown(old)} (50 services, 150 running containers "
+        f"Heaps are compared with those captured 15 min earlier in {display_path(old)} "
+        "(50 services, 150 running containers "
         "then, 0 services now)."
     )
     told = profiles.study(kept, folder, earlier=found)

@@ -8,7 +8,7 @@ import json
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import with_containers
+from ansible_collections.warren.load.plugins.plugin_utils.results.earlier_runs import recent_run_durations
 
 
 @pytest.fixture
@@ -38,11 +38,11 @@ def test_the_last_runs_of_the_same_cluster_tell(results, tmp_path):
     results(6, cluster="another")
     results(7, containers={})  # hollow workers
     results(8, **{"await": {"settled": False, "expected": 150, "duration": 300.0}})
-    warm = with_containers(str(tmp_path), "mine", at_hand=True)
+    warm = recent_run_durations(str(tmp_path), "mine", at_hand=True)
     assert [row["await"] for row in warm] == [17.0, 15.0, 16.0]
     assert warm[0] == {"containers": 150.0, "await": 17.0, "cleanup": 30.0}
-    assert [row["await"] for row in with_containers(str(tmp_path), "mine", at_hand=False)] == [104.0]
-    assert [row["await"] for row in with_containers(str(tmp_path), "mine", at_hand=None)] == [104.0, 17.0, 15.0]
+    assert [row["await"] for row in recent_run_durations(str(tmp_path), "mine", at_hand=False)] == [104.0]
+    assert [row["await"] for row in recent_run_durations(str(tmp_path), "mine", at_hand=None)] == [104.0, 17.0, 15.0]
 
 
 def test_what_cannot_be_read_tells_nothing(results, tmp_path):
@@ -51,5 +51,5 @@ def test_what_cannot_be_read_tells_nothing(results, tmp_path):
         folder = tmp_path / f"20261123-1201{number:02}-4f1a"
         folder.mkdir()
         (folder / "results.json").write_bytes(content)
-    assert len(with_containers(str(tmp_path), "mine", at_hand=None)) == 1
-    assert with_containers(str(tmp_path / "nowhere"), "mine", at_hand=None) == []
+    assert len(recent_run_durations(str(tmp_path), "mine", at_hand=None)) == 1
+    assert recent_run_durations(str(tmp_path / "nowhere"), "mine", at_hand=None) == []

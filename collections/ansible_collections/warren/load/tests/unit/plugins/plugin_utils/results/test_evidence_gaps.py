@@ -57,7 +57,7 @@ class Node:
         target = sampling.Target("manager-1", pid=os.getpid(), metrics_url="http://127.0.0.1:1/metrics")
         settings = {"run_id": "run", "interval": 1.0, "images": []}
         monkeypatch.setattr(sampling, "load", lambda _path: ([target], settings))
-        monkeypatch.setattr(sampling, "owns_page", lambda _target, _pid: True)
+        monkeypatch.setattr(sampling, "serves_metrics_page", lambda _target, _pid: True)
         monkeypatch.setattr(sampler, "stop", lambda _folder: "run")
         monkeypatch.setattr(metrics_page, "get", lambda *_words, **_options: self.page)
         (folder / "logs.json").write_text(json.dumps({"manager-1": vars(log_lines.end_position(str(self.log)))}))
@@ -72,7 +72,7 @@ class Node:
     def collect(self):
         self.sampler.close()
         result = sampler.collect(str(self.folder), "run", (self.begin, None))
-        return {"resources": process_figures.merged([result | {"item": {"host": "node-1"}}], managers=1)}
+        return {"resources": process_figures.merge_sampler_results([result | {"item": {"host": "node-1"}}], managers=1)}
 
 
 @pytest.fixture
@@ -188,7 +188,7 @@ def test_a_failed_query_of_the_journal_is_not_an_empty_unit(tmp_path, monkeypatc
 
 def test_a_journalctl_that_fails_midway_gives_no_counts(tmp_path, monkeypatch):
     journalctl(tmp_path, monkeypatch, "echo 'all is well'; exit 1")
-    assert log_lines.count_since(log_lines.Mark(journald.DEFAULT_LOCATION, [], "s=1")) is None
+    assert log_lines.count_since(log_lines.LogPosition(journald.DEFAULT_LOCATION, [], "s=1")) is None
 
 
 def journalctl(folder, monkeypatch, script):

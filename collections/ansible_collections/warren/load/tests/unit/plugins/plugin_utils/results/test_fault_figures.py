@@ -44,7 +44,7 @@ def probe(writes=(), reads=(), terms=(), views=()):
 
 def one_clock(**more):
     faults = [{**FAULT, "began": 1032.0, "ended": 1052.0, **more}]
-    return fault_figures.on_one_clock(faults, fault_figures.offsets(HOSTS, "gen"))
+    return fault_figures.to_generator_clock(faults, fault_figures.offsets(HOSTS, "gen"))
 
 
 def test_a_fault_is_put_on_the_generators_clock():

@@ -9,8 +9,8 @@ import copy
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import IN_MANAGER
-from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import located
-from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merged
+from ansible_collections.warren.load.plugins.plugin_utils._run.peaks import annotate_peaks
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import merge_sampler_results
 
 
 def rate(value, low, high):
@@ -37,7 +37,7 @@ def answer(*rows, host="node-1", unavailable=()):
 
 
 def test_hosts_are_joined():
-    told = merged(
+    told = merge_sampler_results(
         [
             answer(process("manager-1", peak=30.0)),
             answer(process("manager-2", peak=50.0), process("worker-1", "worker", peak=20.0), host="node-2"),
@@ -58,7 +58,7 @@ def test_hosts_are_joined():
 
 def test_numbers_of_the_process_that_grew_most():
     def rates(first, second):
-        return merged([answer(counting("a", first), counting("b", second, kind="worker"))])
+        return merge_sampler_results([answer(counting("a", first), counting("b", second, kind="worker"))])
 
     assert rates(rate(0.0, 0.0, 0.0), rate(2.0, 1.0, 3.0))["open_files_growth"]["value"] == 2.0
     # As far as any of them may grow.
@@ -80,23 +80,27 @@ def counting(name, growth, number=20, kind="manager"):
 
 def test_of_a_kind_that_tells_nothing_nothing_is_expected():
     flat = rate(0.0, 0.0, 0.0)
-    told = merged([answer(counting("manager-1", flat), counting("worker-1", None, None, "worker"))])
+    told = merge_sampler_results([answer(counting("manager-1", flat), counting("worker-1", None, None, "worker"))])
     assert told["open_files_growth"] == flat
     assert told["unavailable"] == ["Growth of open files covers only managers: no worker reports this figure."]
     # One that does tell them is expected to, and so are the others of its kind.
     more = [counting("worker-2", None, 7, "worker"), counting("worker-3", flat, 9, "worker")]
-    told = merged([answer(counting("manager-1", flat), counting("worker-1", None, None, "worker"), *more)])
+    told = merge_sampler_results(
+        [answer(counting("manager-1", flat), counting("worker-1", None, None, "worker"), *more)]
+    )
     assert (told["open_files_growth"], told["unavailable"]) == (None, [])
     # Hollow workers are not Warren's program, and are not asked.
     hollow = process("worker-1", "other", open_files=None, open_files_growth=None)
-    told = merged([answer(counting("manager-1", flat), hollow)])
+    told = merge_sampler_results([answer(counting("manager-1", flat), hollow)])
     assert (told["open_files_growth"], told["unavailable"]) == (flat, [])
 
 
 def test_of_processes_that_gave_no_answer_no_growth_is_told():
     def lost(kind, growth, *others):
         item = {"host": "node-2", "processes": [{"name": "x", "kind": kind}]}
-        told = merged([answer(counting("manager-1", growth), *others), {"unreachable": True, "item": item}])
+        told = merge_sampler_results(
+            [answer(counting("manager-1", growth), *others), {"unreachable": True, "item": item}]
+        )
         return told["memory_growth"], told["open_files_growth"]
 
     flat, leak = rate(0.0, 0.0, 0.0), rate(2.0, 1.0, 3.0)
@@ -118,10 +122,10 @@ def test_memory_of_containers_stands_apart():
         process("worker-2", "worker", peak=21.0, containers=holding(1, 2.5, 10.0)),
         process("worker-3", "worker", peak=10.0, containers=None),
     ]
-    told = merged([answer(*rows)])
+    told = merge_sampler_results([answer(*rows)])
     assert told["container_memory"] == {"value": 262.5, "unit": "MB", "low": None, "high": None, "n": 21}
     assert told["worker_rss_max"]["value"] == 21.0
-    assert merged([answer(rows[2])])["container_memory"] is None
+    assert merge_sampler_results([answer(rows[2])])["container_memory"] is None
 
 
 def test_the_most_of_what_was_seen_says_how_much_that_is():
@@ -129,7 +133,7 @@ def test_the_most_of_what_was_seen_says_how_much_that_is():
         told = answer(*rows)
         told["sampler"] |= {"began": watched[0], "ended": watched[1]}
         results = [told, *({"unreachable": True, "item": item} for item in lost.values())]
-        found = merged(results, managers, load)
+        found = merge_sampler_results(results, managers, load)
         return [(found[name]["coverage"], found[name]["complete"]) for name in ("manager_rss_max", "ended")]
 
     manager = process("manager-1")
@@ -148,26 +152,26 @@ def test_the_most_of_what_was_seen_says_how_much_that_is():
 def test_a_worker_within_its_manager_is_not_missing():
     told = answer(process("m"), unavailable=[IN_MANAGER.format("m-worker")])
     told["item"]["processes"] = [{"name": "m", "kind": "manager"}, {"name": "m-worker", "kind": "worker"}]
-    assert merged([told])["ended"]["complete"]
+    assert merge_sampler_results([told])["ended"]["complete"]
 
 
 def test_a_peak_names_its_phase():
-    told = merged([answer(process("manager-1", rss_peak_at=1112.0))])
+    told = merge_sampler_results([answer(process("manager-1", rss_peak_at=1112.0))])
     measurements = {
         "create": {"first_sent": 1000.0, "last_acknowledged": 1010.0},
         "latency": {"started": 1100.0},
         "cleanup": {"first_delete": 1200.0},
     }
-    found = located(told, measurements)
+    found = annotate_peaks(told, measurements)
     assert found["peaks"] == {"manager": {"phase": "latency", "after": 12.0}}
     assert found["manager_rss_max"]["coverage"] == "1 of 1 manager, most in latency after 12 s"
     assert "at" not in found["manager_rss_max"]
-    assert located(told, {})["peaks"] == {}
-    assert located({}, measurements)["manager_rss_max"] is None
+    assert annotate_peaks(told, {})["peaks"] == {}
+    assert annotate_peaks({}, measurements)["manager_rss_max"] is None
 
 
 def test_a_host_that_cannot_be_reached_costs_a_sentence():
-    told = merged(
+    told = merge_sampler_results(
         [
             answer(process("manager-1")),
             {"unreachable": True, "msg": "ssh: no route to host", "item": {"host": "node-2"}},
@@ -182,19 +186,19 @@ def test_a_host_that_cannot_be_reached_costs_a_sentence():
 
 
 def test_nothing_was_asked():
-    assert merged([]) == {}
-    assert merged([{"skipped": True}]) == {}
+    assert merge_sampler_results([]) == {}
+    assert merge_sampler_results([{"skipped": True}]) == {}
 
 
 def test_what_ended_and_what_was_started_again_is_counted():
     rows = [process("a", ended=True), process("b", restarts=2), process("c"), process("hollow", "other", ended=True)]
-    assert merged([answer(*rows)])["ended"]["value"] == 3
-    assert merged([answer(process("engine", "other"))])["ended"] is None
+    assert merge_sampler_results([answer(*rows)])["ended"]["value"] == 3
+    assert merge_sampler_results([answer(process("engine", "other"))])["ended"] is None
 
 
 def grown(*rates, **kinds):
     rows = [process(f"m{index}", growth={"rate": each}) for index, each in enumerate(rates)]
-    return merged([answer(*rows)])["memory_growth"]
+    return merge_sampler_results([answer(*rows)])["memory_growth"]
 
 
 @pytest.mark.parametrize(
@@ -218,14 +222,14 @@ def test_growth_is_that_of_whoever_grows_most(rates, wanted):
 def test_the_input_is_left_as_it_was():
     results = [answer(process("manager-1"))]
     before = copy.deepcopy(results)
-    merged(results)
+    merge_sampler_results(results)
     assert results == before
 
 
 def test_a_dead_sampler_shows_in_a_load_that_is_kept():
     told = answer(process("manager-1"))
     told["sampler"] |= {"began": 990.0, "ended": 1005.0, "missed": 95.0}
-    found = merged([told], 1, (1000.0, None))
+    found = merge_sampler_results([told], 1, (1000.0, None))
     assert found["manager_rss_max"]["coverage"] == "1 of 1 manager, 5 % of the load"
     assert not any(found[name]["complete"] for name in ("manager_rss_max", "ended", "memory_growth"))
 
@@ -233,7 +237,7 @@ def test_a_dead_sampler_shows_in_a_load_that_is_kept():
 def test_peaks_of_cpu_and_goroutines_name_their_phase():
     row = process("manager-1", rss_peak_at=1030.0, cpu_share_peak_at=1002.0, goroutines_peak_at=1105.0)
     phases = {"create": {"first_sent": 1000.0}, "hold": {"started": 1020.0}, "faults": {"faults": [{"start": 1100.0}]}}
-    assert located(merged([answer(row)]), phases)["managers"][0]["peaks"] == {
+    assert annotate_peaks(merge_sampler_results([answer(row)]), phases)["managers"][0]["peaks"] == {
         "rss": {"phase": "hold", "after": 10.0},
         "cpu_share": {"phase": "create", "after": 2.0},
         "goroutines": {"phase": "faults", "after": 5.0},
@@ -251,6 +255,6 @@ def test_a_sampler_that_began_late_was_not_interrupted(sampler, interrupted):
     """It begins late in a resumed run, or seems to if its host's clock is ahead."""
     told = answer(process("manager-1"))
     told["sampler"] |= sampler
-    found = merged([told], 1, (1000.0, 1100.0))
+    found = merge_sampler_results([told], 1, (1000.0, 1100.0))
     assert not found["manager_rss_max"]["complete"]
     assert found.get("interrupted", False) is interrupted

@@ -14,9 +14,9 @@ from ansible_collections.warren.load.plugins.module_utils.phases.calling import 
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import (
     REMOVED,
     Secrets,
+    collect_secrets,
+    find_secret_values,
     is_secret,
-    known_to,
-    values_in,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import mask_file_content, plain
 
@@ -83,13 +83,13 @@ def test_values_of_variables():
         "tokens": {"a": ["one-token"], "b": 3},
         "other": "x",
     }
-    assert values_in(variables, template) == ["abcdefgh", "one-token"]
+    assert find_secret_values(variables, template) == ["abcdefgh", "one-token"]
 
 
 def test_a_task_knows_the_secrets_of_all_hosts(monkeypatch):
     monkeypatch.setenv("SOME_TOKEN", "from-the-environment-1")
     hosts = {"a": {"api_token": "token-of-a-1"}, "node-17": {"db_password": "password-of-b-1", "pin_secret": "node-17"}}
-    secrets = known_to({"hostvars": hosts, "task_token": "token-of-the-task-1"}, lambda value: value)
+    secrets = collect_secrets({"hostvars": hosts, "task_token": "token-of-the-task-1"}, lambda value: value)
     text = "token-of-a-1 password-of-b-1 token-of-the-task-1 from-the-environment-1 on node-17"
     assert secrets.out_of(text) == " ".join([REMOVED] * 4) + " on node-17"
 
@@ -113,11 +113,13 @@ def test_the_journal_stays_json():
 )
 def test_nested_and_numeric_secrets_are_found(variables):
     for task_vars in (variables, {"hostvars": {"other": variables}}):
-        assert known_to(task_vars, lambda value: value).out_of("123456789012 /home/ann") == f"{REMOVED} /home/ann"
+        assert (
+            collect_secrets(task_vars, lambda value: value).out_of("123456789012 /home/ann") == f"{REMOVED} /home/ann"
+        )
 
 
 def test_only_secrets_are_templated():
     """Any other variable may run a lookup."""
     asked: list[str] = []
-    values_in({"db": {"password": "{{ a }}", "host": "{{ b }}"}, "other": "{{ c }}"}, asked.append)
+    find_secret_values({"db": {"password": "{{ a }}", "host": "{{ b }}"}, "other": "{{ c }}"}, asked.append)
     assert asked == ["{{ a }}"]

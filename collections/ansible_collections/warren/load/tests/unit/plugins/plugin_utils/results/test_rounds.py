@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.rows import
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
-from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import over_rounds
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import merge_rounds
 
 
 def created(first_sent: float, **more: Any) -> dict[str, Any]:
@@ -80,7 +80,7 @@ SHORT: dict[str, Any] = {
 
 def test_creations_that_failed_in_a_round_before_the_last_are_seen() -> None:
     first = result(created(1000, **FAILED), "the deadline of 9 s has passed", ("3 creates were not followed.",))
-    found = over_rounds([first, result(created(2000))])
+    found = merge_rounds([first, result(created(2000))])
     measured = found["measurements"]
     counts = ("services", "created", "failed", "ambiguous", "left_out")
     assert [measured[name] for name in counts] == [100, 90, 6, 3, 1]
@@ -93,7 +93,7 @@ def test_creations_that_failed_in_a_round_before_the_last_are_seen() -> None:
 
 
 def test_containers_that_did_not_run_in_a_round_before_the_last_are_seen() -> None:
-    measured = over_rounds([result(awaited(**SHORT)), result(awaited())])["measurements"]
+    measured = merge_rounds([result(awaited(**SHORT)), result(awaited())])["measurements"]
     assert (measured["expected"], measured["running"], measured["unscheduled"]) == (300, 291, 9)
     assert (measured["settled"], measured["missing"]) == (False, ["Round 1: 9 containers without a record."])
     assert (measured["states"], measured["placement"]) == ({"running": 300}, {"worker-1": 200, "worker-2": 100})
@@ -104,27 +104,27 @@ def test_containers_that_did_not_run_in_a_round_before_the_last_are_seen() -> No
 
 def test_the_worst_round_has_the_spread_that_is_judged() -> None:
     for rounds in ([9.0, 3.0], [3.0, 9.0]):
-        measured = over_rounds([result(awaited(slowest)) for slowest in rounds])["measurements"]
+        measured = merge_rounds([result(awaited(slowest)) for slowest in rounds])["measurements"]
         assert measured["scheduling_latency"] == awaited(9.0)["scheduling_latency"]
     none = result(created(1000, service_time=summary([], "ms")))
-    assert over_rounds([result(created(1)), none])["measurements"]["service_time"]["p50"]["value"] == 2.0
+    assert merge_rounds([result(created(1)), none])["measurements"]["service_time"]["p50"]["value"] == 2.0
 
 
 def test_what_is_left_is_counted_over_all_rounds_already() -> None:
     def settled(left: int) -> dict[str, Any]:
         return {"deleted": 50, "orphans": left, "running": left, "states": {"running": left}, "duration": 300.0}
 
-    found = over_rounds([result(settled(150), problems=("2 looks failed.",)), result(settled(300))])
+    found = merge_rounds([result(settled(150), problems=("2 looks failed.",)), result(settled(300))])
     assert found["measurements"] == {**settled(300), "deleted": 100, "duration": 600.0}
     assert found["problems"] == ["Round 1: 2 looks failed."]
 
 
 def test_of_one_round_all_stays_and_of_none_there_is_nothing() -> None:
     one = result(created(1000), "the deadline has passed", ("A problem.",))
-    assert over_rounds([one]) == one
-    assert over_rounds([]) == over_rounds([{"failed": True, "msg": "No leader."}]) == {}
+    assert merge_rounds([one]) == one
+    assert merge_rounds([]) == merge_rounds([{"failed": True, "msg": "No leader."}]) == {}
     # What broke in the second round has no figures, but the first has.
-    assert over_rounds([one, {"failed": True, "msg": "No leader."}]) == one
+    assert merge_rounds([one, {"failed": True, "msg": "No leader."}]) == one
 
 
 def test_a_bad_first_round_fails_the_run() -> None:
@@ -133,7 +133,7 @@ def test_a_bad_first_round_fails_the_run() -> None:
     )
 
     def verdicts(create: list[dict[str, Any]], wait: list[dict[str, Any]]) -> dict[str, str]:
-        told = {"create": over_rounds(create), "await": over_rounds(wait)}
+        told = {"create": merge_rounds(create), "await": merge_rounds(wait)}
         found = outcome(told, scenario="leak-detection")
         judged = judge(found["measurements"], {}, rows, scale="small", scenario="leak-detection")
         return {entry["id"]: entry["verdict"] for entry in judged["judgements"]}
@@ -149,12 +149,12 @@ def test_a_bad_first_round_fails_the_run() -> None:
 def test_a_round_that_was_not_seen_whole_is_not_hidden_by_a_slower_one():
     quick = awaited(1.0)
     quick["scheduling_latency"]["p99"] |= {"complete": False, "coverage": "a clock was set"}
-    p99 = over_rounds([result(quick), result(awaited(3.0))])["measurements"]["scheduling_latency"]["p99"]
+    p99 = merge_rounds([result(quick), result(awaited(3.0))])["measurements"]["scheduling_latency"]["p99"]
     assert (p99["value"], p99["complete"], p99["coverage"]) == (3.0, False, "a clock was set")
 
 
 def test_a_peak_names_the_phase_of_its_round():
-    creates = over_rounds([result(created(moment)) for moment in (1000.0, 1100.0, 1200.0)])
+    creates = merge_rounds([result(created(moment)) for moment in (1000.0, 1100.0, 1200.0)])
     resources = {"manager_rss_max": {"at": 1105.0, "coverage": "1 of 1 manager"}}
     found = outcome({"create": creates}, resources=resources)["measurements"]["resources"]
     assert found["peaks"]["manager"] == {"phase": "await", "after": 3.0}

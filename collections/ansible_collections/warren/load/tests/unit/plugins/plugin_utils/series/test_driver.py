@@ -163,15 +163,15 @@ def test_a_wrong_program_is_named_by_its_option(source):
 def test_which_load_test_runs(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     (tmp_path / "mine.yml").touch()
-    assert request.load_test("mine.yml", CLUSTER) == (str(tmp_path / "mine.yml"), {})
-    assert request.load_test("", CLUSTER)[1] == {"warren_load_scenario_file": "quick"}
-    assert request.load_test("", CLUSTER | {"services": 200})[1] == {"warren_load_scenario_file": "load"}
-    assert request.load_test("", CLUSTER | {"scenario_file": "mine.yml"}) == ("warren.load.scenario", {})
+    assert request.resolve_playbook("mine.yml", CLUSTER) == (str(tmp_path / "mine.yml"), {})
+    assert request.resolve_playbook("", CLUSTER)[1] == {"warren_load_scenario_file": "quick"}
+    assert request.resolve_playbook("", CLUSTER | {"services": 200})[1] == {"warren_load_scenario_file": "load"}
+    assert request.resolve_playbook("", CLUSTER | {"scenario_file": "mine.yml"}) == ("warren.load.scenario", {})
     for start, name, end in itertools.product(("", "warren.load."), ("load-medium", "load_medium"), ("", ".yml")):
-        assert request.load_test(start + name + end, CLUSTER) == ("warren.load.load_medium", {})
+        assert request.resolve_playbook(start + name + end, CLUSTER) == ("warren.load.load_medium", {})
     for name in ("ab", "hosts-down", "load-tiny"):
         with pytest.raises(ResultsError, match="one of api-throughput, "):
-            request.load_test(name, CLUSTER)
+            request.resolve_playbook(name, CLUSTER)
 
 
 @pytest.mark.parametrize(

@@ -24,7 +24,7 @@ def choose(tmp_path, monkeypatch):
         if not scenario:
             del raw["warren_load_scenario_file"]
         cluster = run.settings | {"scenario_file": raw.get("warren_load_scenario_file", "")}
-        return method.choose(*request.load_test(playbook, cluster), raw, templar, loader)
+        return method.plan_side_by_side(*request.resolve_playbook(playbook, cluster), raw, templar, loader)
 
     return chosen
 

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts import cloud_hos
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts, declarations
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
-from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known_setting_names
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
@@ -70,7 +70,7 @@ def test_every_description_ends_in_a_form_that_is_understood() -> None:
     """A mistyped form would silently make the setting text."""
     spec = yaml.safe_load(Path(COLLECTION, "roles/cluster/meta/argument_specs.yml").read_text(encoding="utf-8"))
     options = spec["argument_specs"]["main"]["options"]
-    assert set(options) == known()
+    assert set(options) == known_setting_names()
     for name, setting in SETTINGS.items():
         option = options[f"warren_load_{name}"]
         rest = declarations.TYPE_PATTERN.sub("", "".join(option["description"]))

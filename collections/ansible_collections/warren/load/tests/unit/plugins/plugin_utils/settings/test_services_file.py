@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.services_file
     ServicesFileError,
     parse,
     read,
-    unused,
+    unused_entry_warnings,
 )
 
 NGINX, PAUSE = "docker.io/library/nginx:alpine", "registry.k8s.io/pause:3.9"
@@ -133,7 +133,7 @@ def test_manifests_are_read_with_the_defaults_of_warren_apply():
 
 
 def test_what_manifests_have_besides_is_named():
-    (warning,) = unused(MANIFESTS, "mine.yml", 2)
+    (warning,) = unused_entry_warnings(MANIFESTS, "mine.yml", 2)
     assert warning.endswith(
         "metadata.labels (line 1), spec.healthCheck (lines 1, 9), kind 'Secret' (line 6), spec.mode (line 9)."
     )
@@ -141,8 +141,8 @@ def test_what_manifests_have_besides_is_named():
 
 def test_kinds_without_a_service_and_overridden_settings_are_named():
     text = "- {replicas: 1, weight: 3}\n- {replicas: 2}"
-    assert unused(text, "mine.yml", 4, ["image"]) == []
-    idle, overridden = unused(text, "mine.yml", 1, ["replicas"])
+    assert unused_entry_warnings(text, "mine.yml", 4, ["image"]) == []
+    idle, overridden = unused_entry_warnings(text, "mine.yml", 1, ["replicas"])
     assert idle.endswith("1 of 2 kinds of service get none of the 1 services (line 2): run with -e services=4 or more.")
     assert overridden.endswith("warren_load_replicas has no effect.")
 

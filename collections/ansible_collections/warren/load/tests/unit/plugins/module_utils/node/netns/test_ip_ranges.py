@@ -57,4 +57,4 @@ def test_a_range_is_in_use(interfaces: list[tuple[str, str, int]], routes: list[
     [("10.8.0.0/16", "10.213.0.0/16"), ("10.213.4.0/24", "10.214.0.0/16"), ("10.0.0.0/8", "10.213.0.0/16")],
 )
 def test_the_default_range_yields_to_the_machine(used: str, chosen: str) -> None:
-    assert ip_ranges.free_range([], [{"dst": used, "dev": "tun0"}], "wl-us") == chosen
+    assert ip_ranges.find_free_range([], [{"dst": used, "dev": "tun0"}], "wl-us") == chosen

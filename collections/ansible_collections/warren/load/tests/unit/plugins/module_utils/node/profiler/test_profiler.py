@@ -135,8 +135,8 @@ def test_a_process_that_does_not_listen(folder):
     ],
 )
 def test_a_port_of_another_process_is_not_profiled(monkeypatch, listener, folder, kind, words):
-    monkeypatch.setattr(process_table, "listens", lambda _pid, _port: False)
-    monkeypatch.setattr(process_table, "listener", lambda _port: 4711)
+    monkeypatch.setattr(process_table, "is_listening", lambda _pid, _port: False)
+    monkeypatch.setattr(process_table, "listener_pid", lambda _port: 4711)
     told = profiler.capture_now(folder, [target(listener, kind)], "now", 1.0)
     assert told["rows"] == []
     (sentence,) = told["unavailable"]
@@ -230,7 +230,7 @@ def test_a_process_that_ends_meanwhile(monkeypatch, listener, folder, again):
     gone = subprocess.Popen(["sleep", "60"])
     found = iter([(gone.pid, ""), (77, "") if again else (None, "it does not run")])
     monkeypatch.setattr(sampling, "find", lambda _target: next(found))
-    monkeypatch.setattr(sampling, "owns_page", lambda _target, _pid: True)
+    monkeypatch.setattr(sampling, "serves_metrics_page", lambda _target, _pid: True)
 
     def get(_url, _patience):
         gone.kill()

@@ -71,7 +71,7 @@ def test_nothing_is_captured_without_a_reason(folder, pprof):
 
 def test_a_request_is_served_between_samples(folder, pprof):
     start(folder, [pprof.target], interval=600.0)
-    Path(folder, captures.REQUESTS).write_text("reads 1\ncreates 1.0\n", encoding="ascii")
+    Path(folder, captures.REQUESTS_FILE).write_text("reads 1\ncreates 1.0\n", encoding="ascii")
     capture = Path(folder, "captures/manager-1/creates+reads-1")
     wait_for(lambda: (capture / "cpu.pb.gz").exists() and (capture / "goroutine-1.pb.gz").exists())
     assert "creates+reads-1/cpu.pb.gz" in profiles(sampler.collect(folder, "run-1", NONE)["captures"])
@@ -88,16 +88,16 @@ def test_the_heap_of_a_process_above_its_limit_is_captured(folder, pprof):
 
 def test_the_heap_is_captured_again_only_after_growth(tmp_path):
     taker = captures.Captures(str(tmp_path), {"manager": 100})
-    sizes = [mb for mb in (0, 99, 101, 140, 160, 90, 200, 250) if taker.needs_heap("m", "manager", mb << 20)]
+    sizes = [mb for mb in (0, 99, 101, 140, 160, 90, 200, 250) if taker.should_capture_heap("m", "manager", mb << 20)]
     assert sizes == [101, 160, 250]
-    assert not taker.needs_heap("w", "worker", 1 << 40)
+    assert not taker.should_capture_heap("w", "worker", 1 << 40)
 
 
 def test_each_complete_request_is_read_once(tmp_path):
-    taker, requests = captures.Captures(str(tmp_path), {}), tmp_path / captures.REQUESTS
-    assert taker.new_request() is None
+    taker, requests = captures.Captures(str(tmp_path), {}), tmp_path / captures.REQUESTS_FILE
+    assert taker.read_new_requests() is None
     requests.write_bytes(b"\xff\ncalls 9999\nreads 1")
-    assert (taker.new_request(), taker.new_request()) == (("calls", captures.MAX_CAPTURE_SECONDS), None)
+    assert (taker.read_new_requests(), taker.read_new_requests()) == (("calls", captures.MAX_CAPTURE_SECONDS), None)
 
 
 def test_a_capture_that_had_to_wait_does_not_outlast_its_request(tmp_path, pprof):
@@ -153,7 +153,7 @@ def test_profiles_come_only_from_the_given_host(urls, expected):
 def test_a_worker_is_captured_only_for_containers(tmp_path, pprof, reason, folders):
     worker = sampling.Target("worker-1", "worker", pid=os.getpid(), pprof_url=f"{pprof.url}/goroutine?debug=1")
     running = sampling.Sampler([worker], str(tmp_path), 1.0, 5.0)
-    (tmp_path / captures.REQUESTS).write_text(f"{reason} 0.1\n", encoding="ascii")
+    (tmp_path / captures.REQUESTS_FILE).write_text(f"{reason} 0.1\n", encoding="ascii")
     running.tick(time.time(), pages=False)
     finish(running.captures)
     running.close()

@@ -55,7 +55,7 @@ def test_the_probe_of_a_slow_disk_is_bounded_and_has_no_name(data, monkeypatch):
 
     monkeypatch.setattr(os, "fdatasync", slow_sync)
     monkeypatch.setattr(disk_and_network, "TIME_LIMIT", 0.2)
-    times = disk_and_network.sync_times(os.getpid())
+    times = disk_and_network.measure_sync_times(os.getpid())
     assert 1 <= len(times) <= 4
     assert min(times) >= 50
     assert names == {"raft-log.db", "warren.db"}
@@ -67,7 +67,7 @@ def test_without_proc_nothing_is_reported(tmp_path, monkeypatch):
     monkeypatch.delattr(os, "fdatasync", raising=False)
     pid = os.getpid()
     assert disk_and_network.usage(pid, disk_and_network.data_files(pid)) == {}
-    assert disk_and_network.disk_row(disk_and_network.sync_times(pid), {}, 0) == {}
+    assert disk_and_network.disk_row(disk_and_network.measure_sync_times(pid), {}, 0) == {}
 
 
 def test_bytes_written_are_unknown_after_a_restart():
@@ -79,4 +79,4 @@ def test_bytes_written_are_unknown_after_a_restart():
 @pytest.mark.parametrize("address", ["", "7946", ":7946", "[]:7946", "host", "host:0", "host:73482", "host:http"])
 def test_a_malformed_address_is_not_dialed(address, monkeypatch):
     monkeypatch.setattr(socket, "getaddrinfo", lambda *_arguments, **_options: pytest.fail("resolved"))
-    assert disk_and_network.round_trip(address) is None
+    assert disk_and_network.measure_round_trip(address) is None

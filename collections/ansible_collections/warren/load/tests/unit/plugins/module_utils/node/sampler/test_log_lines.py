@@ -160,7 +160,7 @@ def test_lines_are_counted_once_however_the_log_is_rotated(tmp_path_factory, way
                 log.write(step)
 
     live(before)
-    marked = log_lines.Mark(**json.loads(json.dumps(dataclasses.asdict(log_lines.end_position(str(log.log))))))
+    marked = log_lines.LogPosition(**json.loads(json.dumps(dataclasses.asdict(log_lines.end_position(str(log.log))))))
     there = log.lines
     live(after)
     counts = log_lines.count_since(marked)

@@ -33,8 +33,8 @@ def test_the_page_of_another_manager_is_not_taken_for_its_own(tmp_path, program)
     with socket.create_server(("127.0.0.1", 0)) as server:
         url = f"http://127.0.0.1:{server.getsockname()[1]}/metrics"
         target = Target("m", pid_file=pid_file, metrics_url=url)
-        assert sampling.owns_page(target, supervision.read_record(pid_file).pid) is False
-        assert sampling.owns_page(target, os.getpid()) is True
+        assert sampling.serves_metrics_page(target, supervision.read_record(pid_file).pid) is False
+        assert sampling.serves_metrics_page(target, os.getpid()) is True
         row = {"source": "/proc", "log": {}, "goroutines": None, "pid": supervision.read_record(pid_file).pid}
         assert "belongs to another process" in data_gaps.missing_data_notes(target, row)[0]
 

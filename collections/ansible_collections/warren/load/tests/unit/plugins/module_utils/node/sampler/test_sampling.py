@@ -211,7 +211,7 @@ def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch,
         looks.append(time.process_time())
         while time.process_time() < looks[-1] + 0.02:
             pass
-        return containers.Containers(3, 30, 9)
+        return containers.ContainerUsage(3, 30, 9)
 
     monkeypatch.setattr(containers, "measure_containers", look)
     monkeypatch.setattr(sampling, "SCAN_CPU_SHARE", 1e9)
