@@ -72,6 +72,10 @@ releases:
         - The cleanup and the wait for containers end early if they cannot succeed.
         - '``cleanup.yml`` stops the profiler of a killed run without ``warren_load_binary``
           too.'
+        - '``run_lock`` with ``state=absent`` refuses a lock that is in use in check
+          mode too.'
+        - '``sampler`` no longer mistakes a process that reused the pid of a load
+          engine for that engine.'
       major_changes:
         - A run that misses an objective captures profiles and names Warren's function
           and line. Runs also measure the managers' disks and network.

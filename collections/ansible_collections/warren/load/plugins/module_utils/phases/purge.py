@@ -135,7 +135,7 @@ class Cleanup:
         self._attempts: Counter[str] = Counter()  # the number of answered delete calls, by service id
         self._acknowledged: set[str] = set()
         self.undeleted: set[str] = set()  # services that are still listed although their delete was acknowledged
-        # Error counts of the unanswered delete calls. They are reset whenever a service disappears.
+        # The number of delete calls that got no reply, by error message. It is reset whenever a service disappears.
         self._unanswered: Counter[str] = Counter()
         self._unanswered_since = math.inf
         self._last_unanswered: dict[str, float] = {}  # when each service's last unanswered delete was sent, by id

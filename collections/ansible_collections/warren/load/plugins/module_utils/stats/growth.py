@@ -90,7 +90,7 @@ class Growth:
 
     @property
     def superlinear(self) -> bool:
-        """Whether the measurement grew noticeably, and significantly faster than linearly."""
+        """Whether growth is faster than linear with statistical significance, and the total rise reaches MIN_RISE."""
         first, last = (self._best.at(size) for size in self._ends)
         return self.exponent[1] > MAX_LINEAR_EXPONENT and last >= MIN_RISE * first
 

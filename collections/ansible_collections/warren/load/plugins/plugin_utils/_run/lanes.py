@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.files import write_who
 
 # The name under which the main generator signals other hosts. Every other host uses its own host name.
 MAIN = "main"
-GRACE = 180.0  # seconds beyond a step's deadline after which other hosts stop waiting for the host that runs it
+GRACE = 180.0  # seconds that the other hosts keep waiting for a step after its deadline
 POLL = 0.1
 
 

@@ -154,7 +154,7 @@ def _largest_stalled_group(groups: Sequence[Counter[_Stack]], total: int) -> Cou
 
 
 def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
-    """Return the most common stack of the goroutine that applies Raft commits. Its routine disk syncs are ignored."""
+    """Return the most common stack of the goroutine that applies Raft commits. Stacks in a disk sync are ignored."""
     stacks = Counter(stack for dump in dumps for stack in dump if stack.applies and stack.own and stack.state != DISK)
     group = next(iter(_group_stacks(stacks, lambda stack: stack.key)), None)
     if group is None or group.total() < len(dumps) / 2:

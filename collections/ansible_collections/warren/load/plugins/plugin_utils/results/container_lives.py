@@ -329,7 +329,7 @@ def _min_running(
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
             start = -math.inf if life.start is None else life.start
-            # If a container seems to start slightly late but Warren had recorded it in time, assume clock error.
+            # Correct for clock skew: a container that Warren recorded before a period began counts as started by then.
             # Do not adjust the start time of a replacement container, which Warren recorded later.
             duty = uptimes.get(life.service)
             for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():

@@ -26,7 +26,7 @@ if t.TYPE_CHECKING:
     from .request import Program
 
 # The series stops after this many consecutive errors on one side (base or new) of a comparison.
-# A side that has never had a successful run is allowed one error fewer.
+# If that side has had no successful run yet, the series stops one error earlier.
 MAX_CONSECUTIVE_ERRORS = 3
 
 

@@ -21,7 +21,7 @@ from ansible_collections.warren.load.tests.support.searches import objectives
 
 
 def test_a_search_that_stops_below_its_target_is_not_green():
-    largest = capacity.Options(new_run_id(), IMAGE, objectives(), max_containers=300).largest
+    largest = capacity.Options(new_run_id(), IMAGE, objectives(), max_containers=300).largest_size
     measured = decisions.search(*map(decisions.trial, (50, 71, largest)), largest=largest)
     assert not decisions.judge(measured, "capacity")["green"]
 

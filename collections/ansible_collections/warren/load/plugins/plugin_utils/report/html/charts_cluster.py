@@ -233,7 +233,7 @@ def workers(run: Run) -> Iterator[Chart]:
             polled.append((event["t"], finite_float(ready)))
     if polled:
         curves["ready"] = ([(0.0, finite_float(first))] if first else []) + sorted(polled, key=lambda point: point[0])
-    # Plot only the "down" series of Warren's node gauge, because the gauge goes stale when a count drops to 0.
+    # Warren's node gauge keeps its last value when a count drops to 0, so use it only to show that workers were lost.
     for process, metrics in run.metrics.items():
         if points := [one for one in metrics.get(NODES + 'role="worker",status="down"}', []) if one[1] > 0]:
             curves[f"down, per {process.name}'s metrics"] = points

@@ -128,7 +128,7 @@ def test_a_record_that_was_placed_between_the_last_poll_and_the_delete(state, by
     leftovers = Leftovers()
     leftovers.waiting = False
     leftovers.observe(listed(early="running"), {"s"})
-    leftovers.deleting()
+    leftovers.record_delete()
     leftovers.observe(listed(early="shutdown", late=state), set())
     leftovers.to_purge()
     leftovers.observe(listed(early="shutdown", late="shutdown"), set())

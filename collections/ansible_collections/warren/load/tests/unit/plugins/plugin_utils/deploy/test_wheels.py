@@ -79,7 +79,7 @@ def test_hosts_of_a_kind_share_an_archive(tmp_path: Path, folder: Path, monkeypa
     hosts = [f"{kinds[number % 4]} {(DEBIAN, UBUNTU)[number // 4 % 2]}" for number in range(10)]
     source = Source(["compiled>=1"], tmp_path / "packed", folder)
     with ThreadPoolExecutor(len(hosts)) as pool:
-        archives = dict(zip(hosts, pool.map(source.packed, hosts), strict=True))
+        archives = dict(zip(hosts, pool.map(source.get_archive, hosts), strict=True))
     assert len(fetched) == len(set(fetched)) == len({path for path, _sha256 in archives.values()}) == 4
     assert {host[:12].strip(): built_for(path) for host, (path, _sha256) in archives.items()} == {
         "3.11 x86_64": "cp311-cp311-manylinux_2_28_x86_64",
