@@ -305,8 +305,15 @@ def run(params: dict[str, t.Any], check_mode: bool) -> _Result:
             raise FaultError(refused)
         return {"changed": True, "faults": []}
     ask = build_request(params)
-    timing = {name: params[name] for name in ("seconds", "lease", "together")}
-    armed, changed = watchdog.arm(folder, params["id"] or ask.kind, ask, run_id, **timing)
+    armed, changed = watchdog.arm(
+        folder,
+        params["id"] or ask.kind,
+        ask,
+        run_id,
+        seconds=params["seconds"],
+        lease=params["lease"],
+        allow_concurrent=params["together"],
+    )
     return {"changed": changed, "faults": describe_faults(folder, [armed])}
 
 

@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import evidence, 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines
 
 pid, pipe = int(sys.argv[1]), sys.argv[2]
-place = log_lines.place(None, pid, "manager")
+place = log_lines.find_log(None, pid, "manager")
 
 def say(*lines):
     with open(pipe, "w") as stream:
@@ -36,17 +36,18 @@ say("started")
 subprocess.run(["systemd-cat", "--identifier=echo", "echo", pipe, "other"], check=True)
 while f"{pipe} other" not in subprocess.check_output([*journald.READ, "--identifier=echo", "--lines=9"], text=True):
     pass
-begin = log_lines.mark(place)
-unused = log_lines.mark("journal:never-logged.service")
-assert log_lines.since(log_lines.Mark(place, [], unused.cursor)).first["error"] == "Scheduler error: before"
+begin = log_lines.end_position(place)
+unused = log_lines.end_position("journal:never-logged.service")
+earlier = log_lines.count_since(log_lines.LogPosition(place, [], unused.cursor))
+assert earlier.first["error"] == "Scheduler error: before"
 say("Scheduler error: one", "2026-11-23T15:12:05Z WRN slow")
 subprocess.run(["journalctl", "--rotate"], check=True)
 say("API server error: bind: address already in use")
-(row,) = evidence.look([{"name": "manager-1", "kind": "manager", "pid": pid}], "/")["processes"]
+(row,) = evidence.inspect_host([{"name": "manager-1", "kind": "manager", "pid": pid}], "/")["processes"]
 with tempfile.NamedTemporaryFile() as archive:
     evidence.pack([], {"processes": [row]}, archive.name, only_logs=True)
     packed = tarfile.open(archive.name).extractfile("manager-1.log").read().decode()
-print(json.dumps([place, log_lines.since(begin).row(), row, packed]))
+print(json.dumps([place, log_lines.count_since(begin).row(), row, packed]))
 """
 
 

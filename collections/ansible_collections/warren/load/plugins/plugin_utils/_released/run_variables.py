@@ -22,6 +22,7 @@ OF_RUN = {
     "resources_here": "generator_inspects_managers",
     "host_names": "hosts_to_inspect",
     "kind": "host_kind",
+    "lock_silence": "lock_stale_after",
     "samplers_on": "sampler_hosts",
     "trouble": "first_error",
 }

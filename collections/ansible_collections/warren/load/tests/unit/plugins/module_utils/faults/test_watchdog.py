@@ -280,7 +280,9 @@ def test_two_faults_at_once_are_a_sentence_unless_asked_for(folder, sleeper):
         arm(folder, ask(sleeper, "kill"), fault_id="two", run_id="20261124-000000-bbbb")
     assert supervision.running_record(sleeper)
     assert arm(folder, ask(sleeper))[1] is False  # the very same
-    _state, done = arm(folder, FaultRequest("memory_pressure", "manager-1", memory=1), fault_id="two", together=True)
+    _state, done = arm(
+        folder, FaultRequest("memory_pressure", "manager-1", memory=1), fault_id="two", allow_concurrent=True
+    )
     assert done
     assert [state.id for state in faults.undo(folder)] == ["one", "two"]
 

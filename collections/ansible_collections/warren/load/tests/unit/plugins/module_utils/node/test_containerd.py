@@ -41,7 +41,7 @@ def test_a_container_whose_image_is_still_pulled_comes_later(monkeypatch):
     }
     monkeypatch.setattr(containerd, "run_ctr", lambda _address, what, *_words, **_options: answers[what]())
     monkeypatch.setattr(
-        containerd, "container_states", lambda _address, _patience=0.0: {"a": "stopped"} if clock.now > 70 else {}
+        containerd, "container_states", lambda _address, _timeout=0.0: {"a": "stopped"} if clock.now > 70 else {}
     )
     monkeypatch.setattr(containerd, "PULL_TIMEOUT", 100.0)
     assert containerd.wait_for_removal("", ["a"], stall_timeout=15) == {"a": "stopped"}
@@ -57,7 +57,7 @@ def test_a_container_whose_image_is_still_pulled_comes_later(monkeypatch):
 )
 def test_what_containerd_does_is_shown_without_zeros(monkeypatch, there, pulls, told):
     monkeypatch.setattr(containerd, "_active_pulls", lambda _address: ["layer-sha256:1 2.1 MB"] * pulls)
-    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: there)
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _timeout=0.0: there)
     assert containerd.describe_progress("") == told
 
 
@@ -71,7 +71,7 @@ def test_a_pull_that_somebody_gave_up_is_not_waited_for(monkeypatch):
     monkeypatch.setattr(
         containerd, "run_ctr", lambda _address, what, *_words, **_options: said[what].replace("%d", str(int(clock.now)))
     )
-    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: {})
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _timeout=0.0: {})
     assert containerd.wait_for_removal("", ["a"], stall_timeout=15) == {}
     assert clock.now <= containerd.PULL_STALL_TIMEOUT + 2 * containerd.POLL_INTERVAL
 
@@ -79,7 +79,7 @@ def test_a_pull_that_somebody_gave_up_is_not_waited_for(monkeypatch):
 def test_pulls_that_go_on_for_ever_are_waited_for_a_minute(monkeypatch):
     clock = Clock(monkeypatch)
     monkeypatch.setattr(containerd, "_active_pulls", lambda _address: [f"layer-sha256:1 {clock.now} MB"])
-    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: {})
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _timeout=0.0: {})
     assert containerd.wait_for_removal("", ["a"], stall_timeout=15) == {}
     assert clock.now == containerd.PULL_TIMEOUT
 
@@ -111,7 +111,7 @@ def test_containers_are_removed_side_by_side(monkeypatch, count):
             deleted[what] += [word for word in words if word != "--force"]
 
     monkeypatch.setattr(containerd, "run_ctr", ask)
-    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: {"others": "running"})
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _timeout=0.0: {"others": "running"})
     ids = [f"no-such-{number}" for number in range(count)]
     assert containerd.remove("", ids) == set()
     assert most <= containerd.PARALLEL_DELETES
@@ -129,16 +129,16 @@ def test_a_slow_host_may_take_several_rounds(monkeypatch, rounds, left):
             raise containerd.ContainerdError("containerd did not answer within 30 s")
 
     monkeypatch.setattr(containerd, "run_ctr", ask)
-    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience=0.0: dict(there))
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _timeout=0.0: dict(there))
     assert containerd.remove("", ["0", "1", "2"]) == left
 
 
 def test_a_busy_containerd_is_not_called_silent(monkeypatch):
     """It took more than 30 s for a list while 150 containers ended on a machine with too little CPU."""
 
-    def ask(_address, *words, patience=containerd.CTR_TIMEOUT, **_options):
-        if patience < 120:
-            raise containerd.ContainerdError(f"containerd did not answer within {patience:g} s")
+    def ask(_address, *words, timeout=containerd.CTR_TIMEOUT, **_options):
+        if timeout < 120:
+            raise containerd.ContainerdError(f"containerd did not answer within {timeout:g} s")
         return "" if "list" not in words else "one" if "--quiet" in words else "TASK PID STATUS\none 7 RUNNING"
 
     monkeypatch.setattr(containerd, "run_ctr", ask)
@@ -161,7 +161,7 @@ def test_what_warren_still_removes_is_not_left(monkeypatch, step, stays):
     """In each step one of five containers ends. Then they are deleted, one in each step."""
     clock = Clock(monkeypatch)
 
-    def look(_address, _patience):
+    def look(_address, _timeout):
         done = clock.now // step
         ours = {str(one): "stopped" if one < done else "running" for one in range(5) if one >= done - 5}
         return ours | stays | {"others": "running"}
@@ -179,7 +179,7 @@ def test_what_warren_still_removes_is_not_left(monkeypatch, step, stays):
 def test_a_container_that_restarts_for_ever_is_left(monkeypatch):
     clock = Clock(monkeypatch)
     states = ["running", "stopped"] * 10
-    monkeypatch.setattr(containerd, "container_states", lambda _address, _patience: {"a": states[int(clock.now)]})
+    monkeypatch.setattr(containerd, "container_states", lambda _address, _timeout: {"a": states[int(clock.now)]})
     assert list(containerd.wait_for_removal("", ["a"], stall_timeout=15)) == ["a"]
 
 

@@ -116,7 +116,7 @@ class ActionModule(compat.QuotedAsyncPython):
             "result": compat.module_result(self, '{"said": 1}', {"said": "fallback"})["said"],
             "extra": sorted(compat.load_extra_vars(self._loader)),
             "raw": [raw["sum"].startswith("{"), template(raw["sum"])],
-            "pipelines": compat.pipelines(self),
+            "pipelines": compat.is_pipelining_enabled(self),
             "host": compat.first_host(self._task.get_variable_manager()).name,
             "parsed": [path.rpartition("/")[2] for path in compat.parsed_inventories(task_vars["hostvars"])],
             "id": compat.task_id(self._task) == compat.task_id(self._task.copy()),

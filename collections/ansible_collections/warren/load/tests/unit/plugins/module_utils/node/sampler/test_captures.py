@@ -120,7 +120,7 @@ def test_a_lost_profile_is_reported(tmp_path, pprof):
     ]
 
 
-@pytest.mark.parametrize(("limit", "value", "kept"), [("MOST_CAPTURES", 2, 2), ("MOST_BYTES", 21, 3)])
+@pytest.mark.parametrize(("limit", "value", "kept"), [("MAX_CAPTURES", 2, 2), ("MAX_TOTAL_BYTES", 21, 3)])
 def test_captures_are_bounded(tmp_path, pprof, monkeypatch, limit, value, kept):
     monkeypatch.setattr(captures, limit, value)
     taker = captures.Captures(str(tmp_path), {})
