@@ -167,10 +167,10 @@ def killed_at(step: int, work: Callable[[], Any]) -> bool:
             for module, name in (
                 (iproute, "run"),
                 (resources.NetworkResources, "_write"),
-                (namespaces, "hold"),
+                (namespaces, "create_namespaces"),
                 (namespaces, "_set_up_namespaces"),
                 (namespaces, "_mount"),
-                (namespaces, "end"),
+                (namespaces, "kill_holders"),
                 (shutil, "rmtree"),
                 (os, "makedirs"),
                 (os, "rmdir"),
