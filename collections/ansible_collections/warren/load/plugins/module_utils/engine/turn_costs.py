@@ -15,6 +15,7 @@ import bisect
 import contextlib
 import itertools
 import os
+import statistics
 import time
 import typing as t
 
@@ -29,8 +30,18 @@ if t.TYPE_CHECKING:
 
 READ_LEAD_TIME = 0.0005  # read the CPU time this many seconds before a call is due, so that the call is not delayed
 MIN_IDLE_FRACTION = 0.1  # background CPU use is estimated only if the manager is idle for this fraction of the time
+BURST_MARGIN = 0.1  # background CPU use counts as a burst if it exceeds its median by this fraction of a core
 
 Reading = tuple[float, float]  # (seconds since the schedule started, CPU seconds that the manager has used)
+
+
+class _Period(t.NamedTuple):
+    """The time between two readings of the manager's CPU time."""
+
+    seconds: float
+    cpu: float  # CPU seconds that the manager used
+    calls: int  # number of calls that the manager answered
+    idle: bool  # true if no call was in flight
 
 
 @contextlib.asynccontextmanager
@@ -60,24 +71,59 @@ async def cpu_readings(slots: SendTimes, pid_file: str) -> AsyncIterator[list[Re
 
 
 def cpu_costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Number]:
-    """Return the manager's background CPU use (percent) and its CPU time per call (ms). Unknown values are None."""
-    sent, done = sorted(recording.sent), sorted(recording.done)
-    quiet = [
-        (end - begin, after - before)
-        for (begin, before), (end, after) in itertools.pairwise(readings)
-        if bisect.bisect(sent, end) == bisect.bisect(done, begin)  # no call was in flight during this period
-    ]
-    (begin, before), (end, after) = (readings[0], readings[-1]) if readings else ((0.0, 0.0), (0.0, 0.0))
-    calls = sum(begin <= moment <= end for moment in recording.answered().done)
-    seconds = sum(length for length, _used in quiet)
-    if not calls or seconds <= MIN_IDLE_FRACTION * (end - begin):
+    """Return the manager's background CPU use (percent) and its CPU time per call (ms). Unknown values are None.
+
+    The CPU time per call is measured outside bursts of background work. All other CPU time counts as background work.
+    """
+    periods = _periods(readings, recording)
+    regular = _without_bursts(periods)
+    whole, kept, idle = _total(periods), _total(regular), _total([period for period in regular if period.idle])
+    if not kept.calls or idle.seconds <= MIN_IDLE_FRACTION * whole.seconds:
         return {"background_cpu": number(None, "%", 0), "cpu_per_call": number(None, "ms", 0)}
-    background = sum(used for _length, used in quiet) / seconds
-    per_call = (after - before - background * (end - begin)) / calls
+    per_call = max(0.0, kept.cpu - idle.cpu / idle.seconds * kept.seconds) / kept.calls
+    background = max(0.0, whole.cpu - per_call * whole.calls) / whole.seconds
     return {
-        "background_cpu": number(100 * background, "%", len(quiet)),
-        "cpu_per_call": number(1e3 * per_call if per_call > 0 else None, "ms", calls),
+        "background_cpu": number(100 * background, "%", sum(period.idle for period in periods)),
+        "cpu_per_call": number(1e3 * per_call if per_call > 0 else None, "ms", kept.calls),
     }
+
+
+def _periods(readings: Sequence[Reading], recording: Recording) -> list[_Period]:
+    sent, done, answered = sorted(recording.sent), sorted(recording.done), sorted(recording.answered().done)
+    return [
+        _Period(
+            seconds=end - begin,
+            cpu=after - before,
+            calls=bisect.bisect(answered, end) - bisect.bisect(answered, begin),
+            idle=bisect.bisect(sent, end) == bisect.bisect(done, begin),
+        )
+        for (begin, before), (end, after) in itertools.pairwise(readings)
+    ]
+
+
+def _total(periods: Sequence[_Period]) -> _Period:
+    return _Period(
+        seconds=sum(period.seconds for period in periods),
+        cpu=sum(period.cpu for period in periods),
+        calls=sum(period.calls for period in periods),
+        idle=all(period.idle for period in periods),
+    )
+
+
+def _without_bursts(periods: Sequence[_Period]) -> list[_Period]:
+    """Remove bursts of background work, such as a scheduler pass, together with the calls that overlap them.
+
+    A burst shows as unusually high CPU use while no call is in flight. It also delays calls, so its CPU time would
+    otherwise be charged to them.
+    """
+    rates = [period.cpu / period.seconds for period in periods if period.idle and period.seconds > 0]
+    limit = (statistics.median(rates) if rates else 0.0) + BURST_MARGIN
+    regular: list[_Period] = []
+    for calm, group in itertools.groupby(periods, lambda period: period.idle and period.cpu <= limit * period.seconds):
+        stretch = list(group)
+        if calm or not any(period.idle for period in stretch):
+            regular += stretch
+    return regular
 
 
 def overlap_percent(slots: SendTimes, recording: Recording) -> Number:
