@@ -77,14 +77,15 @@ def cpu_costs(readings: Sequence[Reading], recording: Recording) -> dict[str, Nu
     """
     periods = _periods(readings, recording)
     regular = _without_bursts(periods)
-    whole, kept, idle = _total(periods), _total(regular), _total([period for period in regular if period.idle])
-    if not kept.calls or idle.seconds <= MIN_IDLE_FRACTION * whole.seconds:
+    idle = [period for period in regular if period.idle]
+    calls = _calls(regular)
+    if not calls or _seconds(idle) <= MIN_IDLE_FRACTION * _seconds(periods):
         return {"background_cpu": number(None, "%", 0), "cpu_per_call": number(None, "ms", 0)}
-    per_call = max(0.0, kept.cpu - idle.cpu / idle.seconds * kept.seconds) / kept.calls
-    background = max(0.0, whole.cpu - per_call * whole.calls) / whole.seconds
+    per_call = max(0.0, _cpu(regular) - _cpu(idle) / _seconds(idle) * _seconds(regular)) / calls
+    background = max(0.0, _cpu(periods) - per_call * _calls(periods)) / _seconds(periods)
     return {
         "background_cpu": number(100 * background, "%", sum(period.idle for period in periods)),
-        "cpu_per_call": number(1e3 * per_call if per_call > 0 else None, "ms", kept.calls),
+        "cpu_per_call": number(1e3 * per_call if per_call > 0 else None, "ms", calls),
     }
 
 
@@ -101,29 +102,36 @@ def _periods(readings: Sequence[Reading], recording: Recording) -> list[_Period]
     ]
 
 
-def _total(periods: Sequence[_Period]) -> _Period:
-    return _Period(
-        seconds=sum(period.seconds for period in periods),
-        cpu=sum(period.cpu for period in periods),
-        calls=sum(period.calls for period in periods),
-        idle=all(period.idle for period in periods),
-    )
+def _seconds(periods: Sequence[_Period]) -> float:
+    return sum(period.seconds for period in periods)
+
+
+def _cpu(periods: Sequence[_Period]) -> float:
+    return sum(period.cpu for period in periods)
+
+
+def _calls(periods: Sequence[_Period]) -> int:
+    return sum(period.calls for period in periods)
 
 
 def _without_bursts(periods: Sequence[_Period]) -> list[_Period]:
     """Remove bursts of background work, such as a scheduler pass, together with the calls that overlap them.
 
     A burst shows as unusually high CPU use while no call is in flight. It also delays calls, so its CPU time would
-    otherwise be charged to them.
+    otherwise be charged to them. A burst that starts and ends within one call looks like an expensive call, so the
+    most expensive remaining stretch of calls is removed too. The periods are not returned in order.
     """
     rates = [period.cpu / period.seconds for period in periods if period.idle and period.seconds > 0]
     limit = (statistics.median(rates) if rates else 0.0) + BURST_MARGIN
-    regular: list[_Period] = []
+    quiet: list[_Period] = []
+    stretches: list[list[_Period]] = []
     for calm, group in itertools.groupby(periods, lambda period: period.idle and period.cpu <= limit * period.seconds):
         stretch = list(group)
-        if calm or not any(period.idle for period in stretch):
-            regular += stretch
-    return regular
+        if calm:
+            quiet += stretch
+        elif not any(period.idle for period in stretch):
+            stretches.append(stretch)
+    return [*quiet, *itertools.chain.from_iterable(sorted(stretches, key=_cpu)[:-1])]
 
 
 def overlap_percent(slots: SendTimes, recording: Recording) -> Number:
