@@ -144,16 +144,9 @@ def acquire_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
     lock = locks.new_lock(cluster, run_id, expiry, now, locks.controller_pid(), params["silence"])
     if params["controller"]:
         lock = dataclasses.replace(lock, owner=params["controller"]["owner"], controller=params["controller"])
+    note = locks.acquire(params["path"], lock, now, params["runs_dir"], params["dead"], dry_run=check_mode)
     if check_mode:
-        held = locks.read(params["path"])
-        if (
-            held is not None
-            and held.run_id != lock.run_id
-            and held.stale_reason(now, params["runs_dir"], params["dead"]) is None
-        ):
-            raise locks.Locked(held)
         return {"changed": True, "note": "", "owner": lock.owner}
-    note = locks.acquire(params["path"], lock, now, params["runs_dir"], params["dead"])
     if note and params["runs_dir"]:
         locks.stop_abandoned_runs(params["runs_dir"], ENGINE_STOP_TIMEOUT)
     return {"changed": True, "note": note or "", "owner": lock.owner}
@@ -165,12 +158,9 @@ def release_lock(params: dict[str, t.Any], check_mode: bool) -> _Result:
     Raises Locked if no run id is given and the lock is still in use.
     """
     now, run_id = locks.uptime(), params["run_id"]
+    released = locks.release(params["path"], run_id, now, params["runs_dir"], params["dead"], dry_run=check_mode)
     if check_mode:
-        held = locks.read(params["path"])
-        if held is not None and run_id is None and held.stale_reason(now, params["runs_dir"], params["dead"]) is None:
-            raise locks.Locked(held)
-        return {"changed": held is not None and run_id in (None, held.run_id), "note": ""}
-    released = locks.release(params["path"], run_id, now, params["runs_dir"], params["dead"])
+        return {"changed": released is not None, "note": ""}
     notes = [f"The lock of run {released[0].run_id} was removed: {released[1]}."] if released and run_id is None else []
     ended = (
         locks.stop_abandoned_runs(params["runs_dir"], ENGINE_STOP_TIMEOUT)

@@ -15,7 +15,7 @@ import re
 import socket
 import time
 from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import asdict, dataclass
 from typing import Any
 
@@ -147,9 +147,14 @@ def _from_old_format(raw: dict[str, Any]) -> Lock:
     return Lock(**raw, machine=process_table.machine_id(), clock=uptime() - (time.time() - raw["since"]))
 
 
-def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead: str | None = None) -> str | None:
-    """Take the lock. Return a note if this replaced another run's stale lock. Raises Locked if it is in use."""
-    with _guard(path):
+def acquire(
+    path: str, lock: Lock, now: float, runs_dir: str | None = None, dead: str | None = None, *, dry_run: bool = False
+) -> str | None:
+    """Take the lock. Return a note if this replaced another run's stale lock. Raises Locked if it is in use.
+
+    With ``dry_run``, the outcome is the same, but nothing is written.
+    """
+    with nullcontext() if dry_run else _guard(path):
         held = read(path)
         note = None
         if held is not None and held.run_id != lock.run_id:
@@ -157,20 +162,28 @@ def acquire(path: str, lock: Lock, now: float, runs_dir: str | None = None, dead
             if reason is None:
                 raise Locked(held)
             note = f"The lock of run {held.run_id} was taken over: {reason}."
-        state_folder.write(path, json.dumps(asdict(lock)))
+        if not dry_run:
+            state_folder.write(path, json.dumps(asdict(lock)))
         return note
 
 
 def release(
-    path: str, run_id: str | None, now: float, runs_dir: str | None = None, dead: str | None = None
+    path: str,
+    run_id: str | None,
+    now: float,
+    runs_dir: str | None = None,
+    dead: str | None = None,
+    *,
+    dry_run: bool = False,
 ) -> tuple[Lock, str] | None:
     """Release the lock held by ``run_id``. Return (lock, reason for its removal), or None if nothing was removed.
 
-    If ``run_id`` is None, remove the lock only if it is stale, and raise Locked if it is in use.
+    If ``run_id`` is None, remove the lock only if it is stale, and raise Locked if it is in use. With ``dry_run``,
+    the outcome is the same, but nothing is removed.
     """
     if not state_folder.check(os.path.dirname(path)):
         return None
-    with _guard(path):
+    with nullcontext() if dry_run else _guard(path):
         held = read(path)
         if held is None:
             return None
@@ -179,7 +192,8 @@ def release(
             raise Locked(held)
         if run_id is not None and held.run_id != run_id:
             return None
-        os.unlink(path)
+        if not dry_run:
+            os.unlink(path)
         return held, reason or "its run released it"
 
 
