@@ -31,7 +31,6 @@ if t.TYPE_CHECKING:
     from .dialect import Dialect
 
 MAX_CHECK_INTERVAL = 0.1  # maximum seconds between checks for cancelled and timed-out calls
-SWEEP_PERIOD = MAX_CHECK_INTERVAL  # a deprecated alias of MAX_CHECK_INTERVAL
 MIN_CHECK_INTERVAL = 0.001  # resolution of deadline checks, in seconds
 TIMEOUT_MAX = 99_999_999  # maximum call timeout in ms; the grpc-timeout header allows at most eight digits
 REFUSALS = 4  # maximum retries of a call that the server refuses; the first retry is immediate
@@ -281,4 +280,5 @@ if not t.TYPE_CHECKING:
 
 # Deprecated aliases
 LOOK_PERIOD = MAX_CHECK_INTERVAL
+SWEEP_PERIOD = MAX_CHECK_INTERVAL
 FINEST = MIN_CHECK_INTERVAL
