@@ -241,7 +241,7 @@ def existing_paths(paths: list[str]) -> list[str]:
 
 
 def remove(paths: Sequence[str]) -> None:
-    """Remove files, and folders that we created. Ignores missing paths. Raises StateFolderError or OSError."""
+    """Remove the paths that exist. A folder is removed only if we created it. Raises StateFolderError or OSError."""
     for path in paths:
         state_folder.remove(path)
 

@@ -35,9 +35,9 @@ EXCUSED = "excused"
 class Service:
     """A service whose creation Warren acknowledged.
 
-    ``fields`` holds the service's expected field values according to the journal. Environment values are omitted,
-    and so is ``command``, which Warren accepts but does not store. ``resent`` is true if the create request was
-    sent more than once, in which case a duplicate service may not be a bug in Warren.
+    ``fields`` holds the service's expected field values according to the journal. It has only the names of
+    environment variables, and omits ``command``, which Warren accepts but does not store. ``resent`` is true if the
+    create request was sent more than once, in which case a duplicate service may not be a bug in Warren.
     """
 
     name: str

@@ -86,7 +86,10 @@ class Options(CallOptions):
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Send the calls, and return the ``latency`` module's measurements. Store the audit in ``reporter.audit``."""
+    """Send the calls, and return the ``latency`` module's measurements.
+
+    Also records in ``reporter.audit`` whether the load generator kept up with the schedule.
+    """
     retries = Retries(reporter)
     manager, client = await retries(lambda: find_manager(cluster, options.manager))
     mix = parse_mix(options.methods)

@@ -114,7 +114,10 @@ class Options(CallOptions):
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Run all loops, and return the ``throughput`` module's measurements. Set ``reporter.audit`` as well."""
+    """Run the throughput test, and return the ``throughput`` module's measurements.
+
+    If calls are also sent at a fixed rate, ``reporter.audit`` records whether the load generator kept up.
+    """
     retries = Retries(reporter)
     manager, client = await retries(lambda: find_manager(cluster, options.manager))
     started, began = time.monotonic(), time.time()

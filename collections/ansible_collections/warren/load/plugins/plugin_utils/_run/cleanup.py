@@ -17,8 +17,8 @@ RELEASE_DEADLINE = 30.0  # the time limit in seconds for releasing the run's cla
 def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
     """Remove what the run created.
 
-    If ``may_capture`` is true, this function may return a profiling request while the cleanup is still running. The
-    caller must then forward the request and call the function again.
+    If ``may_capture`` is true, this function may return before the cleanup ends, to request a profile of Warren. The
+    playbook must then capture the profile and call this function again.
     """
     state, settings = run.state, run.settings
     if run.check_mode:

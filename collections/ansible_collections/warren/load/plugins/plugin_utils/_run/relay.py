@@ -41,7 +41,7 @@ COMMON = (
 
 
 class Host(t.Protocol):
-    """Access to a generator's clock and files from its task. Every method raises AnsibleError or OSError on failure."""
+    """Access to the clock and files of a load generator's host. Methods raise AnsibleError or OSError on failure."""
 
     def clock(self) -> float | None:
         """The host's Unix time, or None if the host is the controller."""

@@ -109,9 +109,9 @@ def _start_cpu_profile(run: Run, host: Host, step: Step) -> None:
 
 
 def _wait_for_other_side(turns: Turns, host: Host, point: str) -> None:
-    """Wait until the other side reaches the synchronization point ``point``, or exits.
+    """Wait until the other run of a side-by-side comparison reaches the synchronization point ``point``, or exits.
 
-    No timeout is needed, because each step of the other side has a deadline.
+    No timeout is needed, because each step of that run has a deadline.
     """
     turns.arrive(point)
     while turns.other_is_pending(point):

@@ -82,7 +82,7 @@ def _describe_load(rows: list[Row]) -> str:
     for row in reversed(rows):
         if (services := count_at(row, "load.services")) is not None:
             # Warren's container gauge keeps its last value after the last container is gone.
-            # To avoid a stale container count, show it only if the cluster has services.
+            # A cluster without services has no containers, so its gauge is stale and is not shown.
             containers = count_at(row, "load.containers")
             running = f", {many(containers, 'running container')}" if services and containers else ""
             return many(services, "service") + running

@@ -86,7 +86,11 @@ def state_dir(public: Public, around: Surroundings) -> str:
 
 
 def path_setting(public: Public, around: Surroundings | None, name: TextName) -> str:
-    """Return a path setting as an absolute path. Pass None for ``around`` to leave a remote path unchanged."""
+    """Return a path setting as an absolute path.
+
+    ``around`` provides the controller's home and working folders. For a path on a remote host, pass None, and the path
+    is returned unchanged.
+    """
     given = public.get(name)
     return absolute_path(around, given) if given and around else given
 
