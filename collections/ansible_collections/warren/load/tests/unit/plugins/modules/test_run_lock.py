@@ -33,3 +33,16 @@ def test_check_mode_predicts_a_release(tmp_path, run_id, stale, expected):
     assert release(check_mode=True) == expected
     assert locks.read(path).run_id == "one"
     assert release(check_mode=False) == expected
+
+
+def test_check_mode_predicts_an_acquisition(tmp_path):
+    path = str(tmp_path / "locks" / "sandbox.json")
+    defaults = {name: spec.get("default") for name, spec in run_lock.ARGUMENTS.items()}
+    params = {**defaults, "path": path, "cluster": "sandbox", "run_id": "two"}
+    assert run_lock.acquire_lock(params, check_mode=True)["changed"]
+    assert list(tmp_path.iterdir()) == []
+
+    now = locks.uptime()
+    locks.acquire(path, locks.new_lock("sandbox", "one", 60.0, now, os.getpid()), now)
+    with pytest.raises(locks.Locked):
+        run_lock.acquire_lock(params, check_mode=True)
