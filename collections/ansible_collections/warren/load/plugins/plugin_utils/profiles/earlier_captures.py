@@ -81,8 +81,8 @@ def comparison_message(rows: list[Row], earlier: Earlier) -> str:
 def _describe_load(rows: list[Row]) -> str:
     for row in reversed(rows):
         if (services := count_at(row, "load.services")) is not None:
-            # Warren's container gauge keeps its last value after the last container is gone.
-            # A cluster without services has no containers, so its gauge is stale and is not shown.
+            # Warren's container gauge may keep its last value after the last container is gone.
+            # Omit the count if there are no services, because it may then be stale.
             containers = count_at(row, "load.containers")
             running = f", {many(containers, 'running container')}" if services and containers else ""
             return many(services, "service") + running
