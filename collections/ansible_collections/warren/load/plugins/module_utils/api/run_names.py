@@ -15,6 +15,7 @@ _RUN_ID = r"[0-9]{8}-[0-9]{6}-[0-9a-f]{4}"
 _SERVICE = re.compile(rf"{PREFIX}({_RUN_ID})-([0-9]{{4,}})")
 _CLAIM = re.compile(rf"{PREFIX}({_RUN_ID})-claim")
 _PROBE = re.compile(rf"{PREFIX}({_RUN_ID})-probe-[0-9]{{4,}}")
+_FAILING = re.compile(rf"{PREFIX}({_RUN_ID})-failing-[0-9]{{4,}}")
 _NODE = re.compile(rf"x{PREFIX}({_RUN_ID})-[0-9]+")
 
 
@@ -59,6 +60,20 @@ def run_id_of_probe(name: str) -> str | None:
     return match.group(1) if match else None
 
 
+def failing_name(run_id: str, index: int) -> str:
+    """Return the name of a service that is expected to fail, such as ``wl-20261123-120102-4f1a-failing-0001``.
+
+    Hollow workers recognise its containers by this name, and let them exit.
+    """
+    return f"{PREFIX}{run_id}-failing-{index:04d}"
+
+
+def run_id_of_failing(name: str) -> str | None:
+    """Return the run id from a name built by failing_name(), or None for any other service name."""
+    match = _FAILING.fullmatch(name)
+    return match.group(1) if match else None
+
+
 def node_prefix(run_id: str) -> str:
     """Return the node id prefix for the hollow (simulated) workers that a run adds.
 
@@ -74,8 +89,8 @@ def run_id_of_node(node_id: str) -> str | None:
 
 
 def owning_run(name: str) -> str | None:
-    """Return the id of the run that created the service ``name``, or None if it is not a load or probe service."""
-    return run_id_of(name) or run_id_of_probe(name)
+    """Return the id of the run that created the service ``name``, or None if no run did or it is a claim."""
+    return run_id_of(name) or run_id_of_probe(name) or run_id_of_failing(name)
 
 
 def run_id_of(name: str) -> str | None:

@@ -112,9 +112,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
     async def create(index: int) -> None:
         number = options.first + index
-        name, kind = service_name(options.run_id, number), work.of(number)
+        kind = work.of(number)
+        name = kind.name(options.run_id, number)
         request = kind.request(name)
-        reporter.event("create", service=name, replicas=kind.replicas)
+        reporter.event("create", service=name, replicas=kind.replicas, mode=kind.mode)
         sent = time.monotonic() - start
         deadline = max(LEAST_DEADLINE, min(options.service_deadline, reporter.time_left()))
         try:

@@ -12,27 +12,46 @@ import json
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
+REPLICATED, GLOBAL = "replicated", "global"
+
 
 @dataclasses.dataclass(frozen=True)
 class Kind:
-    """A template for identical services. ``weight`` sets this kind's share of the services, relative to other kinds."""
+    """A template for identical services. ``weight`` sets this kind's share of the services, relative to other kinds.
+
+    A global service has one container on each ready node, and its ``replicas`` is 1. The containers of a ``failing``
+    kind are expected to exit.
+    """
 
     image: str
     replicas: int
     env: dict[str, str] = dataclasses.field(default_factory=dict)
     command: list[str] = dataclasses.field(default_factory=list)
     weight: int = 1
+    mode: str = REPLICATED
+    failing: bool = False
+
+    def name(self, run_id: str, number: int) -> str:
+        """Return the name of the run's service number ``number``, if it is of this kind."""
+        return (failing_name if self.failing else service_name)(run_id, number)
+
+    def containers(self, nodes: int) -> int:
+        """Return how many containers a service of this kind has on a cluster with ``nodes`` ready workers."""
+        return nodes if self.mode == GLOBAL else self.replicas
 
     def journaled(self) -> dict[str, t.Any]:
         """Return the fields to record in the journal. Environment values are omitted, since any may be a secret."""
         command = json.loads(masked(json.dumps(self.command)))
-        return {**dataclasses.asdict(self), "env": sorted(self.env), "command": command}
+        fields = {**dataclasses.asdict(self), "env": sorted(self.env), "command": command}
+        # Omit these defaults, so that a workload has the same digest as in the results of earlier releases.
+        return {key: one for key, one in fields.items() if (key, one) not in (("mode", REPLICATED), ("failing", False))}
 
     def request(self, name: str) -> t.Any:
         """Return the CreateServiceRequest for a service of this kind with the given name."""
@@ -40,7 +59,7 @@ class Kind:
             name=name,
             image=self.image,
             replicas=self.replicas,
-            mode="replicated",
+            mode=self.mode,
             env=self.env,
             command=self.command,
         )

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.images import imag
 from ansible_collections.warren.load.plugins.module_utils.api.timers import window
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import mean_share, schedule_duration
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import DEFAULT, parse_mix
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, Workload
 
 from . import services_file
 from .folders import path_setting
@@ -37,17 +37,34 @@ def workload(cluster: Cluster) -> WorkloadSettings:
         )
     services, kinds = public.get("services", cluster.scale["services"]), _kinds(cluster)
     used = [(kind, count) for kind, count in zip(kinds, Workload(kinds).shares(services), strict=True) if count]
-    containers = sum(count * kind.replicas for kind, count in used)
+    healthy = [(kind, count) for kind, count in used if not kind.failing]
+    # The workers of a cluster that is not ours are counted later, by the preflight check.
+    nodes = max(1, cluster.hollow + len(cluster.workers))
+    containers = sum(count * kind.containers(nodes) for kind, count in healthy)
+    if not healthy:
+        public.errors.append(
+            f"warren_load_services_file: all {services} services would be failing ones, so nothing could be judged: "
+            "add a kind without `failing`, or create more services."
+        )
     images = list(dict.fromkeys(kind.image for kind, _count in used))
     from_file = bool(public.get("services_file"))
     shown: list[ServiceKind] = [
-        {"services": count, "image": kind.image, "replicas": kind.replicas, "own": bool(kind.env or kind.command)}
+        {
+            "services": count,
+            "image": kind.image,
+            "replicas": kind.replicas,
+            "own": bool(kind.env or kind.command),
+            "mode": kind.mode,
+            "failing": kind.failing,
+        }
         for kind, count in used
     ]
     return {
         "services": services,
-        "replicas": math.ceil(containers / services),  # the mean over all kinds, for estimates
+        "replicas": max(1, math.ceil(containers / services)),  # the mean over all kinds, for estimates
         "containers": containers,
+        "per_node": sum(count for kind, count in healthy if kind.mode == GLOBAL),
+        "failing": services - sum(count for _kind, count in healthy),
         "image": ", ".join(images),
         "images": images,
         "kinds": json.dumps([vars(kind) for kind in kinds]) if from_file else "",

@@ -71,6 +71,8 @@ class ServiceKind(t.TypedDict):
     image: str
     replicas: int
     own: bool  # whether the entry defines its own environment or command
+    mode: t.NotRequired[str]
+    failing: t.NotRequired[bool]
 
 
 class FaultTarget(t.TypedDict):
@@ -211,7 +213,9 @@ class WorkloadSettings(t.TypedDict):
 
     services: int
     replicas: int
-    containers: int
+    containers: int  # the containers that should run; those of failing services do not count
+    per_node: int  # the containers on each node, which is the number of global services that are not failing
+    failing: int  # the number of services that are expected to fail
     image: str
     images: list[str]
     kinds: str  # the kinds of service as JSON, including their environments and commands

@@ -15,10 +15,12 @@ import re
 import typing as t
 from collections.abc import Iterator, Sequence
 
+from ansible.module_utils.parsing.convert_bool import boolean
+
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.masking import is_secret
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, REPLICATED, Kind, Workload
 
 from . import user_yaml
 
@@ -41,6 +43,8 @@ class _KindArguments(t.TypedDict, total=False):
     weight: int
     env: dict[str, str]
     command: list[str]
+    mode: str
+    failing: bool
 
 
 class ServicesFileError(Exception):
@@ -129,9 +133,7 @@ def _load(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[
             "entry's share of the services."
         )
     names = ", ".join(f"{name} ({_line_list(lines)})" for name, lines in dropped.items())
-    warning = (
-        f"the run creates replicated services with its own names and cannot send these parts of manifests: {names}."
-    )
+    warning = f"the run creates services with its own names and cannot send these parts of manifests: {names}."
     return entries, [warning] if dropped else []
 
 
@@ -152,15 +154,17 @@ def _from_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]
     if str(manifest["kind"]).lower() != "service":
         return None, [f"kind {_describe(manifest['kind'])}"]
     spec, metadata = (value if isinstance(value := manifest.get(key), dict) else {} for key in ("spec", "metadata"))
-    user_yaml.match_keys(spec, (*KEYS, "mode"))
+    user_yaml.match_keys(spec, KEYS)
     if not spec.get("image"):
         raise _error(path, user_yaml.line_of(manifest, "spec"), "this service has no spec.image: add it.")
-    sent = (*KEYS, "mode") if str(spec.get("mode")).lower() == "replicated" else KEYS
+    # Warren ignores the replicas of a global service, and treats any other mode as replicated.
+    mode = str(spec.get("mode")).lower()
+    sent = set(KEYS) - {GLOBAL: {"replicas"}, REPLICATED: set()}.get(mode, {"mode"})
     others = [key for key in manifest if key not in _MANIFEST]
     others += [f"metadata.{key}" for key in metadata if key.lower() != "name"]
     others += [f"spec.{key}" for key in spec if key not in sent]
     entry = copy.copy(spec)  # copy, because YAML aliases may share the spec; the copy keeps the line numbers
-    for key in spec.keys() - set(KEYS):
+    for key in spec.keys() - sent:
         del entry[key]
     entry["replicas"] = entry.get("replicas") or "1"  # Warren's default
     return entry, others
@@ -169,6 +173,7 @@ def _from_manifest(manifest: Entry, path: str) -> tuple[Entry | None, list[str]]
 def _validate_entry(entry: Entry, path: str) -> _KindArguments:
     """Validate an entry and return it as keyword arguments for Kind. Empty values are omitted."""
     given: dict[str, object] = {}
+    parsers = {"image": _image, "env": _env, "command": _command, "mode": _mode, "failing": _boolean}
     for key, value in entry.items():
         try:
             if key == "name":
@@ -181,9 +186,12 @@ def _validate_entry(entry: Entry, path: str) -> _KindArguments:
                 hint = f"did you mean {near[0]}?" if near else f"the valid keys are {', '.join(KEYS)}."
                 raise ValueError(f"there is no key {_describe(key)}: {hint}")
             if value != "":
-                given[key] = {"image": _image, "env": _env, "command": _command}.get(key, _whole_number)(value, key)
+                given[key] = parsers.get(key, _whole_number)(value, key)
         except ValueError as error:
             raise _error(path, user_yaml.line_of(entry, key), str(error)) from None
+    if given.get("mode") == GLOBAL and given.setdefault("replicas", 1) != 1:
+        problem = "a global service has one container on each node: remove `replicas`."
+        raise _error(path, user_yaml.line_of(entry, "replicas"), problem)
     return t.cast("_KindArguments", given)
 
 
@@ -192,6 +200,19 @@ def _image(value: object, name: str) -> str:
     if not text.isprintable() or " " in text:
         raise ValueError(f"{name} is {_describe(value)}: give the full name of an image, such as {IMAGE}.")
     return str(value)
+
+
+def _mode(value: object, name: str) -> str:
+    if isinstance(value, str) and value.lower() in (REPLICATED, GLOBAL):
+        return value.lower()
+    raise ValueError(f"{name} is {_describe(value)}: give {REPLICATED} or {GLOBAL}.")
+
+
+def _boolean(value: object, name: str) -> bool:
+    try:
+        return bool(boolean(str(value)))
+    except TypeError:
+        raise ValueError(f"{name} is {_describe(value)}: give true or false.") from None
 
 
 def _env(value: object, name: str) -> dict[str, str]:

@@ -52,8 +52,15 @@ def test_values_are_taken_as_they_are_written():
         ("[" * 50 + "]" * 50, "nested more than 40 levels"),
         ("- nginx", "line 1: this is a string: give a list of services"),
         ("- {}\n- {replica: 2}", "line 2: there is no key 'replica': did you mean replicas?"),
-        ("- {ports: 80}", "there is no key 'ports': the valid keys are image, replicas, env, command, weight."),
+        (
+            "- {ports: 80}",
+            "there is no key 'ports': the valid keys are image, replicas, env, command, weight, mode, failing.",
+        ),
         ("- {name: ../../etc}", "the key `name` is not allowed: the run names its services"),
+        ("- {mode: daemon}", "mode is 'daemon': give replicated or global."),
+        ("- mode: global\n  replicas: 2", "line 2: a global service has one container on each node: remove"),
+        ("- {failing: often}", "failing is 'often': give true or false."),
+        ("- {failing: [true]}", "failing is a list: give true or false."),
         ("- {replicas: 0}", "replicas is '0': give a whole number from 1 to 10000."),
         ("- {replicas: 2.5}", "replicas is '2.5'"),
         ("- {replicas: [1]}", "replicas is a list"),
@@ -129,14 +136,21 @@ spec: {{image: "{PAUSE}", mode: global, command: [/pause], env: [{{name: B, valu
 
 
 def test_manifests_are_read_with_the_defaults_of_warren_apply():
-    assert kinds(MANIFESTS) == [Kind(NGINX, 4, {"A": "1"}), Kind(PAUSE, 1, {"B": "010"}, ["/pause"])]
+    assert kinds(MANIFESTS) == [Kind(NGINX, 4, {"A": "1"}), Kind(PAUSE, 1, {"B": "010"}, ["/pause"], mode="global")]
+
+
+def test_a_kind_can_be_global_or_failing():
+    found = kinds("- {mode: Global}\n- {failing: yes, replicas: 2}\n- {failing: 'false', mode: replicated}")
+    assert [(one.mode, one.failing, one.containers(nodes=7)) for one in found] == [
+        ("global", False, 7),
+        ("replicated", True, 2),
+        ("replicated", False, 3),
+    ]
 
 
 def test_what_manifests_have_besides_is_named():
     (warning,) = unused_entry_warnings(MANIFESTS, "mine.yml", 2)
-    assert warning.endswith(
-        "metadata.labels (line 1), spec.healthCheck (lines 1, 9), kind 'Secret' (line 6), spec.mode (line 9)."
-    )
+    assert warning.endswith("metadata.labels (line 1), spec.healthCheck (lines 1, 9), kind 'Secret' (line 6).")
 
 
 def test_kinds_without_a_service_and_overridden_settings_are_named():
