@@ -34,7 +34,7 @@ def states(world: World, service_id: str) -> dict[tuple[str, str], int]:
 def test_a_fleet_runs_stops_and_lets_go(world: World) -> None:
     """Running, scaled down (records deleted), quiet for the purge, gone on SIGTERM."""
     prefix = "fleet-"
-    with world.fleet(4, "--prefix", prefix) as fleet, world.service(6) as service:
+    with world.fleet(4, "--prefix", prefix, "--repair", "stop-reports") as fleet, world.service(6) as service:
         fleet.wait_registered()
         assert [nodes(world)[f"{prefix}{number}"] for number in (1, 2, 3, 4)] == ["ready"] * 4
         world.eventually(
@@ -87,7 +87,7 @@ def test_heartbeats_with_changes_only(world: World) -> None:
     """The seed lets the first container fail and all others run: it is replaced, stopped, reported and deleted."""
     prefix = "changes-"
     flags = ("--prefix", prefix, "--heartbeats", "changes", "--fail-fraction", "0.3", "--seed", "91")
-    with world.fleet(2, *flags) as fleet, contextlib.ExitStack() as stack:
+    with world.fleet(2, *flags, "--repair", "stop-reports") as fleet, contextlib.ExitStack() as stack:
         fleet.wait_registered()  # first: the seed is for the node with the smaller id
         service = stack.enter_context(world.service(3))
         # The reconciler can turn the failed record before a poll sees it.

@@ -12,6 +12,7 @@ import os
 import typing as t
 from dataclasses import replace
 
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import WORKER_REPAIRS
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 
 from . import fault_plans, folders, inventory, load_plan, processes
@@ -258,7 +259,8 @@ def _flags(facts: Settings) -> dict[str, list[str]]:
     both = ["--dialect", facts["dialect"], "--clock-factor", f"{facts['clock_factor']}"]
     manager = [*(["--manager-only"] if facts["dialect"] == "containers" else []), *both, "--costs", facts["costs"]]
     manager += [word for name in facts["defects"] for word in ("--defect", name)]
-    manager += [word for name in facts["repairs"] for word in ("--repair", name)]
+    manager += [word for name in facts["repairs"] if name not in WORKER_REPAIRS for word in ("--repair", name)]
     hollow = [*both, "--heartbeats", facts["heartbeats"], "--server-name", facts["tls_name"]]
+    hollow += [word for name in facts["repairs"] if name in WORKER_REPAIRS for word in ("--repair", name)]
     hollow += ["--managers", facts["raft_map"]] if facts["raft_map"] else []
     return {"manager": manager, "hollow": hollow + (["--plaintext"] if facts["tls"] == "plaintext" else [])}

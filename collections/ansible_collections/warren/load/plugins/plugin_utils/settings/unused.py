@@ -11,6 +11,8 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import WORKER_REPAIRS
+
 from .addresses import MANAGER_ADDRESS_SETTINGS
 from .declarations import HOST_CREATION, PER_HOST, PREFIX, SETTINGS, in_sections
 from .inventory import abbreviate_names
@@ -102,7 +104,9 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
     if not cluster["binary"]:
         yield ("binary_sha256", "memory_profile_rate"), f"{PREFIX}binary names no Warren program."
     if not cluster["simulated"]:
-        yield ("costs", "defects", "repairs"), "the managers are not simulated."
+        yield ("costs", "defects"), "the managers are not simulated."
+        if not (hollow and set(cluster["repairs"]) & set(WORKER_REPAIRS)):
+            yield ["repairs"], "the managers are not simulated."
     if not (cluster["simulated"] or hollow or cluster["fault"]):
         yield ["clock_factor"], "it is for the simulator and for hollow workers."
     if not hollow:

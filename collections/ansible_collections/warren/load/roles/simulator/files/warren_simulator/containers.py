@@ -24,13 +24,12 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
 
-from .hollow import COMPLETE, FAILED, RUNNING, Behaviour, HollowWorker, LocalContainer
+from .hollow import COMPLETE, FAILED, MONITOR_TICK, RUNNING, Behaviour, HollowWorker
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
 SOCKET = "/run/containerd/containerd.sock"
-STATUS_CHECK_INTERVAL = 5.0  # simulated seconds between checks for exited containers
 STOP_GRACE = 10.0  # simulated seconds from SIGTERM to SIGKILL
 CONNECT_TIMEOUT = 10.0  # timeout for connecting to containerd at startup, in real seconds
 
@@ -90,7 +89,7 @@ class Containerd:
 class ContainerWorker(HollowWorker):
     """A worker that runs real containers in containerd. The stop grace period is divided by ``clock_factor``."""
 
-    check_every = STATUS_CHECK_INTERVAL
+    check_every = MONITOR_TICK
 
     def __init__(
         self,
@@ -103,16 +102,15 @@ class ContainerWorker(HollowWorker):
         super().__init__(node_id, behaviour)
         self._containerd = containerd
         self._say = say
+        self._clock_factor = clock_factor
         self._grace = STOP_GRACE / clock_factor
         self._tasks: set[asyncio.Task[None]] = set()
 
     def _start(self, container_id: str, image: str, now: float) -> None:
         self._spawn(self._run_container(container_id, image))
 
-    def _stop(self, container_id: str, held: LocalContainer | None, actual: str, now: float) -> None:
-        if held is not None and not held.stopping:
-            held.stopping = True
-            self._spawn(self._stop_container(container_id))
+    def _begin_stop(self, container_id: str, now: float) -> None:
+        self._spawn(self._stop_container(container_id, now))
 
     def _spawn(self, work: t.Coroutine[t.Any, t.Any, None]) -> None:
         task = asyncio.get_running_loop().create_task(work)
@@ -132,22 +130,19 @@ class ContainerWorker(HollowWorker):
             self._say(f"Task {container_id} is running (container: {container_id})")
             self._set_state(container_id, RUNNING)
 
-    async def _stop_container(self, container_id: str) -> None:
+    async def _stop_container(self, container_id: str, now: float) -> None:
+        clock = asyncio.get_running_loop().time
+        began = clock()
         with contextlib.suppress(CtrError):  # the container may never have started
             await self._containerd.run_ctr("tasks", "kill", container_id)
-            deadline = asyncio.get_running_loop().time() + self._grace
+            deadline = clock() + self._grace
             while (await self._containerd.states()).get(container_id) == "RUNNING":
-                if asyncio.get_running_loop().time() > deadline:
+                if clock() > deadline:
                     break
                 await asyncio.sleep(self._grace / 10)
             await self._containerd.remove(container_id)
-        self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
-
-    def _set_state(self, container_id: str, state: str) -> None:
-        """Set a container's state, unless the container has been stopped or its record has been deleted."""
-        held = self.held.get(container_id)
-        if held is not None and not held.stopped:
-            self._hold(container_id, LocalContainer(state, held.image, stopping=held.stopping))
+        if container_id in self.held:
+            self._finish_stop(container_id, now + (clock() - began) * self._clock_factor)
 
     async def check(self) -> None:
         """Detect containers that have exited on their own, mark them complete and delete them."""

@@ -6,10 +6,6 @@
 
 One process can host many hollow workers. They differ from real workers as follows:
 
-- A real worker forgets a stopped container after 2 s, often before a heartbeat has reported it as `complete`. As a
-  result, 60 % of the records of stopped containers are never deleted. A hollow worker reports `complete` until the
-  manager acknowledges it, even for containers from before a restart, so that Warren can delete the records. The
-  simulated bug ``leaked-shutdown`` restores the real behaviour.
 - A hollow worker forgets a container once its record is deleted. A real worker keeps reporting the container, and the
   manager ignores the reports.
 - When the load test's cleanup marks a running container as `failed`, a hollow worker adopts that state. A real worker
@@ -43,8 +39,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import Sec
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client, detect_dialect
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotLeader, WarrenError, from_rpc
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import STOP_REPORTS, STOPPED_RETENTION
 from ansible_collections.warren.load.plugins.module_utils.files import replacing
 
 if t.TYPE_CHECKING:
@@ -53,7 +51,8 @@ if t.TYPE_CHECKING:
 # The timers of Warren's worker, in simulated seconds (divide by the clock factor to get real seconds).
 CALL_DEADLINE = 5.0
 REGISTER_DEADLINE = 10.0
-STOPPED_RETENTION = 2.0
+MONITOR_TICK = 5.0  # between checks whether a container has exited
+STOP_TIME = 0.1  # to stop and delete a container that exits on SIGTERM
 
 MIN_CALL_TIMEOUT = 1.0  # minimum call timeout in real seconds, because the network is not sped up like the timers
 MAX_STATUSES = 800  # maximum container statuses per heartbeat when only changed statuses are sent
@@ -81,6 +80,7 @@ class Behaviour:
     fail_fraction: float = 0.0
     heartbeats: str = "full"
     defects: frozenset[str] = frozenset()
+    repairs: frozenset[str] = frozenset()
 
 
 def has_registry(image: str) -> bool:
@@ -100,8 +100,9 @@ class EncodedHeartbeat(t.NamedTuple):
 class LocalContainer:
     """A worker's local state for one container.
 
-    ``stopped`` means that the container was shut down at the manager's request. ``stopping`` means that a real
-    container is still shutting down. ``reported`` means that the manager has acknowledged the current state.
+    ``stopped`` means that the container was shut down at the manager's request. ``stopping`` means that it is still
+    shutting down. ``reported`` means that the manager has acknowledged the current state. ``exits`` means that it
+    belongs to a service that is expected to fail. ``due`` is the time of its next change, if one is scheduled.
     """
 
     state: str
@@ -109,6 +110,8 @@ class LocalContainer:
     stopped: bool = False
     stopping: bool = False
     reported: bool = False
+    exits: bool = False
+    due: float | None = None
 
 
 class HollowWorker:
@@ -124,8 +127,8 @@ class HollowWorker:
         self.states: Counter[str] = Counter()  # the number of this worker's containers in each state
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
-        self._leaks_shutdowns = "leaked-shutdown" in behaviour.defects
-        self._due: list[tuple[float, str]] = []  # heap of (due time, container id) for delayed starts and removals
+        self._leaks_shutdowns = STOP_REPORTS not in behaviour.repairs or "leaked-shutdown" in behaviour.defects
+        self._due: list[tuple[float, str]] = []  # heap of (due time, container id) of the containers' next changes
         self._last_reply: bytes | None = None
         self._empty_beat = EncodedHeartbeat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
         # Cached heartbeat with all container states, which is slow to encode.
@@ -134,6 +137,7 @@ class HollowWorker:
 
     def observe(self, reply: bytes, now: float) -> None:
         """Apply an encoded ListContainersResponse: start, stop and forget containers to match the manager's records."""
+        self.advance(now)
         if reply != self._last_reply:
             self._last_reply = reply
             seen = set()
@@ -141,42 +145,66 @@ class HollowWorker:
                 seen.add(record.id)
                 held = self.held.get(record.id)
                 if record.desired_state == "running" and held is None:
-                    self._hold(record.id, LocalContainer(PENDING, record.image))
+                    exits = run_id_of_failing(record.service_name) is not None
+                    self._hold(record.id, LocalContainer(PENDING, record.image, exits=exits))
                     self._start(record.id, record.image, now)
                 elif record.desired_state == "shutdown":
                     self._stop(record.id, held, record.actual_state, now)
                 elif held is not None and held.state == RUNNING and record.actual_state == FAILED:
-                    self._hold(record.id, LocalContainer(FAILED, stopping=held.stopping))
+                    self._set_state(record.id, FAILED)
             for container_id in self.held.keys() - seen:
                 self._forget(container_id)
         self.advance(now)
 
     def _start(self, container_id: str, _image: str, now: float) -> None:
-        heapq.heappush(self._due, (now + self.behaviour.start_delay, container_id))
+        self._schedule(container_id, now + self.behaviour.start_delay)
 
     def _stop(self, container_id: str, held: LocalContainer | None, actual: str, now: float) -> None:
         if held is None:
             if not self._leaks_shutdowns and actual != COMPLETE:
                 self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
-        elif not held.stopped:
-            self._hold(container_id, LocalContainer(COMPLETE, stopped=True))
-            if self._leaks_shutdowns:
-                heapq.heappush(self._due, (now + STOPPED_RETENTION, container_id))
+        elif not (held.stopping or held.stopped):
+            held.stopping = True
+            self._begin_stop(container_id, now)
+
+    def _begin_stop(self, container_id: str, now: float) -> None:
+        self._schedule(container_id, now + STOP_TIME)
+
+    def _finish_stop(self, container_id: str, now: float) -> None:
+        self._hold(container_id, LocalContainer(COMPLETE, stopped=True, exits=self.held[container_id].exits))
+        if self._leaks_shutdowns:
+            self._schedule(container_id, now + STOPPED_RETENTION)
+
+    def _schedule(self, container_id: str, due: float) -> None:
+        """Schedule a container's next change, in place of any that was scheduled before."""
+        self.held[container_id].due = due
+        heapq.heappush(self._due, (due, container_id))
 
     def advance(self, now: float) -> None:
-        """Advance to time ``now``: each pending container whose start delay has elapsed starts or fails.
-
-        If the ``leaked-shutdown`` defect is enabled, also forget the stopped containers that are due for removal.
-        """
+        """Advance to time ``now``: start, fail, stop and forget the containers that are due."""
         while self._due and self._due[0][0] <= now:
-            container_id = heapq.heappop(self._due)[1]
+            due, container_id = heapq.heappop(self._due)
             held = self.held.get(container_id)
-            if held is None:
+            if held is None or held.due != due:
                 continue
-            if held.state == PENDING:
-                self._hold(container_id, LocalContainer(self._state_after_start(held.image)))
-            elif held.stopped and self._leaks_shutdowns:
+            held.due = None
+            if held.stopped:
                 self._forget(container_id)
+            elif held.stopping:
+                self._finish_stop(container_id, due)
+            elif held.state == PENDING:
+                self._set_state(container_id, state := self._state_after_start(held.image))
+                # However soon a container exits, the worker calls it running until the first tick of its monitor.
+                if held.exits and state == RUNNING:
+                    self._schedule(container_id, due + MONITOR_TICK)
+            else:
+                self._set_state(container_id, FAILED)
+
+    def _set_state(self, container_id: str, state: str) -> None:
+        """Set a container's state, unless the container has been stopped or forgotten."""
+        held = self.held.get(container_id)
+        if held is not None and not held.stopped:
+            self._hold(container_id, dataclasses.replace(held, state=state, reported=False))
 
     def _state_after_start(self, image: str) -> str:
         if "pull-failure" in self.behaviour.defects and not has_registry(image):

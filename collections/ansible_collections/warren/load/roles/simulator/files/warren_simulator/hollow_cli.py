@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.client import Clie
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import WORKER_REPAIRS
 
 from . import tokens
 from .containers import SOCKET, Containerd, ContainerWorker, CtrError
@@ -88,6 +89,13 @@ def _add_common_flags(parser: argparse.ArgumentParser) -> None:
         default=[],
         help="a defect of real workers to simulate; repeatable",
     )
+    add(
+        "--repair",
+        action="append",
+        choices=WORKER_REPAIRS,
+        default=[],
+        help="a limit of real workers to lift; repeatable",
+    )
     add("--stats-file", metavar="PATH", help="JSON file for the workers' status, written once a second")
 
 
@@ -136,6 +144,7 @@ def _behaviour(arguments: argparse.Namespace) -> Behaviour:
         fail_fraction=arguments.fail_fraction,
         heartbeats=arguments.heartbeats,
         defects=frozenset(arguments.defect),
+        repairs=frozenset(arguments.repair),
     )
 
 

@@ -14,6 +14,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from warren_simulator import hollow
 from warren_simulator.hollow import Behaviour, Fleet, FleetOptions, HollowWorker, has_registry
@@ -34,6 +35,10 @@ def reply(*records):
 def statuses(beat):
     request = message("HeartbeatRequest").FromString(beat.request)
     return {s.container_id: (s.actual_state, s.runtime_container_id) for s in request.container_statuses}
+
+
+def repaired(**behaviour):
+    return worker(repairs=frozenset({"stop-reports"}), **behaviour)
 
 
 def worker(**behaviour):
@@ -59,11 +64,12 @@ def test_a_start_delay_is_reported_as_pending_without_a_runtime_id():
     assert statuses(one.heartbeats_to_send()[0]) == {"a": ("running", "a")}
 
 
-def test_a_stopped_container_is_reported_until_acknowledged_and_then_forgotten():
-    one = worker()
+def test_the_repair_reports_a_stopped_container_until_acknowledged():
+    one = repaired()
     one.observe(reply(("a", "running", "pending")), now=0)
     stopping = reply(("a", "shutdown", "running"))
     one.observe(stopping, now=3)
+    one.advance(5.9)
     (beat,) = one.heartbeats_to_send()
     assert statuses(beat) == {"a": ("complete", "a")}
     assert statuses(one.heartbeats_to_send()[0])  # nobody acknowledged it
@@ -82,12 +88,12 @@ def test_a_stop_overtakes_a_start():
     one = worker(start_delay=5.0)
     one.observe(reply(("a", "running", "pending")), now=0)
     one.observe(reply(("a", "shutdown", "pending")), now=3)
-    one.advance(6)
+    one.advance(5)
     assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
 
 
-def test_stops_of_containers_that_it_never_knew_are_reported_too():
-    one = worker()
+def test_the_repair_reports_stops_of_containers_that_it_never_knew():
+    one = repaired()
     one.observe(reply(("old", "shutdown", "failed"), ("done", "shutdown", "complete")), now=0)
     assert statuses(one.heartbeats_to_send()[0]) == {"old": ("complete", "old")}
 
@@ -105,6 +111,7 @@ def test_what_a_cleanup_reports_failed_is_not_reported_running_again():
     one.observe(reply(("a", "running", "failed"), ("b", "running", "running")), now=3)
     assert one.heartbeats_to_send()[0].states == {"a": "failed", "b": "running"}
     one.observe(reply(("a", "shutdown", "failed"), ("b", "running", "running")), now=6)
+    one.advance(7)
     assert one.heartbeats_to_send()[0].states == {"a": "complete", "b": "running"}
 
 
@@ -114,6 +121,7 @@ def test_an_unacknowledged_change_meanwhile_is_not_lost():
     one.observe(reply(("a", "running", "pending")), now=0)
     (beat,) = one.heartbeats_to_send()
     one.observe(reply(("a", "shutdown", "running")), now=3)
+    one.advance(4)
     one.mark_acknowledged(beat)
     assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
 
@@ -177,19 +185,32 @@ def test_images_that_exit_at_once_stay_complete_until_they_are_stopped():
         assert statuses(beat) == {"a": ("complete", "a"), "b": ("running", "b")}
         one.mark_acknowledged(beat)
     one.observe(reply(("a", "shutdown", "complete"), ("b", "running", "running")), now=3)
-    one.mark_acknowledged(one.heartbeats_to_send()[0])
+    one.advance(6)
     assert list(one.heartbeats_to_send()[0].states) == ["b"]
 
 
-def test_the_leak_of_real_workers():
+def test_a_container_of_a_failing_service_runs_until_the_monitor_sees_its_exit():
+    run = "20261123-120102-4f1a"
+    names = {"bad": failing_name(run, 1), "good": service_name(run, 1)}
+    records = [{"id": key, "service_name": name, "desired_state": "running"} for key, name in names.items()]
+    one = worker(start_delay=1.0)
+    one.observe(message("ListContainersResponse")(containers=records).SerializeToString(), now=0)
+    for now, state in ((5.9, "running"), (6, "failed"), (600, "failed")):
+        one.advance(now)
+        assert one.heartbeats_to_send()[0].states == {"bad": state, "good": "running"}
+
+
+@pytest.mark.parametrize("one", [worker(), repaired(defects=frozenset({"leaked-shutdown"}))])
+def test_the_leak_of_real_workers(one):
     """Forgotten 2 s after the stop, reported or not; what it never knew it leaves alone."""
-    one = worker(defects=frozenset({"leaked-shutdown"}))
     one.observe(reply(("a", "running", "pending")), now=0)
     stopping = reply(("a", "shutdown", "running"), ("old", "shutdown", "running"))
     one.observe(stopping, now=3)
+    assert statuses(one.heartbeats_to_send()[0]) == {"a": ("running", "a")}  # the stop takes time
+    one.advance(5)
     one.mark_acknowledged(one.heartbeats_to_send()[0])
     assert statuses(one.heartbeats_to_send()[0]) == {"a": ("complete", "a")}
-    one.advance(5.1)
+    one.advance(5.2)
     assert one.heartbeats_to_send()[0].states == {}
     one.observe(stopping, now=6)
     assert one.heartbeats_to_send()[0].states == {}
@@ -214,7 +235,7 @@ def test_the_leak_of_real_workers():
 )
 def test_whatever_happens_it_reports_exactly_what_it_holds(steps, mode):
     """Polls in any order, acknowledged or lost heartbeats: stopped is never called running, gone is never reported."""
-    one = worker(heartbeats=mode, start_delay=1.0)
+    one = repaired(heartbeats=mode, start_delay=1.0)
     stopped: set[str] = set()
     assigned: set[str] = set()
     for now, step in enumerate(steps):
@@ -226,6 +247,7 @@ def test_whatever_happens_it_reports_exactly_what_it_holds(steps, mode):
             # Warren never takes a shutdown back; a worker that has forgotten the container takes it for a new one.
             again = {record[0] for record in step if record[1] == "running"} - one.held.keys()
             one.observe(reply(*step), now)
+            one.advance(now + 0.5)
             assigned = {record[0] for record in step}
             stopped = (stopped - again | {record[0] for record in step if record[1] == "shutdown"}) & assigned
         reported = {}
