@@ -2,12 +2,13 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The public interface of a checkout, as subjects with their items. To record a release:
+"""The public interface: what released/*/interface.txt and unreleased.txt list, and nothing else.
 
-    PYTHONPATH=CHECKOUT/collections python interface.py CHECKOUT > released/COMMIT/interface.txt
+Each line has a subject and its items. A subject is a kind and a name, such as ``modules latency``. Its items are words,
+such as ``option:rate``, ``choice:arrivals=poisson`` or ``schedule(kind,rate,calls,seed=,*,strict=)``.
 
-A subject is a kind and a name, such as ``module latency``. Its items are words, such as ``option:rate``,
-``choice:arrivals=poisson`` or ``schedule(kind,rate,calls,seed)``.
+To record a release, move the lines that unreleased.txt had at its commit to released/COMMIT/interface.txt, and store
+one of its runs in released/COMMIT/results. No list is generated from the source, so a release makes no name public.
 """
 
 from __future__ import annotations
@@ -30,9 +31,9 @@ from ansible.template import Templar
 ROOT = Path(__file__).resolve().parents[7]
 RELEASED = Path(__file__).with_name("released")
 RELEASES = sorted(path.name for path in RELEASED.iterdir() if path.is_dir())
+UNRELEASED = Path(__file__).with_name("unreleased.txt")
 NAME = "warren.load"
 PACKAGE = f"ansible_collections.{NAME}"
-PLUGIN_KINDS = ("action", "callback", "connection", "doc_fragments", "filter", "inventory", "lookup", "modules", "test")
 # The lookups that return a dictionary: the settings and options with which they return the most keys.
 LOOKUPS: dict[str, tuple[dict, dict]] = {
     "cluster": ({"warren_load_sandbox": True, "warren_load_fault_target": "leader"}, {}),
@@ -56,26 +57,31 @@ class Checkout:
         self.root = Path(root)
         self.collection = self.root / "collections/ansible_collections/warren/load"
         self.runtime = runtime or load_yaml((self.collection / "meta/runtime.yml").read_text())
+        folders = {path.name for path in self.collection.glob("plugins/[!_]*") if path.is_dir()}
+        self.plugin_kinds = (folders | set(self.runtime["plugin_routing"])) - {"module_utils", "plugin_utils"}
 
-    def subjects(self):
-        """All that is public."""
-        plugins = self.collection / "plugins"
-        for kind in PLUGIN_KINDS:
-            files = (plugins / kind).glob("[!_]*.yml" if kind in ("filter", "test") else "[!_]*.py")
+    def exposed(self):
+        """The subjects that users find without reading the source. Utility files and lookups' keys are not exposed."""
+        for kind in sorted(self.plugin_kinds):
+            files = [path for path in self.collection.glob(f"plugins/{kind}/*") if path.suffix in (".py", ".yml")]
             names = {path.stem for path in files} | set(self._routes(kind))
             yield from (f"{kind} {name}" for name in sorted(names) if not name.startswith("_"))
-        yield from (f"lookup-result {name}" for name in LOOKUPS)
         yield from (f"role {path.parent.name}" for path in sorted(self.collection.glob("roles/[!_]*/tasks")))
-        for path in sorted(plugins.glob("*_utils/**/[!_]*.py")):
-            private = path.relative_to(plugins).parts[1].startswith("_")
-            if not private and "PRIVATE" not in (ast.get_docstring(ast.parse(path.read_text())) or ""):
-                yield f"python {'.'.join(path.relative_to(plugins).with_suffix('').parts)}"
-        yield from ("all playbooks", "all objectives", "all targets", "all groups")
+        yield from (
+            f"all {name}" for name in ("playbooks", "arguments", "scenarios", "objectives", "targets", "groups")
+        )
+
+    def unlisted(self, known):
+        """What is exposed but not in ``known``, as lines for unreleased.txt."""
+        for subject in self.exposed():
+            items = sorted(item for item in self.items(subject) - known.get(subject, set()) if not _is_private(item))
+            if items or subject not in known:
+                yield " ".join([subject, *items])
 
     def items(self, subject):
-        """What a subject offers, wherever it has moved. Raises GoneError."""
+        """What a subject other than a utility file offers, wherever it has moved. Raises GoneError."""
         kind, name = subject.split()
-        if kind in PLUGIN_KINDS:
+        if kind in self.plugin_kinds:
             return set(self._plugin(kind, name))
         return set(getattr(self, f"_{name if kind == 'all' else kind.replace('-', '_')}")(name))
 
@@ -195,18 +201,19 @@ class Checkout:
                 yield f"entry:{entry}"
                 yield from _options(spec.get("options"), f"{entry}/")
 
-    def _python(self, name):
-        module = self.utility(name)
-        for defined in _defined(ast.parse(inspect.getsource(module))):
-            found = getattr(module, defined)
-            yield defined + _parameters(found)
-            for member in vars(found) if inspect.isclass(found) and not hasattr(found, "_fields") else ():
-                if not member.startswith("_"):
-                    yield f"{defined}.{member}{_parameters(getattr(found, member))}"
-
     def _playbooks(self, _name):
         yield from (f"playbooks/{path.name}" for path in self.root.glob("playbooks/[!_]*.yml"))
         yield from (f"{NAME}.{path.stem}" for path in self.collection.glob("playbooks/[!_]*.yml"))
+
+    def _arguments(self, _name):
+        """The variables without a prefix: the settings' short names, and the arguments of each playbook."""
+        settings = f"{PACKAGE}.plugins.plugin_utils.settings"
+        yield from self._import(f"{settings}.declarations").SHORT_NAMES
+        for playbook, names in self._import(f"{settings}.mistyped").ARGUMENTS.items():
+            yield from (f"{playbook}:{name}" for name in names)
+
+    def _scenarios(self, _name):
+        return [path.stem for path in self.collection.glob("roles/load/files/scenarios/*.yml")]
 
     def _objectives(self, _name):
         return [row["id"] for row in load_yaml((self.collection / "roles/load/files/objectives.yml").read_text())]
@@ -255,12 +262,9 @@ def _keys(value, above=""):
             yield from _keys(inner, f"{above}{key}.")
 
 
-def _defined(tree):
-    """The public functions, classes and constants that a file defines at its top level."""
-    for node in tree.body:
-        targets = getattr(node, "targets", None) or ([node.target] if isinstance(node, ast.AnnAssign) else [])
-        names = [each.id for target in targets for each in ast.walk(target) if isinstance(each, ast.Name)]
-        yield from (name for name in (getattr(node, "name", "_"), *names) if not name.startswith("_"))
+def _is_private(item):
+    """Whether the name, or one that it is nested in, starts with an underscore."""
+    return bool(re.search(r"(^|[:/.])_", item.partition("=")[0]))
 
 
 def _signature(found):
@@ -275,22 +279,9 @@ def _signature(found):
         return None
 
 
-def _parameters(found):
-    """Such as ``(path,limit=,*,strict=)``; empty without a signature."""
-    signature, words = _signature(found), []
-    if signature is None:
-        return ""
-    for each in signature.parameters.values():
-        if each.kind == each.KEYWORD_ONLY and "*" not in words:
-            words.append("*")
-        if each.kind not in (each.VAR_POSITIONAL, each.VAR_KEYWORD):
-            words.append(each.name + ("" if each.default is each.empty else "="))
-    return f"({','.join(words)})"
-
-
 def _still_offered(module, item):
     """Whether the name is there, and takes the calls that it took: with every argument, and with the required ones."""
-    path, called, listed = item.rstrip(")").partition("(")
+    path, called, parameters = item.rstrip(")").partition("(")
     found = module
     for name in path.split("."):
         if not hasattr(found, name):
@@ -299,7 +290,7 @@ def _still_offered(module, item):
     signature = _signature(found) if called else None
     if signature is None:
         return not called or callable(found)
-    words = [word for word in listed.split(",") if word]
+    words = [word for word in parameters.split(",") if word]
     positional = [word.rstrip("=") for word in words[: words.index("*") if "*" in words else None]]
     try:
         signature.bind(**{word.rstrip("="): None for word in words if word != "*"})
@@ -310,13 +301,18 @@ def _still_offered(module, item):
     return list(bound) == positional
 
 
+def listed(*paths):
+    """The items of each subject that these files list."""
+    subjects: dict[str, set[str]] = {}
+    for line in (line for path in paths for line in path.read_text().splitlines()):
+        if words := line.partition("#")[0].split():
+            subjects.setdefault(" ".join(words[:2]), set()).update(words[2:])
+    return subjects
+
+
 def recorded(release):
-    """The items of each subject of a release."""
-    rows = (line.split() for line in (RELEASED / release / "interface.txt").read_text().splitlines())
-    return {f"{kind} {name}": items for kind, name, *items in rows}
+    return listed(RELEASED / release / "interface.txt")
 
 
-if __name__ == "__main__":
-    checkout = Checkout(sys.argv[1])
-    for each in checkout.subjects():
-        sys.stdout.write(" ".join([each, *sorted(checkout.items(each))]) + "\n")
+def public():
+    return listed(*RELEASED.glob("*/interface.txt"), UNRELEASED)

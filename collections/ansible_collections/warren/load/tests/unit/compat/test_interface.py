@@ -2,16 +2,17 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Everything that a release offered is still there. docs/compatibility.md has the promise."""
+"""What a release offered is still there, and nothing else is public unless listed. See docs/compatibility.md."""
 
 from __future__ import annotations
 
 import copy
 import importlib
+import shutil
 
 import pytest
 
-from .interface import PACKAGE, RELEASES, ROOT, Checkout, GoneError, recorded
+from .interface import PACKAGE, RELEASES, ROOT, UNRELEASED, Checkout, GoneError, listed, public, recorded
 
 TODAY = Checkout(ROOT)
 # What 7f81323 had already changed, and docs/compatibility.md lists. Add nothing here: add an alias or a redirect.
@@ -48,6 +49,59 @@ def test_everything_that_was_released_is_still_offered(release):
         except GoneError as error:
             missing[subject] = [str(error)]
     assert {subject: items for subject, items in missing.items() if items} == (LOST if release == "2c78807" else {})
+
+
+def test_nothing_is_public_without_being_listed():
+    lines = "\n".join(TODAY.unlisted(public()))
+    assert not lines, f"Start these names with an underscore, or add these lines to {UNRELEASED}:\n{lines}"
+
+
+def test_everything_that_is_listed_for_the_next_release_is_offered():
+    missing = {subject: TODAY.missing(subject, items) for subject, items in listed(UNRELEASED).items()}
+    assert {subject: items for subject, items in missing.items() if items} == {}
+
+
+def test_new_names_need_listing_unless_they_are_private_or_in_a_utility_file(tmp_path):
+    collection = tmp_path / TODAY.collection.relative_to(ROOT)
+    for folder in ("meta", "playbooks", "plugins", "roles"):
+        shutil.copytree(TODAY.collection / folder, collection / folder, ignore=shutil.ignore_patterns("__pycache__"))
+    shutil.copy(ROOT / "Makefile", tmp_path)
+    (known := tmp_path / "known.txt").write_text("\n".join(TODAY.unlisted({})))
+    appended = {
+        "plugins/module_utils/fresh.py": "def helper(): ...",
+        "plugins/module_utils/units.py": "def helper(): ...",
+        "plugins/plugin_utils/results/fresh.py": "def helper(): ...",
+        "plugins/modules/_fresh.py": "",
+        "plugins/modules/fresh.py": "DOCUMENTATION = 'options: {size: {}, _own: {choices: [a]}}'",
+        "plugins/modules/hold.py": "RETURN = 'fresh: {}'",
+        "plugins/filter/fresh.py": "",
+        "plugins/strategy/fresh.py": "",
+        "playbooks/_fresh.yml": "",
+        "playbooks/fresh.yml": "",
+        "roles/_fresh/tasks/main.yml": "",
+        "roles/fresh/tasks/start.yml": "",
+        "roles/fresh/meta/argument_specs.yml": "argument_specs: {start: {options: {warren_load_fresh: {}}}}",
+        "roles/simulator/defaults/main.yml": "simulator_fresh: 1\n_simulator_own: 1",
+        "roles/load/files/scenarios/fresh.yml": "",
+    }
+    for name, text in appended.items():
+        (collection / name).parent.mkdir(parents=True, exist_ok=True)
+        with (collection / name).open("a") as file:
+            file.write(f"\n{text}\n")
+    checkout = Checkout(tmp_path)
+    lines = sorted(checkout.unlisted(listed(known)))
+    assert lines == [
+        "all playbooks warren.load.fresh",
+        "all scenarios fresh",
+        "filter fresh",
+        "modules fresh option:size",
+        "modules hold return:fresh",
+        "role fresh entry:start option:start/warren_load_fresh",
+        "role simulator default:simulator_fresh",
+        "strategy fresh",
+    ]
+    (more := tmp_path / "more.txt").write_text("\n".join(lines))
+    assert list(checkout.unlisted(listed(known, more))) == []
 
 
 def routed(imports=None, **routes):
