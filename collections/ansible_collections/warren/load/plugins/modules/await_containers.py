@@ -129,6 +129,7 @@ measurements:
       rows: [{t: 2.4, duration: 0.7, containers: 150, services: 50, nodes: {worker-1: 150}, running: 0}]
     missing: []
     placement: {worker-1: 150}
+    start_by_node: {worker-1: 9.8}
     nodes_ready: 2
     polls: 9
     poll_interval: 1.0

@@ -92,6 +92,11 @@ options:
     description: The number of containers that the run will request.
     type: int
     default: 0
+  per_node:
+    description: How many of O(containers) are on each of the O(workers), because their services are global.
+    type: int
+    default: 0
+    version_added: 0.4.0
   container_memory:
     description: >-
       Memory that one real container needs, including its containerd shim process, in MB. V(0) skips the memory check.
@@ -258,6 +263,7 @@ ARGUMENTS: Arguments = {
     "listed": {"type": "bool", "default": False},
     "image": {"type": "str", "default": ""},
     "containers": {"type": "int", "default": 0},
+    "per_node": {"type": "int", "default": 0},
     "container_memory": {"type": "float", "default": 0.0},
     "outstanding": {"type": "int", "default": 1},
     "hold": {"type": "float", "default": 0.0},

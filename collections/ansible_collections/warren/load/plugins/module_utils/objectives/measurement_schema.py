@@ -434,9 +434,20 @@ _CONTAINERS = Fields(
 _INVARIANTS = Fields(
     {
         **{f"containers_{name}": Leaf("containers") for name in ("changed", "ended", "extra", "missing", "running")},
+        "containers_skipped": Leaf("containers"),
         **dict.fromkeys(("services", "creates_lost", "deletes_lost", "writes_lost"), Leaf("services")),
         "examples": Each(Items(Leaf())),
         "unreadable": _UNREADABLE,
+    }
+)
+_FAILING = Fields(
+    {
+        "services": Leaf("services"),
+        "ended": Leaf("containers"),
+        "fullest_node": Leaf(),
+        **dict.fromkeys(("seconds", "leak_age", "reply_limit_in"), Leaf("s")),
+        **dict.fromkeys(("replacements", "leak_rate"), Leaf("1/min")),
+        **dict.fromkeys(("records", "leaked"), Leaf("records")),
     }
 )
 _RPC = Fields(
@@ -460,6 +471,7 @@ MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
         "invariants": _INVARIANTS,
+        "failing": _FAILING,
         "rpcs": Fields({"rows": Items(_RPC), "refused": Leaf("calls")}),
         "sites": Items(_SITE),
         "capture_errors": Items(Leaf()),
@@ -477,6 +489,7 @@ MEASUREMENTS = Fields(
                 "reads": _READS,
                 "services_left": Leaf("services"),
                 "invariants": _INVARIANTS,
+                "failing": _FAILING,
                 "replies": _REPLIES,
                 "records_left": Leaf("records"),
                 "orphans": Leaf("records"),
@@ -543,6 +556,7 @@ MEASUREMENTS = Fields(
                 "probes": _PROBE_SERVICES,
                 "create_to_running": _distribution("s"),
                 "placement": _COUNTS,
+                "start_by_node": Each(Leaf("s")),
                 "nodes_ready": Leaf("nodes"),
                 "polls": Leaf("calls"),
                 "poll_interval": Leaf("s"),
@@ -680,6 +694,7 @@ MEASUREMENTS = Fields(
                 "containers_left": Leaf("records"),
                 "containers_discarded": Leaf("records"),
                 "invariants": _INVARIANTS,
+                "failing": _FAILING,
                 "replies": _REPLIES,
                 "orphans_found": Leaf("records"),
                 "forced": Leaf("records"),

@@ -11,7 +11,7 @@ import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import ENQUEUE_SLACK, ENQUEUE_TIMEOUT
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.write_audit import (
@@ -52,7 +52,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Compare the journal with the leader's service list. Return the ``audit_writes`` module's measurements."""
     damaged = Tally()
     events = journal.read(reporter.run_dir / "journal.jsonl", damaged.callback_for("journal.jsonl"))
-    journaled = {name: write for name, write in writes(events).items() if run_id_of(name) == options.run_id}
+    journaled = {name: write for name, write in writes(events).items() if owning_run(name) == options.run_id}
     if not journaled:
         raise ValueError(
             f"the journal in {reporter.run_dir} has no creates of run {options.run_id}: run the create phase first"
@@ -72,7 +72,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
     listed = await ConfirmedList().read(fetch)
     found = audit(
-        journaled, [(one.name, one.id) for one in listed if run_id_of(one.name) == options.run_id], SETTLE_SECONDS
+        journaled, [(one.name, one.id) for one in listed if owning_run(one.name) == options.run_id], SETTLE_SECONDS
     )
     reporter.problems.extend(sentences(found))
     verdict = "all as acknowledged" if found.kept else f"{measurements(found)['broken']} are not as acknowledged"

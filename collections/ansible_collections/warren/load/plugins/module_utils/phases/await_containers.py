@@ -25,6 +25,7 @@ from .await_report import (
     add_tick_intervals,
     adjust_for_polling,
     container_timeline,
+    describe_skipped_nodes,
     explain_missing,
     scheduler_ticks,
 )
@@ -32,8 +33,9 @@ from .container_ids import service_histories
 from .create import CAP, CAPPED
 from .early_sightings import PollResults, from_journal
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
+from .placement import Sizes, Slot, journaled_size, size_of, slot_of, slots
 from .probe_services import ProbeServices, check_probes
-from .record_watch import ENDED, Changes
+from .record_watch import ENDED, Changes, watched_records
 from .retries import Retries
 from .slow_calls import profile_probes_if_slow
 
@@ -98,43 +100,66 @@ class Options:
 
 
 @dataclasses.dataclass
-class _ExpectedService:
-    """A service to wait for: its replica count, and the Unix time at which its create was sent, if known."""
+class _Expected:
+    """The containers to wait for in one slot, and the Unix time at which they were asked for, if known."""
 
     replicas: int
     sent: float | None = None
 
 
-def _journaled_services(events: list[dict[str, t.Any]], options: Options) -> dict[str, _ExpectedService]:
-    """Return the services that the journal records as successfully created, keyed by name."""
-    sent: dict[str, _ExpectedService] = {}
-    created: dict[str, _ExpectedService] = {}
-    for event in events:
-        name = str(event.get("service", ""))
-        if event.get("phase") != "create" or not options.owns(name):
-            continue
-        if event["event"] == "create":
-            sent[name] = _ExpectedService(int(event["replicas"]), float(event["t"]))
-        elif event["event"] in ("created", "found") and name in sent:
-            created[name] = sent[name]
-    return created
+class _Services:
+    """The services to wait for. Each attribute is keyed by service name."""
+
+    def __init__(self, events: list[dict[str, t.Any]], options: Options) -> None:
+        """Start with the services that the journal records as successfully created."""
+        self.sizes: Sizes = {}
+        self.sent: dict[str, float] = {}
+        self.stamps: dict[str, int] = {}  # each service's creation time on the leader's clock, in ns
+        creates: dict[str, dict[str, t.Any]] = {}
+        for event in events:
+            name = str(event.get("service", ""))
+            if event.get("phase") != "create" or not options.owns(name):
+                continue
+            if event["event"] == "create":
+                creates[name] = event
+            elif event["event"] in ("created", "found") and name in creates:
+                self.sizes[name], self.sent[name] = journaled_size(creates[name]), float(creates[name]["t"])
+
+    @property
+    def any_global(self) -> bool:
+        return None in self.sizes.values()
+
+    def on(self, nodes: list[NodeRecord]) -> tuple[dict[Slot, _Expected], dict[Slot, int]]:
+        """Return what each slot needs on these nodes, and when it was asked for, in ns on the leader's clock.
+
+        A container on a node that joined later is timed from the join.
+        """
+        joined = {node.id: nanoseconds(node.created_at) for node in nodes}
+        wanted, stamps = {}, {}
+        for slot, count in slots(self.sizes, ready_workers(nodes)).items():
+            sent, stamp = self.sent.get(slot.service), self.stamps.get(slot.service)
+            if stamp is not None:
+                stamps[slot] = max(stamp, joined.get(slot.node, 0))
+                sent = None if sent is None else sent + (stamps[slot] - stamp) / 1e9
+            wanted[slot] = _Expected(count, sent)
+        return wanted, stamps
 
 
 class _ContainerTracker:
     """The state of the run's containers, accumulated over all polls."""
 
-    def __init__(self, options: Options, early: PollResults) -> None:
-        self._options = options
+    def __init__(self, options: Options, early: PollResults, sizes: Sizes) -> None:
+        self._options, self._sizes = options, sizes
         self.records: dict[str, ContainerRecord] = {}  # the latest record of each container
         self.running_at = early.running_at  # Unix time of the first poll that saw each container running
         # For each container, the Unix time of the last poll at which it was not yet running.
         self.not_running_at = early.not_running_at
         self.records_read = 0  # total container records returned by all polls, including those of other runs
         self.grew_at = time.monotonic()  # when a poll last returned a new record
-        # The service name and error of each container that has ended, by container id.
+        # The slot and error of each container that has ended, by container id.
         # An ended container is remembered even after Warren's reconciler has deleted its record.
         # Do not keep an ended container's protobuf record, because it would keep the whole list reply in memory.
-        self._ended: dict[str, tuple[str, str]] = {}
+        self._ended: dict[str, tuple[Slot, str]] = {}
         self._known: set[str] = set()
         self._ran: set[str] = set()
         self._pulled: set[tuple[str, str]] = set()  # (node, image) pairs for which the image pull is over
@@ -149,7 +174,7 @@ class _ContainerTracker:
             self.grew_at = time.monotonic()
             self._known |= self.records.keys()
         self._ended |= {
-            one.id: (one.service_name, one.error.replace(one.id, ""))
+            one.id: (self.slot(one), one.error.replace(one.id, ""))
             for one in self.records.values()
             if one.actual_state in ENDED
         }
@@ -165,16 +190,19 @@ class _ContainerTracker:
         self._polled_at = now
         return newly_running
 
+    def slot(self, record: ContainerRecord) -> Slot:
+        return slot_of(record, self._sizes)
+
     @property
     def running(self) -> int:
         return sum(is_running(one) for one in self.records.values())
 
-    def all_running(self, wanted: dict[str, _ExpectedService]) -> bool:
-        """Return whether every service has all of its replicas running."""
-        running = Counter(one.service_name for one in self.records.values() if is_running(one))
+    def all_running(self, wanted: dict[Slot, _Expected]) -> bool:
+        """Return whether every slot has all of its containers running."""
+        running = Counter(self.slot(one) for one in self.records.values() if is_running(one))
         return all(running[name] >= service.replicas for name, service in wanted.items())
 
-    def reason_to_give_up(self, wanted: dict[str, _ExpectedService]) -> str | None:
+    def reason_to_give_up(self, wanted: dict[Slot, _Expected]) -> str | None:
         """Return a reason to give up if no container is running and all keep failing with the same error, else None."""
         failures = self._ended.values()
         ended = Counter(name for name, _error in failures)
@@ -229,31 +257,34 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Wait for all containers or the deadline. Return the ``await_containers`` module's measurements."""
     observer = Observer(cluster)
     events = list(journal.read(reporter.journal.path))
-    wanted = _journaled_services(events, options)
-    stamps: dict[str, int] = {}  # each service's creation time on the leader's clock, in ns
+    asked_for = _Services(events, options)
     retries = Retries(reporter)
     rolled_out = {row["id"]: row["rollouts"][-1][2] for row in service_histories(events) if "rollouts" in row}
     asked = time.time()
     services = await retries(observer.services)
     await lost_writes.record_lost_writes(cluster, reporter, {one.id for one in services}, asked)
     events = list(journal.read(reporter.journal.path))
-    lost = set(lost_writes.lost_creates(events).values()) & wanted.keys()
-    lost_replicas = sum(wanted.pop(name).replicas for name in lost)
-    for service in services:
-        if options.owns(service.name):
-            wanted.setdefault(service.name, _ExpectedService(service.replicas))
-            # The containers of a resized or updated service cannot be timed from the service's creation.
-            if service.id in rolled_out:
-                wanted[service.name] = _ExpectedService(rolled_out[service.id])
-            stamps[service.name] = nanoseconds(service.created_at)
-    expected = sum(one.replicas for one in wanted.values())
-    if options.expected:
-        expected = max(0, options.expected - lost_replicas)
-    if not (expected or lost):
+    lost = set(lost_writes.lost_creates(events).values()) & asked_for.sizes.keys()
+    lost_replicas = sum(asked_for.sizes.pop(name) or 0 for name in lost)
+    for service in (one for one in services if options.owns(one.name)):
+        size = asked_for.sizes.setdefault(service.name, size_of(service))
+        # The containers of a resized or updated service cannot be timed from the service's creation.
+        if service.id in rolled_out:
+            asked_for.sizes[service.name] = size and rolled_out[service.id]
+            asked_for.sent.pop(service.name, None)
+        asked_for.stamps[service.name] = nanoseconds(service.created_at)
+    if not (asked_for.sizes or options.expected or lost):
         raise ValueError(
             f"run_id: run {options.run_id} has no services on the cluster; create them first, under the same run id"
         )
-    sightings = _ContainerTracker(options, from_journal(events, options.owns))
+    wanted, stamps = asked_for.on(await retries(observer.nodes) if asked_for.any_global else [])
+
+    def count_expected() -> int:
+        given = options.expected
+        return max(0, given - lost_replicas) if given else sum(one.replicas for one in wanted.values())
+
+    expected = count_expected()
+    sightings = _ContainerTracker(options, from_journal(events, options.owns), asked_for.sizes)
     capped = any(event.get("event") == CAPPED and event["first"] >= options.first for event in events)
     polls = Observer(cluster)
     workers = _WorkerMonitor(observer, reporter)
@@ -271,11 +302,16 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 begun = sightings.record_poll(polled)
                 table.append(samples.lines(_sample_row(one, wanted, stamps, sightings) for one in begun))
                 retries.answered()
-                changes.take((one for one in polled if run_id_of(one.service_name) == options.run_id), time.time())
+                changes.take(watched_records(polled, options.run_id), time.time())
+                if asked_for.any_global:
+                    wanted, stamps = asked_for.on(await observer.nodes())
+                    expected = pace.expected = count_expected()
             except WarrenError as error:
                 retries.failed(error)
             running = sightings.running
             settled = running >= expected and (options.expected is not None or sightings.all_running(wanted))
+            # Without a ready worker, a global service needs no container, but it does not run either.
+            settled = settled and (not asked_for.any_global or any(slot.node for slot in wanted))
             give_up_reason = (
                 await workers.poll() or retries.gone() or (None if settled else sightings.reason_to_give_up(wanted))
             )
@@ -309,11 +345,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         scheduler["rate"]["capped"] = CAP
     sentences = []
     if not settled:
-        sentences = explain_missing(
+        skipped = [slot for slot in wanted.keys() - _by_slot(sightings).keys() if slot.node and slot in stamps]
+        sentences = describe_skipped_nodes(skipped) + explain_missing(
             sightings.records.values(),
             nodes,
-            unscheduled=times.unscheduled,
-            lost=len(wanted.keys() - stamps.keys()),
+            unscheduled=times.unscheduled - len(skipped),
+            lost=len(asked_for.sizes.keys() - asked_for.stamps.keys()),
             silent=time.monotonic() - sightings.grew_at,
             now=time.time(),
         )
@@ -335,6 +372,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "placement": dict(
             sorted(Counter(one.node_id for one in sightings.records.values() if one.desired_state == "running").items())
         ),
+        "start_by_node": {node: round(seconds, 3) for node, seconds in sorted(times.slowest_by_node.items())},
         "create_to_running_resolution": number(times.resolution, "s", len(times.gaps)),
         "create_to_running_resolution_max": number(max(times.gaps, default=None), "s", len(times.gaps)),
         "nodes_ready": None if nodes is None else len(ready_workers(nodes)),
@@ -376,7 +414,7 @@ def _clock_caveats(measurements: dict[str, t.Any], impossible: int) -> dict[str,
 
 
 def _timeline_rows(
-    wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
+    wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sightings: _ContainerTracker
 ) -> list[dict[str, float]]:
     """Return a timeline of the cumulative numbers of created, placed and running containers since the first create.
 
@@ -393,14 +431,14 @@ def _timeline_rows(
 
 
 def _scheduler_summary(
-    wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
+    wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sightings: _ContainerTracker
 ) -> _SchedulerSummary:
     """Summarize the scheduler's ticks from the leader's timestamps, ignoring replacement containers."""
     first = min(stamps.values(), default=0)
     sent = min((one.sent for one in wanted.values() if one.sent is not None), default=first / 1e9)
     placed = [
         ((nanoseconds(one.created_at) - first) / 1e9, one.service_id, one.node_id)
-        for name, records in _by_service(sightings).items()
+        for name, records in _by_slot(sightings).items()
         if name in stamps
         for one in records[: wanted[name].replicas]
         if one.node_id
@@ -417,11 +455,11 @@ def _scheduler_summary(
     }
 
 
-def _by_service(sightings: _ContainerTracker) -> dict[str, list[ContainerRecord]]:
-    """Group the container records by service name, oldest first."""
-    records: dict[str, list[ContainerRecord]] = defaultdict(list)
+def _by_slot(sightings: _ContainerTracker) -> dict[Slot, list[ContainerRecord]]:
+    """Group the container records by slot, oldest first."""
+    records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
     for one in sorted(sightings.records.values(), key=lambda each: nanoseconds(each.created_at)):
-        records[one.service_name].append(one)
+        records[sightings.slot(one)].append(one)
     return records
 
 
@@ -451,6 +489,7 @@ class _Times:
     unscheduled_for: float | None = None  # the shortest wait so far among unscheduled containers, in seconds
     not_running_for: float | None = None  # the shortest wait so far among containers not yet running, in seconds
     impossible: int = 0  # the number of durations that are negative or longer than the total wait
+    slowest_by_node: dict[str, float] = dataclasses.field(default_factory=dict)  # the longest create-to-running time
     rows: list[tuple[str | float, ...]] = dataclasses.field(default_factory=list)
 
     @property
@@ -479,31 +518,31 @@ class _Times:
 
 
 def _sample_row(
-    record: ContainerRecord, wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker
+    record: ContainerRecord, wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sightings: _ContainerTracker
 ) -> tuple[str | float, ...]:
     """Return a container's sample row, in the order of COLUMNS."""
-    name = record.service_name
-    seen, sent = sightings.running_at.get(record.id), wanted[name].sent if name in wanted else None
+    slot = sightings.slot(record)
+    seen, sent = sightings.running_at.get(record.id), wanted[slot].sent if slot in wanted else None
     placed = nanoseconds(record.created_at)
-    latency = (placed - stamps[name]) / 1e9 if name in stamps else ""
+    latency = (placed - stamps[slot]) / 1e9 if slot in stamps else ""
     taken = "" if seen is None or sent is None else seen - sent
     moments = ("" if at is None else at for at in (sent, sightings.not_running_at.get(record.id), seen))
-    return record.id, name, record.node_id, latency, taken, record.actual_state, placed / 1e9, *moments
+    return record.id, slot.service, record.node_id, latency, taken, record.actual_state, placed / 1e9, *moments
 
 
-def _compute_times(wanted: dict[str, _ExpectedService], stamps: dict[str, int], sightings: _ContainerTracker) -> _Times:
-    """Compute the scheduling and start times of the first ``replicas`` containers of each service.
+def _compute_times(wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sightings: _ContainerTracker) -> _Times:
+    """Compute the scheduling and start times of the first ``replicas`` containers of each slot.
 
     Later containers are replacements and are not timed. For a missing container, the time waited so far is used as a
     lower bound.
     """
     times = _Times()
-    records = _by_service(sightings)
+    records = _by_slot(sightings)
     now = time.time()
-    for name, service in sorted(wanted.items()):
-        first = records[name][: service.replicas]
-        stamp = stamps.get(name)
-        times.rows += [_sample_row(one, wanted, stamps, sightings) for one in records[name]]
+    for slot, service in sorted(wanted.items()):
+        first = records[slot][: service.replicas]
+        stamp = stamps.get(slot)
+        times.rows += [_sample_row(one, wanted, stamps, sightings) for one in records[slot]]
         waited = now - service.sent if service.sent is not None else float("inf")
         if stamp is not None:
             for one in first:
@@ -512,8 +551,8 @@ def _compute_times(wanted: dict[str, _ExpectedService], stamps: dict[str, int], 
                 )
         missing = service.replicas - len(first)
         times.unscheduled += missing
-        times.rows += [("", name, "", "", "", "unscheduled", "", service.sent or "", "", "")] * missing
-        ran = sorted((sightings.running_at[one.id], one.id) for one in records[name] if one.id in sightings.running_at)
+        times.rows += [("", *slot, "", "", "unscheduled", "", service.sent or "", "", "")] * missing
+        ran = sorted((sightings.running_at[one.id], one.id) for one in records[slot] if one.id in sightings.running_at)
         ran = ran[: service.replicas]
         times.not_running += service.replicas - len(ran)
         if service.sent is not None:
@@ -521,6 +560,8 @@ def _compute_times(wanted: dict[str, _ExpectedService], stamps: dict[str, int], 
                 before = max(service.sent, sightings.not_running_at.get(container, 0.0))
                 times.add_start_time(at - service.sent, before - service.sent, waited)
                 times.gaps.append(max(0.0, at - before))
+                node = sightings.records[container].node_id
+                times.slowest_by_node[node] = max(at - service.sent, times.slowest_by_node.get(node, 0.0))
             for _one in range(missing):
                 times.add_duration(times.scheduling, waited, waited)
                 times.unscheduled_for = min(waited, times.unscheduled_for or waited)

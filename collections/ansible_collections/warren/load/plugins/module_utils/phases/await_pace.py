@@ -28,7 +28,7 @@ class ProgressMonitor:
     """Tracks progress towards ``expected`` running containers, and requests profiles of Warren if it is too slow."""
 
     def __init__(self, expected: int, reporter: Reporter) -> None:
-        self._expected, self._reporter = expected, reporter
+        self.expected, self._reporter = expected, reporter
         # Each entry is (poll time, progress), where progress is the number of placed plus running containers.
         # Progress is stored as a running maximum, so that a restarted container is not counted twice.
         self._polls: list[tuple[float, int]] = []
@@ -42,12 +42,12 @@ class ProgressMonitor:
         ``pulling`` is the number of containers whose node may still be pulling their image.
         """
         now = time.monotonic()
-        done = min(running, self._expected) + min(placed, self._expected)
+        done = min(running, self.expected) + min(placed, self.expected)
         self._polls.append((now, max(done, self._polls[-1][1]) if self._polls else done))
         if placed > self._most_placed or running < placed:
             self._busy_at, self._most_placed = now, max(placed, self._most_placed)
         # Ignore slow progress during an image pull, because a worker starts many containers at once afterwards.
-        if pulling and running + pulling >= self._expected:
+        if pulling and running + pulling >= self.expected:
             self._pulling_at = now
         if now - self._busy_at >= STANDSTILL:
             return f"the scheduler has placed no container for {now - self._busy_at:.0f} s"
@@ -55,12 +55,12 @@ class ProgressMonitor:
         needed = self._time_needed(STALL_SECONDS) if now - self._pulling_at >= STALL_SECONDS else 0.0
         if left > STALL_SECONDS and min(needed, self._time_needed(GIVE_UP_WINDOW)) > MARGIN * left:
             return (
-                f"{running} of {self._expected} containers run, and at the pace of the last {GIVE_UP_WINDOW:.0f} s the "
+                f"{running} of {self.expected} containers run, and at the pace of the last {GIVE_UP_WINDOW:.0f} s the "
                 f"rest would not run within the {left:.0f} s that remain of warren_load_await_deadline"
             )
         late = needed == math.inf or min(needed, self._time_needed(PROFILE_WINDOW)) > MARGIN * left
         burst_limit = self._reporter.limits.get("schedule-p95", math.inf)
-        if late or (placed < 0.95 * self._expected and now - self._began >= burst_limit):
+        if late or (placed < 0.95 * self.expected and now - self._began >= burst_limit):
             self._request_capture(now)
         return None
 
@@ -85,4 +85,4 @@ class ProgressMonitor:
         if earlier is None:
             return 0.0
         gained = done - earlier[1]
-        return (2 * self._expected - done) * (now - earlier[0]) / gained if gained > 0 else math.inf
+        return (2 * self.expected - done) * (now - earlier[0]) / gained if gained > 0 else math.inf

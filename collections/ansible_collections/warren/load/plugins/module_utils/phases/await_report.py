@@ -14,7 +14,7 @@ import statistics
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
 
 from .observing import is_running, nanoseconds, ready_workers
 
@@ -24,6 +24,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number
 
     from .messages import ContainerRecord, NodeRecord
+    from .placement import Slot
 
 ROW_SECONDS = 5.0  # default number of seconds covered by each row of the container timeline
 LATE_HEARTBEAT_SECONDS = 10.0  # report a node's heartbeat as late after this many seconds
@@ -215,6 +216,18 @@ def explain_missing(
             "them."
         )
     return found + _describe_failures(failed)
+
+
+def describe_skipped_nodes(skipped: Iterable[Slot]) -> list[str]:
+    """Return a message that names the ready nodes on which global services have no container, if there are any."""
+    skipped = list(skipped)
+    nodes, services = sorted({one.node for one in skipped}), {one.service for one in skipped}
+    if not skipped:
+        return []
+    return [
+        f"The scheduler skipped {some(nodes, MAX_NODES)}, which {'is' if len(nodes) == 1 else 'are'} ready: "
+        f"{many(len(services), 'global service')} got no container there."
+    ]
 
 
 def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) -> str:

@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.unreadable import Tall
 
 from . import added_nodes
 from .container_ids import service_histories
+from .excuses import History
 from .final_checks import FinalChecks
 from .observing import check_positive, check_run_id, is_running
 from .purge import FAST_POLL_INTERVAL as HURRY
@@ -120,7 +121,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if counting:
         await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values())
     if options.tell_containers:
-        reporter.returned["containers"] = _container_history(cleanup, reporter, checks.polled_at)
+        reporter.returned["containers"] = _container_history(cleanup, reporter, checks)
     vanished = cleanup.vanished
     if vanished and not options.losses_judged:
         reporter.end_early(
@@ -170,22 +171,24 @@ async def _first_look(cluster: Cluster, options: Options, reporter: Reporter) ->
     return cleanup
 
 
-def _container_history(cleanup: Cleanup, reporter: Reporter, journaled_at: float) -> dict[str, object]:
+def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks) -> dict[str, object]:
     """Return the history of the run's containers, for the module's result.
 
-    ``journaled_at`` is the Unix time of the last container poll, if that poll is already in the journal. If it is 0,
-    this function writes the poll to the journal first.
+    The last poll is written to the journal first, unless ``checks`` has done that.
     """
-    now = journaled_at or time.time()
-    if not journaled_at:
+    now = checks.polled_at or time.time()
+    if not checks.polled_at:
         Changes(reporter).take(cleanup.containers_left.values(), now)
     damaged = Tally()
     events = list(journal.read(reporter.journal.path, damaged.callback_for(reporter.journal.path.name)))
+    history = History(events, checks.spread.listed if checks.spread else None)
+    lost = (one for one in history.containers.values() if one.service.is_global and history.may_be_replaced(one))
     return {
         "time": now,
         "running": [one.id for one in cleanup.containers_left.values() if is_running(one)],
         "services": service_histories(events),
         "records": container_times(events),
+        "lost_with_node": [one.id for one in lost],
         "unreadable": damaged.rows(),
     }
 

@@ -10,7 +10,7 @@ import os
 import time
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 if t.TYPE_CHECKING:
@@ -39,6 +39,7 @@ class ServiceRow(t.TypedDict, total=False):
     ids: list[str]
     running: list[tuple[float, int]]
     probe: bool
+    failing: bool
     rollouts: list[list[t.Any]]
     retired: list[str]
 
@@ -57,13 +58,15 @@ class ContainerRecorder:
     def take(self, records: Iterable[ContainerRecord], at: float | None = None) -> None:
         """Write the ids of newly seen containers to the journal. ``at`` is the Unix time of the poll (default: now)."""
         new: dict[str, list[str]] = {}
+        placed: dict[str, list[str]] = {}
         for one in records:
             if one.id not in self._known:
                 self._known.add(one.id)
                 new.setdefault(one.service_id, []).append(one.id)
+                placed.setdefault(one.node_id, []).append(one.id)
         if new:
             when = round(time.time(), 3) if at is None else at
-            self._journal.write(self._phase, {"event": EVENT, "of": new, "at": when})
+            self._journal.write(self._phase, {"event": EVENT, "of": new, "on": placed, "at": when})
 
 
 def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
@@ -71,7 +74,8 @@ def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
 
     Each row has the service's ``id``, its ``replicas`` and its container ``ids``. ``sent`` is when the create request
     was sent, and ``deleted`` is when the service was deleted. ``running`` has a (time, count) pair for each change in
-    the number of running containers. ``probe`` is true for a probe service.
+    the number of running containers. ``probe`` is true for a probe service, and ``failing`` for a service that is
+    expected to fail.
 
     For a resized or updated service, ``rollouts`` lists [start time, convergence time, replicas] for each rollout, and
     ``retired`` lists any containers that the rollouts stopped. Times are Unix times, or None if unknown.
@@ -82,6 +86,8 @@ def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
         name, kind, when = str(event.get("service", "")), event.get("event"), event.get("t")
         if kind == "create" and name:
             sent.setdefault(name, {"sent": when, "replicas": event.get("replicas")})
+            if run_id_of_failing(name):
+                sent[name]["failing"] = True
         elif event.get("id") and name in sent:
             _row(rows, str(event["id"])).update(sent[name])
         elif kind == "probed" and event.get("id"):

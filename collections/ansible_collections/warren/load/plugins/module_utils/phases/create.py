@@ -29,11 +29,11 @@ from ansible_collections.warren.load.plugins.module_utils.engine.turns import Tu
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 
 from .early_sightings import Poller
-from .observing import check_positive, check_run_id, most_frequent
+from .observing import Observer, check_positive, check_run_id, most_frequent, ready_workers
 from .retries import Retries
 from .slow_calls import SlowCalls
 from .timed_reads import TimedReads
-from .workload import Workload, workload
+from .workload import GLOBAL, Workload, workload
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -106,7 +106,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     acknowledged: set[int] = set()
     # Find the leader and connect to it before any timing starts.
     await Retries(reporter)(lambda: cluster.leader(options.service_deadline))
-    work = options.workload()
+    work, nodes = options.workload(), 0
+    if any(kind.mode == GLOBAL for kind in work.kinds):
+        nodes = len(ready_workers(await Retries(reporter)(Observer(cluster).nodes)))
     least_rate = reporter.limits.get("service-creation")
     slow = SlowCalls(reporter, "creates", 1e3 * options.concurrency / least_rate if least_rate else None)
 
@@ -115,7 +117,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         kind = work.of(number)
         name = kind.name(options.run_id, number)
         request = kind.request(name)
-        reporter.event("create", service=name, replicas=kind.replicas, mode=kind.mode)
+        reporter.event("create", service=name, replicas=kind.containers(nodes), mode=kind.mode)
         sent = time.monotonic() - start
         deadline = max(LEAST_DEADLINE, min(options.service_deadline, reporter.time_left()))
         try:
@@ -180,7 +182,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 start, start_wall = time.monotonic(), time.time()
                 recording = await create_all()
         numbers = [options.first + index for index in acknowledged]
-        replicas = {service_name(options.run_id, number): work.of(number).replicas for number in numbers}
+        healthy = (number for number in numbers if not work.of(number).failing)
+        replicas = {service_name(options.run_id, number): work.of(number).containers(nodes) for number in healthy}
         await poller.poll_until_running(replicas, options.linger)
     reporter.progress(len(rows), options.services, "services", counted + figures.percentiles(fresh=True), now=True)
     if recording.unsent or len(rows) < options.services:

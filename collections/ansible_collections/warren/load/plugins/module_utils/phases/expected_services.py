@@ -15,7 +15,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS
 
-from .workload import Kind, Workload, workload
+from .workload import GLOBAL, Kind, Workload, workload
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -29,6 +29,8 @@ LOST, UNDELETED = "lost", "undeleted"
 # An excused period with no end time lasts until the next excused period ends, or else until the run ends.
 # If an "excused" event lists service ids in ``services``, only the containers of those services may change.
 EXCUSED = "excused"
+# The journal event for a fault on a worker. From ``since`` to ``until``, the containers on ``node`` may end.
+HIT = "hit"
 
 
 @dataclasses.dataclass
@@ -98,11 +100,13 @@ class ExpectedServices:
 
     def _fields(self, event: Mapping[str, t.Any]) -> dict[str, object]:
         fields = {key: event[key] for key in ("replicas", "image") if key in event}
+        if event.get("mode") == GLOBAL:
+            del fields["replicas"]  # the journal has the number of nodes there
         number = index_of(event["service"])
         for numbers, work in reversed(self._workloads.get(event["phase"], [])):
             if number and (numbers is None or number in numbers):
                 kind = work.of(number)
-                return {"image": kind.image, "mode": "replicated", "env": sorted(kind.env), **fields}
+                return {"image": kind.image, "mode": kind.mode, "env": sorted(kind.env), **fields}
         return fields
 
 

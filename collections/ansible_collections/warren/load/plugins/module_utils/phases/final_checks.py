@@ -11,13 +11,16 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import invariants, lost_writes, read_checks
-from .observing import ELECTION_SECONDS, nanoseconds
+from . import failing_services, invariants, lost_writes, read_checks
+from .observing import ELECTION_SECONDS, Observer, nanoseconds
+from .placement import Spread
 from .record_watch import Changes
+from .retries import Retries
+from .workload import GLOBAL
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
@@ -31,6 +34,9 @@ if t.TYPE_CHECKING:
 # A service counts as edited if its creation and update times differ by more than this many nanoseconds.
 # Even a new service's two timestamps differ slightly, because Warren reads the clock once for each.
 EDITED_AFTER = 100_000_000
+# Seconds that global services get to follow a node that has just joined or left: the critical limit for scheduling.
+FOLLOW_TIMEOUT = 30.0
+FOLLOW_INTERVAL = 1.0
 
 
 class FinalChecks:
@@ -44,19 +50,30 @@ class FinalChecks:
         self._reporter = reporter
         self._wanted: Counter[str] = Counter()
         self._replies: ReplySummary | None = None
+        self._records: list[ContainerRecord] = []
+        self.spread: Spread | None = None
         self.polled_at = 0.0
 
     async def before_deletes(self, services: Iterable[ServiceRecord], containers: Iterable[ContainerRecord]) -> None:
         """Record the containers' state in the journal, detect lost writes, and check each read RPC."""
         self.polled_at, services = time.time(), list(services)
-        records = [one for one in containers if run_id_of(one.service_name)]
-        Changes(self._reporter).take(records, self.polled_at)
+        listed_at = self.polled_at
+        self._records = [
+            one for one in containers if run_id_of(one.service_name) or run_id_of_failing(one.service_name)
+        ]
+        changes = Changes(self._reporter)
+        changes.take(self._records, self.polled_at)
+        try:
+            await self._check_global_services(services, changes)
+        except WarrenError as error:
+            self._reporter.end_early(f"the nodes of the global services were not checked ({error})")
+        records = [one for one in self._records if run_id_of(one.service_name)]
         self._wanted = Counter(one.service_id for one in records if one.desired_state == "running")
         listed, unedited = {one.id for one in services}, {one.id: one for one in services if not _is_edited(one)}
         if edited := listed - unedited.keys():
             self._reporter.event(invariants.EDITED, ids=sorted(edited))
         _check_container_specs(records, unedited)
-        await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, self.polled_at)
+        await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, listed_at)
         try:
             _name, leader = await self._cluster.leader(max(1.0, min(ELECTION_SECONDS, self._reporter.time_left() / 2)))
         except WarrenError as error:
@@ -65,10 +82,28 @@ class FinalChecks:
             kept = [one for one in records if one.service_id in listed]
             self._replies = await read_checks.check(leader, self._reporter, services, kept)
 
+    async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
+        """Find out where the containers of the global services are, and give them time to follow the ready nodes."""
+        ids = [one.id for one in services if one.mode == GLOBAL and run_id_of(one.name)]
+        observer, reporter = Observer(self._cluster, time_left=self._reporter.time_left), self._reporter
+        retries, end = Retries(reporter), time.monotonic() + min(FOLLOW_TIMEOUT, reporter.time_left() / 4)
+        ours = {one.id for one in services} | {one.service_id for one in self._records}
+        while ids:
+            self.spread = Spread.of(ids, await retries(observer.nodes), self._records)
+            if self.spread.follows_nodes or time.monotonic() >= end or reporter.stopped():
+                return
+            await reporter.pause(FOLLOW_INTERVAL)
+            self._records = [one for one in await retries(observer.containers) if one.service_id in ours]
+            self.polled_at = time.time()
+            changes.take(self._records, self.polled_at)
+
     def measurements(self) -> dict[str, object]:
         path, damaged = self._reporter.journal.path, Tally()
-        found = invariants.check(journal.read(path, damaged.callback_for(path.name)), self._wanted, self.polled_at)
-        return {"invariants": {**found, "unreadable": damaged.rows()}, "replies": self._replies}
+        events = list(journal.read(path, damaged.callback_for(path.name)))
+        found = invariants.check(events, self._wanted, self.polled_at, self.spread)
+        failing = failing_services.measure(events, self._records, self.polled_at)
+        checked = {"invariants": {**found, "unreadable": damaged.rows()}, "replies": self._replies}
+        return {**checked, "failing": failing} if failing else dict(checked)
 
 
 def _is_edited(service: ServiceRecord) -> bool:

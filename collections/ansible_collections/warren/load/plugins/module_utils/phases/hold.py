@@ -13,19 +13,21 @@ from __future__ import annotations
 import asyncio
 import collections
 import dataclasses
+import math
 import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of, service_name
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, suppress_container_reports
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
-from .observing import Observer, check_positive, check_run_id, is_running
-from .record_watch import Changes
+from .observing import Observer, check_positive, check_run_id, is_running, ready_workers
+from .placement import Sizes, size_of
+from .record_watch import Changes, watched_records
 from .retries import Retries
-from .workload import Workload, workload
+from .workload import GLOBAL, Workload, workload
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -106,7 +108,8 @@ class _Hold:
         self._start = time.monotonic()
         self._slice_index = 0  # index of the time slice covered by the last row of the timeline
         self._next_number = 1
-        self.live: dict[str, int] = {}  # replica count of each service that should exist, by name, oldest first
+        self.live: Sizes = {}  # the services that should exist, oldest first, except those that are expected to fail
+        self._ready_since: dict[str, float] = {}  # by node; kept only if the load has global services
         self.young: dict[str, float] = {}  # creation time of each new service that is not yet fully running
         # A deleted service counts as missing until its replacement is created.
         self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
@@ -146,9 +149,11 @@ class _Hold:
                 "same run id"
             )
         for service in sorted(ours, key=lambda one: index_of(one.name)):
-            self.live[service.name] = service.replicas
+            self.live[service.name] = size_of(service)
+        await self._retries(self._poll_nodes)
+        self._ready_since = dict.fromkeys(self._ready_since, -math.inf)
         self.services = len(self.live)
-        self.containers = sum(self.live.values())
+        self.containers = sum(len(self._ready_since) if size is None else size for size in self.live.values())
         self._next_number = 1 + max(map(index_of, self.live))
         self._start = time.monotonic()
 
@@ -163,23 +168,35 @@ class _Hold:
             left = self._options.seconds - self.elapsed
             await self._reporter.pause(min(pause - (time.monotonic() - began), max(0.1, left)))
 
+    async def _poll_nodes(self) -> None:
+        if None in self.live.values() or any(kind.mode == GLOBAL for kind in self._workload.kinds):
+            ready, now = ready_workers(await self._observer.nodes()), time.monotonic()
+            self._ready_since = {node: self._ready_since.get(node, now) for node in ready}
+
     async def look(self) -> None:
         """Poll once, and record how much of the load is running."""
-        live = dict(self.live)  # copy the dict, because churn may change it during the poll
+        sizes = dict(self.live)  # copy the dict, because churn may change it during the poll
         orphans = set(self.orphans)
         try:
             listed = {one.name for one in await self._observer.services()}
             records = await self._observer.containers()
+            await self._poll_nodes()
         except WarrenError as error:
             self.failed_looks += 1
             self._retries.failed(error)
             self.say(f"no manager answers: {error}")
             return
         self.looks += 1
-        ours = [one for one in records if run_id_of(one.service_name) == self._options.run_id]
+        ours = watched_records(records, self._options.run_id)
         self._changes.take(ours, time.time())
-        running = collections.Counter(one.service_name for one in ours if is_running(one))
         now = time.monotonic()
+        # A node that has just joined gets as long to start its containers as a new service.
+        nodes = {node for node, since in self._ready_since.items() if now - since >= GRACE_PERIOD}
+        live = {name: len(nodes) if size is None else size for name, size in sizes.items()}
+        up = [one for one in ours if is_running(one)]
+        running = collections.Counter(one.service_name for one in up if sizes.get(one.service_name) is not None)
+        covered = {(one.service_name, one.node_id) for one in up if sizes.get(one.service_name, 0) is None}
+        running.update(name for name, node in covered if node in nodes)
         for gone in orphans - {one.id for one in ours}:
             self.removal = max(self.removal, now - self.orphans.pop(gone))
         short = wanted = ran = 0
@@ -320,10 +337,13 @@ class _Hold:
     async def _create_replacements(self) -> None:
         """Create a replacement for each deleted service."""
         while self.gone and not self._reporter.stopped():
-            name, kind = service_name(self._options.run_id, self._next_number), self._workload.of(self._next_number)
+            kind = self._workload.of(self._next_number)
+            name = kind.name(self._options.run_id, self._next_number)
             self._next_number += 1
-            request, replicas = kind.request(name), kind.replicas
-            self._reporter.event("create", service=name, replicas=replicas)
+            if kind.failing:  # churn deletes no failing service, so it creates none
+                continue
+            request, replicas = kind.request(name), kind.containers(len(self._ready_since))
+            self._reporter.event("create", service=name, replicas=replicas, mode=kind.mode)
             sent = time.monotonic()
             created = await self._cluster.create_service(request, CREATE_DEADLINE)
             service_id = created.service.id if created.service is not None else ""
@@ -340,7 +360,7 @@ class _Hold:
             replaced = self.gone.pop(0)
             del self.live[replaced]
             self.leaving.pop(replaced, None)
-            self.live[name] = replicas
+            self.live[name] = None if kind.mode == GLOBAL else replicas
             self.young[name] = time.monotonic()
 
     # --- results ------------------------------------------------------------------------------------------------------

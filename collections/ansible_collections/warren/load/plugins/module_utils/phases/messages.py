@@ -47,6 +47,7 @@ class ServiceRecord(t.Protocol):
     name: str
     image: str
     replicas: int
+    mode: str
     env: Mapping[str, str]
     created_at: Timestamp
     updated_at: Timestamp
@@ -65,6 +66,8 @@ class ContainerRecord(t.Protocol):
     image: str
     error: str
     created_at: Timestamp
+
+    def ByteSize(self) -> int: ...  # noqa: N802  # pylint: disable=invalid-name
 
 
 class RaftServer(t.Protocol):

@@ -37,6 +37,7 @@ except ImportError:
 LEADER_PATIENCE = 1.0  # seconds to search for the leader before reading from another manager
 ELECTION_SECONDS = 10.0  # seconds to allow for a leader election
 MIN_READ_TIMEOUT = 1.0  # minimum read timeout in seconds; lets cleanup count what remains even after the deadline
+ENDED = ("complete", "failed")
 SCHEDULABLE_ROLES = ("worker", "hybrid")
 
 
@@ -70,6 +71,11 @@ def nanoseconds(stamp: Timestamp) -> int:
 def is_running(container: ContainerRecord) -> bool:
     """Return whether a container record's actual and desired states are both "running"."""
     return bool(container.actual_state == "running" and container.desired_state == "running")
+
+
+def is_active(container: ContainerRecord) -> bool:
+    """Return whether Warren wants a container to run, and has not seen it end. A pending container is active."""
+    return container.desired_state == "running" and container.actual_state not in ENDED
 
 
 class Observer:

@@ -65,6 +65,13 @@ class Requirements:
     hold: float = 0.0
     allow_foreign: bool = False
     hosts: list[HostReport] = dataclasses.field(default_factory=list)
+    # The containers of global services on each of the ``workers``. ``containers`` includes them.
+    per_node: int = dataclasses.field(default=0, kw_only=True)
+
+    @property
+    def on_fullest_node(self) -> int:
+        """The number of containers on a worker that gets all replicas."""
+        return self.containers - self.per_node * (self.workers - 1)
 
 
 def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
@@ -109,7 +116,7 @@ def memory_needed(found: ClusterView, wanted: Requirements) -> MemoryNeed:
     for answer in wanted.hosts:
         real = [process["name"] for process in answer.get("processes", []) if process["kind"] == "worker"]
         if wanted.container_memory and first in real and answer["host"]["memory_available"] is not None:
-            needed = round(wanted.containers * wanted.container_memory)
+            needed = round(wanted.on_fullest_node * wanted.container_memory)
             return {"name": first, "needed": needed, "available": answer["host"]["memory_available"]}
     return {}
 
@@ -260,7 +267,7 @@ def _memory(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     there = memory_needed(found, wanted)
     if there and there["available"] < there["needed"]:
         yield (
-            f"{there['name']} has {there['available']} MB of memory left, and {wanted.containers} containers of "
+            f"{there['name']} has {there['available']} MB of memory left, and {wanted.on_fullest_node} containers of "
             f"{wanted.container_memory:g} MB each need {there['needed']} MB. Warren v1.6.0 would place all of them on "
             "that worker. Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
             f"the memory that one container of this image needs, including its shim.{_even_spread_hint(found, wanted)}"

@@ -18,13 +18,14 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 from .container_ids import EVENT as CAME
 from .container_ids import RECORDS, ContainerRecorder, service_histories
-from .observing import Observer, is_running
+from .observing import ENDED as ENDED  # noqa: PLC0414  # pylint: disable=useless-import-alias
+from .observing import Observer, is_active, is_running
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator, Iterable
@@ -34,10 +35,15 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord
 
-ENDED = ("complete", "failed")
+REMOVED = "removed"  # the journal event for records of failing services that Warren has deleted
 POLL_INTERVAL_FACTOR = 100  # polling uses at most 1/100 of the time
 # Number of records to process before yielding to the event loop, so that timed calls are not delayed.
 RECORDS_PER_BATCH = 50
+
+
+def watched_records(records: Iterable[ContainerRecord], run_id: str) -> list[ContainerRecord]:
+    """Return the records whose changes a run journals: those of its load, including the failing services."""
+    return [one for one in records if (run_id_of(one.service_name) or run_id_of_failing(one.service_name)) == run_id]
 
 
 class Changes:
@@ -57,13 +63,14 @@ class Changes:
         self._alive = {one for row in services for one in row["ids"]} - container_times(events)["ended"].keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
         self._ran: dict[str, float] = {}  # when each currently running container was last polled, by id
+        self._failed: dict[str, float] = {}  # when each ended record of a failing service was last polled, by id
 
     def take(self, records: Iterable[ContainerRecord], at: float) -> None:
         """Journal the changes since the last poll. ``records`` are all of the run's records at Unix time ``at``."""
         records = list(records)
         at = math.floor(at * 1e3) / 1e3  # round down, so that the poll's timestamp never follows the next event's
         self.roll.take(records, at)
-        alive = {one.id for one in records if one.actual_state not in ENDED}
+        alive = {one.id for one in records if is_active(one)}
         running = [one for one in records if is_running(one)]
         counts = Counter(one.service_id for one in running)
         changed = {one: counts[one] for one in counts | self._counts if counts[one] != self._counts[one]}
@@ -73,6 +80,10 @@ class Changes:
         if ended or changed:
             ran = {one: self._ran[one] for one in ended if one in self._ran}
             self._journal.write(self._phase, {"event": RECORDS, "at": at, "of": changed, "ended": ended, "ran": ran})
+        failed = {one.id: at for one in records if one.id not in alive and run_id_of_failing(one.service_name)}
+        if removed := {one: self._failed[one] for one in self._failed.keys() - failed.keys() - alive}:
+            self._journal.write(self._phase, {"event": REMOVED, "last_seen": removed})
+        self._failed = failed
         self._alive, self._counts, self._ran = alive, counts, {one.id: at for one in running}
 
 
@@ -106,9 +117,6 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
     # The (time, reply) of each poll. Of consecutive identical replies, only the first and the last are kept.
     replies: list[tuple[float, bytes]] = []
 
-    def ours(records: Iterable[ContainerRecord]) -> Iterable[ContainerRecord]:
-        return (one for one in records if run_id_of(one.service_name) == run_id)
-
     async def keep(at: float, reply: bytes) -> None:
         if replies and reply == replies[-1][1]:
             if len(replies) > 1 and replies[-2][1] is replies[-1][1]:
@@ -119,7 +127,7 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
         replies.append((at, reply))
         for start in range(0, len(records), RECORDS_PER_BATCH):
             await asyncio.sleep(0)
-            changes.roll.take(ours(records[start : start + RECORDS_PER_BATCH]), at)
+            changes.roll.take(watched_records(records[start : start + RECORDS_PER_BATCH], run_id), at)
 
     async def poll() -> None:
         while True:
@@ -137,7 +145,7 @@ async def watch_records(cluster: Cluster, run_id: str, reporter: Reporter) -> As
         polling.cancel()
         await asyncio.gather(polling, return_exceptions=True)
         for at, reply in replies:
-            changes.take(ours(decode_reply("ListContainers", reply).containers), at)
+            changes.take(watched_records(decode_reply("ListContainers", reply).containers, run_id), at)
         reporter.audit["records"] = {
             "looks": observer.looks,
             "time": round(observer.time, 4),

@@ -34,8 +34,10 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .expected_services import EXCUSED
+from .expected_services import HIT as HIT_EVENT
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
-from .record_watch import Changes
+from .placement import Sizes, Slot, journaled_size, slot_of, slots
+from .record_watch import Changes, watched_records
 from .retries import Retries
 
 if t.TYPE_CHECKING:
@@ -151,6 +153,8 @@ class RecoveryTracker:
         self.status: dict[str, str] = {}
         self.changes: list[tuple[float, str, str]] = []  # (time, node, new status) for changes after the first poll
         self.ready: set[str] = set()
+        self.ever_ready: set[str] = set()
+        self.listed: set[str] = set()
         self.ready_most = 0
         # Recent intervals between a node's heartbeats, in seconds.
         self._intervals: deque[float] = deque(maxlen=MAX_STATUS_CHANGES)
@@ -169,7 +173,8 @@ class RecoveryTracker:
                 self.status[node.id] = node.status
                 if not first:
                     self.changes.append((now, node.id, node.status))
-        self.ready = set(ready_workers(nodes))
+        self.ready, self.listed = set(ready_workers(nodes)), {node.id for node in nodes}
+        self.ever_ready |= self.ready
         self.ready_most = max(self.ready_most, len(self.ready))
         if self.ready:
             self.ready_at = now
@@ -209,11 +214,15 @@ class RecoveryTracker:
 
     def counted(self, lost: frozenset[str]) -> dict[str, list[float]]:
         """Return the sorted start times of each service's running containers, excluding those on ``lost`` nodes."""
-        found: dict[str, list[float]] = defaultdict(list)
+        return {slot.service: times for slot, times in self.running_by_slot(lost, {}).items()}
+
+    def running_by_slot(self, lost: frozenset[str], sizes: Sizes) -> dict[Slot, list[float]]:
+        """Return the sorted start times of each slot's running containers, excluding those on ``lost`` nodes."""
+        found: dict[Slot, list[float]] = defaultdict(list)
         for name, since in self.running_at.items():
             if self.records[name].node_id not in lost:
-                found[self.records[name].service_name].append(since)
-        return {service: sorted(times) for service, times in found.items()}
+                found[slot_of(self.records[name], sizes)].append(since)
+        return {slot: sorted(times) for slot, times in found.items()}
 
     def down(self, lost: frozenset[str]) -> dict[str, float]:
         """Return the recovery time of each node that went down, as a Unix time, or infinity if it is still down."""
@@ -231,28 +240,20 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over)
         if over.hit:
             until = time.time() if found["settled"] else None
-            affected, on_manager = _affected_services(sightings, over), over.hit.keys() - sightings.status.keys()
+            since = over.first_hit - MARKER_DELAY
+            for node in over.hit.keys() & sightings.status.keys():
+                shared.write(reporter.phase, {"event": HIT_EVENT, "node": node, "since": since, "until": until})
             # After a fault on a manager, a stopped container is reported as a problem but does not fail an objective.
-            # Even a healthy Warren may replace containers after an election, as the new leader's state may be stale.
-            stopped = {one.service_id for one in sightings.ever.values() if one.id in sightings.stopped}
-            if on_manager and (others := stopped - set(affected)):
-                reporter.problems.append(
-                    f"after the fault on a manager, Warren stopped containers of {many(len(others), 'service')} "
-                    "although none of their workers was seen down"
-                )
-            period = {
-                "since": over.first_hit - MARKER_DELAY,
-                "until": until,
-                "services": None if on_manager else affected,
-            }
-            shared.write(reporter.phase, {"event": EXCUSED, **period})
+            if over.hit.keys() - sightings.status.keys():
+                down = sightings.down(over.lost)
+                stopped = (one for one in sightings.ever.values() if one.id in sightings.stopped)
+                if others := {one.service_id for one in stopped if one.node_id not in down}:
+                    reporter.problems.append(
+                        f"after the fault on a manager, Warren stopped containers of {many(len(others), 'service')} "
+                        "although none of their workers was seen down"
+                    )
+                shared.write(reporter.phase, {"event": EXCUSED, "since": since, "until": until, "services": None})
         return found
-
-
-def _affected_services(sightings: RecoveryTracker, over: FaultProgress) -> list[str]:
-    """Return the ids of the services with a container on a worker that was hit or went down."""
-    nodes = {*over.hit, *sightings.down(over.lost)}
-    return sorted({one.service_id for one in sightings.ever.values() if one.node_id in nodes})
 
 
 async def _watch(
@@ -267,22 +268,23 @@ async def _watch(
     folder, factor = Path(options.beside), options.clock_factor
     started = last = time.time()
     slowest, looks = 0.0, 0
-    wanted: dict[str, int] = {}
+    sizes: Sizes = {}
     retries = Retries(reporter)
     settled, why = False, ""
     while True:
         poll_started = time.monotonic()
         over.look(folder)
         try:
-            sightings.take(time.time(), await polls.nodes(), await polls.containers())
+            asked, nodes, records = time.time(), await polls.nodes(), await polls.containers()
+            sightings.take(asked, nodes, records)
             now = time.time()
-            changes.take(sightings.records.values(), now)
+            changes.take(watched_records(records, options.run_id), now)
             slowest, last, looks = max(slowest, now - last), now, looks + 1
         except WarrenError as error:
             retries.failed(error)
-        if over.load and not wanted:
-            wanted = _expected_replicas(folder, options.run_id)
-        running = sightings.counted(over.lost)
+        if over.load and not sizes:
+            sizes = _expected_sizes(folder, options.run_id)
+        running, wanted = sightings.running_by_slot(over.lost, sizes), _needed(sizes, sightings, over)
         count, expected = sum(map(len, running.values())), sum(wanted.values())
         text = f"{count} containers run" if not wanted else f"{count} of {expected} containers run"
         text += f", {len(sightings.ready)} of {len(sightings.status)} workers ready"
@@ -313,7 +315,7 @@ async def _watch(
         "resolution": slowest,
         "settled": settled,
         "why": "" if settled else why,
-        **_measurements(sightings, wanted, over),
+        **_measurements(sightings, sizes, over),
     }
 
 
@@ -330,28 +332,34 @@ def _detection_over(sightings: RecoveryTracker, over: FaultProgress, now: float,
     return now >= over.last_hit + DETECTION_TIME / factor and not undecided
 
 
-def _expected_replicas(folder: Path, run_id: str) -> dict[str, int]:
-    """Return the replica count of each of the run's acknowledged services, by name."""
-    requested: dict[str, int] = {}
-    acknowledged: dict[str, int] = {}
+def _needed(sizes: Sizes, sightings: RecoveryTracker, over: FaultProgress) -> dict[Slot, int]:
+    """Return the containers that should run after the faults. Global services need every worker that was not killed."""
+    return slots(sizes, (sightings.ever_ready & sightings.listed) - over.lost)
+
+
+def _expected_sizes(folder: Path, run_id: str) -> Sizes:
+    """Return the sizes of the run's acknowledged services."""
+    requested: Sizes = {}
+    acknowledged: Sizes = {}
     for event in journal.read(folder / "journal.jsonl"):
         name = str(event.get("service", ""))
         if run_id_of(name) != run_id:
             continue
         if event["event"] == "create":
-            requested[name] = int(event["replicas"])
+            requested[name] = journaled_size(event)
         elif event["event"] in ("created", "found") and name in requested:
             acknowledged[name] = requested[name]
     return acknowledged
 
 
-def _measurements(sightings: RecoveryTracker, wanted: dict[str, int], over: FaultProgress) -> _Effects:
-    down = sightings.down(over.lost)
-    records: dict[str, list[ContainerRecord]] = defaultdict(list)
+def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress) -> _Effects:
+    down, wanted = sightings.down(over.lost), _needed(sizes, sightings, over)
+    records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
     for one in sightings.ever.values():
-        records[one.service_name].append(one)
+        records[slot_of(one, sizes)].append(one)
     touched, on_lost, replacements = set(), 0, []
-    for name, replicas in wanted.items():
+    # Only replicas can run elsewhere. The container of a global service waits for its node.
+    for name, replicas in slots(sizes, ()).items():
         # Sort records by when a poll first saw them, because their timestamps may come from different leaders' clocks.
         ordered = sorted(records[name], key=lambda one: (sightings.first_seen[one.id], nanoseconds(one.created_at)))
         replacements += [sightings.first_seen[one.id] for one in ordered[replicas:]]
@@ -360,7 +368,7 @@ def _measurements(sightings: RecoveryTracker, wanted: dict[str, int], over: Faul
         if affected:
             touched.add(name)
         on_lost += sum(sightings.absent_at[one.id] >= over.hit.get(one.node_id, math.inf) for one in affected)
-    running = sightings.counted(over.lost)
+    running = sightings.running_by_slot(over.lost, sizes)
     all_restored = all(len(running.get(name, [])) >= wanted[name] for name in touched)
     restore_times = [running[name][wanted[name] - 1] for name in touched] if all_restored else []
     return {

@@ -49,7 +49,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     """Update every service, and return the ``rolling_update`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     services = await rollout.wait_for_services()
-    targets = [Target(one.id, one.replicas, one.replicas, options.image_after(one.image)) for one in services]
+    targets = [Target(one.id, rollout.size(one), rollout.size(one), options.image_after(one.image)) for one in services]
     request = message("UpdateServiceImageRequest")
     measured = await rollout.run(
         targets, UPDATE, lambda one: request(id=one.id, image=one.image, strategy="rolling"), options.stop_timeout

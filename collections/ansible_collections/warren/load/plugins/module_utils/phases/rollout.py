@@ -19,8 +19,9 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .await_pace import STANDSTILL
 from .convergence import Target, availability, by_service, time_to_converge
-from .observing import Observer, is_running, most_frequent
-from .record_watch import Changes
+from .observing import Observer, is_running, most_frequent, ready_workers
+from .placement import size_of
+from .record_watch import Changes, watched_records
 from .retries import Retries
 
 if t.TYPE_CHECKING:
@@ -55,6 +56,11 @@ class Rollout:
         self._resolution = 0.0
         self._request_times: list[float] = []
         self._refused: dict[str, WarrenError] = {}  # the error of each request that Warren refused, by service id
+        self._nodes = 0  # the number of ready workers; counted only if the load has global services
+
+    def size(self, service: ServiceRecord) -> int:
+        """Return how many containers a service should have."""
+        return self._nodes if size_of(service) is None else service.replicas
 
     async def wait_for_services(self) -> list[ServiceRecord]:
         """Wait until every service of the run has all its replicas running, and return the services.
@@ -69,7 +75,9 @@ class Rollout:
             )
         while True:
             await self._retries(self._poll)
-            waiting = sum(sum(map(is_running, self._records[one.id])) != one.replicas for one in ours)
+            if None in map(size_of, ours):
+                self._nodes = len(ready_workers(await self._retries(self._observer.nodes)))
+            waiting = sum(sum(map(is_running, self._records[one.id])) != self.size(one) for one in ours)
             if not waiting:
                 return ours
             text = f"{waiting} of {many(len(ours), 'service')} are not running their desired number of replicas"
@@ -194,9 +202,10 @@ class Rollout:
     async def _poll(self) -> None:
         # Clear the saved container states first, so that time spent in failed polls does not count as a stall.
         previous, self._states = self._states, None
-        records = [one for one in await self._observer.containers() if run_id_of(one.service_name) == self._run_id]
+        watched = watched_records(await self._observer.containers(), self._run_id)
         self._polled = time.monotonic()
-        self._changes.take(records, time.time())
+        self._changes.take(watched, time.time())
+        records = [one for one in watched if run_id_of(one.service_name)]
         self._records = by_service(records)
         self._states = {(one.id, one.desired_state, one.actual_state) for one in records}
         # A pending container counts as activity, because its node may be pulling the image.

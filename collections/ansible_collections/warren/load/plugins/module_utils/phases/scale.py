@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from .convergence import Target
 from .observing import check_positive, check_run_id
 from .rollout import Rollout
+from .workload import GLOBAL
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -53,13 +54,14 @@ class Options:
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
-    """Resize every service, and return the ``scale`` module's measurements."""
+    """Resize every replicated service, and return the ``scale`` module's measurements."""
     rollout = Rollout(cluster, options.run_id, options.interval, reporter)
     creates = (event for event in journal.read(reporter.journal.path) if event.get("event") == "create")
     initial = {event.get("service"): event.get("replicas") for event in creates}
     targets = [
         Target(one.id, one.replicas, target_replicas(options.to, one.replicas, initial.get(one.name) or one.replicas))
         for one in await rollout.wait_for_services()
+        if one.mode != GLOBAL
     ]
     if all(one.replicas == one.before for one in targets):
         raise ValueError(

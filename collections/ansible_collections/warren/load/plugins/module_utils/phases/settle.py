@@ -12,7 +12,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
@@ -44,7 +44,7 @@ class Options:
 
     def owns(self, name: str) -> bool:
         """Return whether the service with this name belongs to the run, and should therefore be deleted."""
-        return run_id_of(name) == self.run_id
+        return (run_id_of(name) or run_id_of_failing(name)) == self.run_id
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:

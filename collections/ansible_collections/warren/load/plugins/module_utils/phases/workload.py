@@ -98,4 +98,6 @@ def workload(kinds: str, image: str, replicas: int) -> Workload:
         raise ValueError(f"kinds: {error}") from None
     if not found:
         raise ValueError("kinds: the list is empty")
+    if all(kind.failing for kind in found):
+        raise ValueError("kinds: every kind is failing")
     return Workload(found)

@@ -6,18 +6,23 @@
 from __future__ import annotations
 
 import collections
+from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import number
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results import probe_figures
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact
+from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
+    read,
     require,
     tree_at,
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
-from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import ServiceKind, Settings
 
 from . import timing
 from .base import NOTE, Arguments, Lines, Options, Phase, Span, Step
@@ -31,12 +36,35 @@ RATE_CAP = "cap on creates per second"
 MAX_KINDS_SHOWN = 5  # the maximum number of service kinds that the run's plan lists
 
 
+def _failing_section(document: Results) -> Iterator[Entry]:
+    """Yield the report's section on the services that are expected to fail."""
+    found = tree_at(document["measurements"], "failing")
+    if not found:
+        return
+    yield "Failing Services"
+    yield fact("Watched", f"{many(int(require(found, 'services')), 'service')} for {read(found, 'seconds')}s")
+    if replacements := read(found, "replacements"):
+        yield fact("Replacements", f"{replacements}/min")
+    age, rate = read(found, "leak_age"), read(found, "leak_rate")
+    text = f"{rate}/min; {found['leaked']} of {found['records']} records ended over {age}s ago"
+    yield fact("Leaked Records", text if rate else f"not known: no container ended over {age}s ago")
+    if limit := describe_reply_limit(found):
+        yield fact("Limit", limit)
+
+
+def _describe_kind(kind: ServiceKind) -> str:
+    size = "on each node" if kind.get("mode") == GLOBAL else f"x {kind['replicas']}"
+    return f"{kind['services']} of {kind['image']} {size}" + (" (failing, not counted)" if kind.get("failing") else "")
+
+
 class Create(Phase):
     name = module = "create"
     title = "Create the services"
     settings = ("services", "replicas", "create_concurrency", "create_rate", "create_deadline")
     creates_services = changes_load = merged = True
     comparable = (Measure("create-p50", "Create p50", "ms", paths=("create.service_time.p50",), row=60),)
+    sections = {"failing": _failing_section}
+    main_facts = {"failing": ("Replacements", "Leaked Records")}
     begins = (name, "first_sent")
     on_timeline = ("first_sent", "last_acknowledged")
 
@@ -68,6 +96,7 @@ class Create(Phase):
 
     def add_demand(self, demand: Demand, options: Options) -> None:
         demand.add(options["services"], options["containers"])
+        demand.per_node += options.get("per_node", 0)
         demand.concurrent_creates = max(demand.concurrent_creates, options["create_concurrency"])
 
     def estimate(self, options: Options) -> Span:
@@ -82,7 +111,7 @@ class Create(Phase):
         if rate:
             order = f"planned at {number(rate)}/s, {order if at_a_time == 1 else 'at most ' + order}"
         size = f"{options['services']} services x {options['replicas']}"
-        if kinds := [f"{kind['services']} of {kind['image']} x {kind['replicas']}" for kind in options["kinds_shown"]]:
+        if kinds := [_describe_kind(kind) for kind in options["kinds_shown"]]:
             more = f" and {len(kinds) - MAX_KINDS_SHOWN} more kinds" if len(kinds) > MAX_KINDS_SHOWN else ""
             size = f"{options['services']} services, {', '.join(kinds[:MAX_KINDS_SHOWN])}{more}"
         yield "Creates", f"{size} = {options['containers']} containers, {order}"

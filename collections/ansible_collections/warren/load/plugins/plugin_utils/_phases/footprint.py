@@ -22,9 +22,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     tree_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-from .base import Phase
+from .base import Phase, Step
 from .folding import FoldInput
+from .load import Load, SettingsError
 from .settle import Settle
 
 _HELD_NAMES = {
@@ -87,6 +89,13 @@ class Footprint(Phase):
     reported = False
     yields = ("leaks",)
     sections = {"leaks": _section}
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        if settings.get("failing"):
+            raise SettingsError(
+                "warren_load_services_file has a kind with `failing`, whose records would count as what deleted "
+                "services leave behind: remove that kind, or run soak.yml."
+            )
 
     def fold(self, run: FoldInput) -> Measurements:
         footprints = [rows_at(one, "hosts") for one in run.of_phase(self.name) if "hosts" in one]

@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 
@@ -37,6 +38,7 @@ class Group:
     services: int
     initial_replicas: int
     replicas: int
+    resizable: bool = True  # false for global services, whose "replicas" are the nodes
 
 
 @dataclasses.dataclass
@@ -57,9 +59,11 @@ class Load:
         """Add a batch of services."""
         self.batches.append(Batch(self.next_number, settings))
         self.next_number += settings["services"]
-        sizes = [(kind["services"], kind["replicas"]) for kind in settings.get("kinds_shown", ())]
-        for services, replicas in sizes or [(settings["services"], settings["replicas"])]:
-            self.groups.append(Group(services, replicas, replicas))
+        for kind in (one for one in settings.get("kinds_shown", ()) if not one.get("failing")):
+            size = settings["nodes"] if kind.get("mode") == GLOBAL else kind["replicas"]
+            self.groups.append(Group(kind["services"], size, size, resizable=kind.get("mode") != GLOBAL))
+        if not settings.get("kinds_shown"):
+            self.groups.append(Group(settings["services"], settings["replicas"], settings["replicas"]))
 
     def clear(self) -> None:
         """Forget all services. Services that are added later continue the numbering."""
@@ -79,6 +83,7 @@ class Demand:
     hold: float = 0.0  # the total seconds for which the load is held
     concurrent_creates: int = 1
     profile_interval: float = 0.0  # seconds between heap profiles, if a step has its own interval
+    per_node: int = 0  # the number of containers that global services ever create on each node
 
     @property
     def records(self) -> int:

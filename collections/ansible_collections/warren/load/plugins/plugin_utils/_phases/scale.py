@@ -29,17 +29,22 @@ class Resize(Rollout):
 
     def change(self, load: Load, settings: Settings) -> dict[str, object]:
         to = str(settings.get("scale_to", DOUBLE))
+        groups = [one for one in load.groups if one.resizable]
+        if not groups:
+            raise StepError(
+                "global services have no replicas to scale: add a kind without `mode: global` to the services file."
+            )
         try:
-            counts = [target_replicas(to, one.replicas, one.initial_replicas) for one in load.groups]
+            counts = [target_replicas(to, one.replicas, one.initial_replicas) for one in groups]
         except ValueError as error:
             raise StepError(f"scale_to is {to!r}: {error}.", "scale_to") from None
-        if counts == [one.replicas for one in load.groups]:
+        if counts == [one.replicas for one in groups]:
             raise StepError(
                 f"scale_to is {to}, which is already the replica count at this step: give another number.", "scale_to"
             )
         if max(counts) > MAX_REPLICAS:
             raise StepError(f"this step gives a service more than {MAX_REPLICAS} replicas: repeat it less often.")
-        for group, count in zip(load.groups, counts, strict=True):
+        for group, count in zip(groups, counts, strict=True):
             group.replicas = count
         if to == "initial":
             load.changed_by = ""
@@ -59,4 +64,5 @@ class Resize(Rollout):
     def describe(self, options: Options) -> Lines:
         change = f"from {rollout_options(options)['containers_before']} to {many(options['containers'], 'container')}"
         when = " in the first round" if options["step"]["rounds"] > 1 else ""
-        yield "Resizes", f"all services at once, {change}{when}"
+        which = "replicated services" if options.get("per_node") else "services"
+        yield "Resizes", f"all {which} at once, {change}{when}"

@@ -77,6 +77,7 @@ def fold(
             records.values(), observations.hollow, faults=bool(observations.fault_target), strict=not disturbed
         ),
         "invariants": invariants.invariant_metrics(records.values(), measurements),
+        "failing": invariants.failing_metrics(records.values()),
         "replies": replies.reply_totals(records.values()),
         "published": published_targets.published_target_metrics(measurements),
         "profiles": observations.profiles.get("profiles"),

@@ -63,6 +63,7 @@ def _preflight_arguments(run: Run) -> dict[str, object]:
         "listed": not settings["endpoint"],
         "image": settings["images"][0],
         "containers": 0 if settings["resume"] else run.most_containers,  # a resumed run's containers already exist
+        "per_node": 0 if settings["resume"] else run.schedule.demand.per_node,
         "hold": run.hold_seconds,
         "container_memory": settings["container_memory"],
         "hosts": run.tested["reports"],
@@ -109,6 +110,7 @@ def _plan(run: Run) -> None:
     known = {
         "objectives": objectives,
         "memory": preflight.get("memory") or {},
+        "ready_workers": len(preflight.get("workers_ready", ())),
         "dialect": preflight.get("dialect", settings["dialect"]),
         "costs": run.costs,
         "fault": run.fault or {},

@@ -195,6 +195,7 @@ class Run:
             "marks": self.marks,
             "ask_after": self.variables.get("load_ask_after"),
             "real_workers": self.real_workers,
+            "ready_workers": len(self.state.preflight.get("workers_ready", ())),
             "discards_cluster": self.discards_cluster,
             "shares_host_with": self.shares_host_with(self.settings["generator"]),
             "hollow_pid_file": self.hollow_pid_file,

@@ -9,11 +9,14 @@ from collections import Counter
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
     counts_at,
+    read,
     text_at,
     texts_at,
+    tree_at,
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
@@ -27,6 +30,10 @@ _RISES = {"goroutines": "goroutines", "open_files": "open files", "memory": "MB 
 
 
 def containers(evidence: Evidence) -> Iterator[Finding]:
+    # If the wait did not end, its own message names the skipped nodes.
+    if evidence.get("await.settled") is not False:
+        for sentence in texts_at(evidence.measurements, "invariants.examples.skipped"):
+            yield Finding("nodes-skipped", "problem", sentence.removesuffix("."))
     if not evidence.count("invariants.containers_changed"):
         return
     ended, extra = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra"))
@@ -80,6 +87,7 @@ def _describe_slow_latency(row: Measurements, *, tail: bool) -> str:
 
 def leaks(evidence: Evidence) -> Iterator[Finding]:
     """Report each manager resource whose usage kept growing under load, which suggests a leak."""
+    yield from _leaked_records(evidence)
     calls = Counter[str]()
     for row in evidence.table("rpcs.rows"):
         calls[text_at(row, "method")] += count_at(row, "calls") or 0
@@ -92,3 +100,16 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
                 when = " while the load was steady" if name == "memory" else " and kept them"
                 sentence = f"{row['name']} went from {number(first)} to {number(last)} {words}{when}"
                 yield Finding(f"rising-{name.replace('_', '-')}", "warning", sentence, because)
+
+
+def _leaked_records(evidence: Evidence) -> Iterator[Finding]:
+    failing = tree_at(evidence.measurements, "failing")
+    if count_at(failing, "leaked"):
+        sentence = (
+            f"Warren replaced {read(failing, 'replacements')} failing containers a minute, and leaked "
+            f"{read(failing, 'leak_rate')} of their records a minute"
+        )
+        yield Finding("failed-records", "problem", sentence, describe_reply_limit(failing))
+    elif failing and not failing["ended"]:
+        sentence = f"No container of the failing services ended in {read(failing, 'seconds')} s"
+        yield Finding("nothing-failed", "warning", sentence, "Real workers need an image whose default command exits.")

@@ -7,8 +7,8 @@
 If no host was monitored, only Warren's records are used, and each number is labelled accordingly.
 A container has died if it ended before its service was deleted, for a reason other than an injected fault, a resize or
 a rolling update.
-The containers of probe services (extra services that time the scheduler) are ignored, unless the cleanup leaves them
-behind.
+The containers of probe services (extra services that time the scheduler) and of services that are expected to fail are
+ignored, unless the cleanup leaves them behind.
 """
 
 from __future__ import annotations
@@ -102,7 +102,7 @@ def container_metrics(
     if not run or (hollow and not hosts):
         return {}
     known = t.cast("RunContainers", dict(run))
-    known["services"] = [row for row in known["services"] if not row.get("probe")]
+    known["services"] = [row for row in known["services"] if not (row.get("probe") or row.get("failing"))]
     services = known["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
     duties = _expected_uptimes(known, measurements)
@@ -131,13 +131,14 @@ def container_metrics(
         for one, start, end, code, out_of_memory in watch["lives"]
         if one in service_of
     ]
-    ended = known["records"]["ended"]
+    ended, lost = known["records"]["ended"], set(known.get("lost_with_node", ()))
     deaths = [
         life
         for life in lives
         if _is_unexplained(life.end, services[life.service]["deleted"], measurements)
         and not _marked_ended_during_fault(life, ended, measurements)
         and life.id not in services[life.service].get("retired", ())
+        and life.id not in lost
     ]
     workers = {*workers, *hosts}
     first = min((duty.since for duty in duties.values()), default=math.inf)
@@ -277,11 +278,11 @@ def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, Expec
     The period lasts from the end of the await step until the service is deleted.
     """
     awaited = value_at(measurements, "await.last_running") or 0.0
-    found = {}
+    found, lost = {}, set(run.get("lost_with_node", ()))
     for index, row in enumerate(run["services"]):
         until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # include the last poll
         most = max((count for at, count in row["running"] if at <= until), default=0)
-        if wanted := min(most, row["replicas"] or most):
+        if (wanted := min(most, row["replicas"] or most) - len(lost.intersection(row["ids"]))) > 0:
             since = next(at for at, count in row["running"] if count >= wanted)
             rollouts = tuple((began, end or math.inf, replicas) for began, end, replicas in row.get("rollouts", ()))
             found[index] = ExpectedUptime(wanted, max(since, awaited), until, rollouts)
@@ -302,6 +303,7 @@ def _unexpected_changes(
         if (index := service_of.get(one, -1)) in uptimes
         and at > uptimes[index].since
         and one not in run["services"][index].get("retired", ())
+        and one not in run.get("lost_with_node", ())
         and not (what == "came" and any(began <= at <= end for began, end, _replicas in uptimes[index].rollouts))
         and _is_unexplained(at, run["services"][index]["deleted"], measurements)
     }
@@ -344,6 +346,8 @@ def _min_running(
         return int(expected - missing)
     came_up = min(expected, sum(duty.wanted for duty in uptimes.values()))
     running = int(require(waited, "running"))
+    if skipped := count_at(measurements, "cleanup.invariants.containers_skipped"):
+        running = min(running, expected - skipped)
     return max(0, min(running, came_up - missing)) if missing else running
 
 

@@ -19,6 +19,7 @@ class Service(t.TypedDict):
     deleted: float | None
     running: list[tuple[float, int]]  # (time, number of containers that Warren reported as running from then on)
     probe: t.NotRequired[bool]
+    failing: t.NotRequired[bool]
     retired: t.NotRequired[list[str]]  # the containers that a rollout stopped
     rollouts: t.NotRequired[list[tuple[float, float | None, int]]]  # each rollout's start, end and new replica count
 
@@ -36,6 +37,7 @@ class RunContainers(t.TypedDict):
     services: list[Service]
     running: list[str]  # the ids of the containers that were running at the last poll
     records: dict[str, dict[str, float]]  # times by event, then by container id
+    lost_with_node: t.NotRequired[list[str]]  # the containers of global services whose node was hit or removed
     unreadable: t.NotRequired[list[Measurements]]
 
 

@@ -7,7 +7,9 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from .measurement import count_at, tree_at
+from ansible_collections.warren.load.plugins.module_utils.units import number
+
+from .measurement import count_at, tree_at, value_at
 from .model import Measurements, Record
 
 
@@ -33,3 +35,21 @@ def invariant_metrics(records: Iterable[Record], measurements: Measurements) -> 
         expected = count_at(measurements, "await.expected") or 0
         found["containers_running"] = max(0, min(running, expected - (count_at(last, "containers_missing") or 0)))
     return found
+
+
+def failing_metrics(records: Iterable[Record]) -> Measurements:
+    """Return the measurements of the services that are expected to fail, from the check that found the most leaks."""
+    found = [one for record in records if (one := tree_at(record, "measurements.failing"))]
+    return max(found, key=lambda one: (count_at(one, "leaked") or 0, one.get("leaked") is not None), default={})
+
+
+def describe_reply_limit(failing: Measurements) -> str:
+    """Say when the leaked records will be too many for a worker's poll, or return "" if none leak."""
+    seconds = value_at(failing, "reply_limit_in")
+    if seconds is None:
+        return ""
+    limit = f"the records of {failing['fullest_node']} exceed the 4 MiB that a worker of v1.6.0 accepts in a poll"
+    if not seconds:
+        return f"Already {limit}, so it gets no more work."
+    per, unit = (86400, "days") if seconds >= 172800 else (3600, "h") if seconds >= 7200 else (60, "min")
+    return f"In about {number(float(f'{seconds / per:.2g}'))} {unit}, {limit}; it then gets no more work."

@@ -91,6 +91,9 @@ def _measurements(rounds: list[Row]) -> Row:
             found[name] = _total(rounds, name)
         elif name in COUNTS:
             found[name] = _counted(rounds, name)
+        elif name == "start_by_node":
+            times = [(require(seconds), node) for row in _subtrees(rounds, name) for node, seconds in row.items()]
+            found[name] = {node: seconds for seconds, node in sorted(times)}  # keeps the longest time of each node
         elif name in SPREADS and (spreads := _subtrees(rounds, name)):
             found[name] = _worst(spreads)
         elif name in RESOLUTIONS and (resolutions := _subtrees(rounds, name)):

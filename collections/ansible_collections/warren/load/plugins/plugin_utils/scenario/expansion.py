@@ -242,4 +242,5 @@ class _StepSettings:
         own["errors"] = self._settings["errors"]
         if covered:
             own["containers"] = sum(one["containers"] for one in covered)
+            own["per_node"] = sum(one["per_node"] for one in covered)
         return own

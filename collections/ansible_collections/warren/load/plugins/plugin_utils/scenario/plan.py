@@ -178,6 +178,7 @@ class Plan:
     def notes(self) -> list[str]:
         """The warnings and remarks to show the user before the run."""
         run, containers, found = self._run, self.schedule.demand.records, list(self.given_notes)
+        per_node = self.schedule.demand.per_node
         if run["keep"]:
             found.append(
                 "The services stay because warren_load_keep is set: run cleanup.yml when you no longer need them."
@@ -197,9 +198,9 @@ class Plan:
         found += dict.fromkeys(text for label, text in self._step_lines if label == NOTE)
         if not self.workers:
             found.append("No worker is ready: no container will be created, and none will run.")
-        elif self._may_overload:
+        elif self._may_overload and (fullest := containers - per_node * (self.workers - 1)) > HEAVY_NODE:
             found.append(
-                f"If Warren puts the {containers} containers on one node, as v1.6.0 does, the run may time out: with "
+                f"If Warren puts the {fullest} containers on one node, as v1.6.0 does, the run may time out: with "
                 f"more than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline."
             )
         return found + [

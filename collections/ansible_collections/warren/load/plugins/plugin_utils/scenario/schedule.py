@@ -15,6 +15,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES,
 from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Demand
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Options, RunOptions, Step
 
+CONTAINER_COUNTS = ("containers", "containers_before", "containers_created")
+
 
 @dataclasses.dataclass(frozen=True)
 class Schedule:
@@ -31,7 +33,10 @@ class Schedule:
         context = {"step": step, "phases": self.phases, "followed_by": self._next_phases.get(step["key"], "")}
         own = t.cast("Options", {**self.run, **step["settings"], **context, "shared": shared})
         own["containers"] = own["containers"] or own["services"] * own["replicas"]
-        return own
+        # The settings know only the inventory's workers, but global services follow those that are ready.
+        more = own.get("per_node", 0) * (own["ready_workers"] - own["nodes"]) if own.get("ready_workers") else 0
+        sizes = {name: count + more for name in CONTAINER_COUNTS if isinstance(count := own.get(name), int)}
+        return t.cast("Options", {**own, **sizes})
 
     @functools.cached_property
     def _next_phases(self) -> dict[str, str]:

@@ -63,6 +63,7 @@ def workload(cluster: Cluster) -> WorkloadSettings:
         "services": services,
         "replicas": max(1, math.ceil(containers / services)),  # the mean over all kinds, for estimates
         "containers": containers,
+        "nodes": nodes,
         "per_node": sum(count for kind, count in healthy if kind.mode == GLOBAL),
         "failing": services - sum(count for _kind, count in healthy),
         "image": ", ".join(images),

@@ -214,6 +214,7 @@ class WorkloadSettings(t.TypedDict):
     services: int
     replicas: int
     containers: int  # the containers that should run; those of failing services do not count
+    nodes: int  # the number of workers that ``containers`` assumes
     per_node: int  # the containers on each node, which is the number of global services that are not failing
     failing: int  # the number of services that are expected to fail
     image: str

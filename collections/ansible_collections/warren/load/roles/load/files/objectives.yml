@@ -575,6 +575,23 @@
   if_missing: "neither the workers' hosts nor Warren's records provided data"
   advice: *lives
 
+- id: failed-records
+  label: Records of failures
+  sentence: The records of containers that failed do not pile up.
+  junit_name: The records of containers that failed do not pile up.
+  source: "Warren's reconciler deletes the record of a container that has stopped; every record slows each scan"
+  statistic: count
+  path: failing.leaked
+  unit: records
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  promised: failing && hold
+  if_missing: no container of a failing service ended long enough before the end of the run
+  advice:
+    - measurements.failing in results.json has the rates; docs/soak.md says when a record counts as leaked.
+
 - id: containerd-answers
   label: Silent containerd
   sentence: containerd responds on every worker's host throughout the run.

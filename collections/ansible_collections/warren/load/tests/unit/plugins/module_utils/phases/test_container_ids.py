@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.container_ids i
 
 
 def record(container, service):
-    return SimpleNamespace(id=container, service_id=service)
+    return SimpleNamespace(id=container, service_id=service, node_id="worker-1")
 
 
 def test_a_journal_knows_every_container_once(tmp_path):
