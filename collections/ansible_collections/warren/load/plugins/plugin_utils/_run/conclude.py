@@ -77,6 +77,7 @@ def _report(run: Run, host: Host, outcome: Outcome) -> None:
             "services": run.sizes["services"],
             "replicas": settings["replicas"],
             "containers": run.sizes["containers"],
+            **({"per_node": settings["per_node"]} if settings["per_node"] else {}),
             "image": settings["image"],
             "dialect": preflight.get("dialect", settings["dialect"]),
             "started": state.started,

@@ -239,7 +239,7 @@ def _findings(report: Report) -> Iterator[Line]:
     for finding in report.findings:
         if because not in ("", finding.because):
             yield from ([(line, "dim")] for line in wrap_with_command(because, WIDTH, "    "))
-        because = finding.because
+        because = f"{finding.because} {finding.offer}: {finding.command}" if finding.command else finding.because
         yield from wrapped(finding.sentence, f"  {FINDING_SIGNS.get(finding.severity, '-')} ", style=finding.severity)
     if because:
         yield from ([(line, "dim")] for line in wrap_with_command(because, WIDTH, "    "))

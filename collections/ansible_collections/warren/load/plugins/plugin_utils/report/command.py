@@ -2,11 +2,12 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Build the shell command that repeats a run. PRIVATE to the collection."""
+"""Build the shell commands that repeat a run, or that spread its load. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 import typing as t
@@ -14,12 +15,17 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.masking import REMOVED, is_secret
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Command, RunInfo
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SHORT_NAMES
+from ansible_collections.warren.load.plugins.plugin_utils.settings.unused import CLUSTER
 
 _OMITTED_SETTINGS = ("resume", "confirm", "wipe")  # settings left out of the rerun command, because they are risky
 _NEEDS_NO_QUOTES = re.compile(r"[\w./:@+,-]+")
 _SCALES = ("small", "medium", "large", "massive")
+GLOBAL_EXAMPLE = "examples/global-services.yml"
+# The settings that say where and how a load runs, and so suit any other load on the same cluster.
+_SETUP = (CLUSTER - {"scale"}) | {"allow_foreign", "container_memory", "image", "image_archive", "image_pull"}
 
 
 def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
@@ -38,13 +44,41 @@ def settings(extra_vars: t.Mapping[str, object]) -> dict[str, object]:
 def command(run: RunInfo) -> str:
     """Return the shell command that repeats a run. If none was recorded, reconstruct it from the run's metadata."""
     recorded = run.get("command") or _derive_command(run)
+    seed = {} if run.get("seed") in (None, "") else {f"{PREFIX}seed": run.get("seed")}
+    return _format({**recorded, "settings": recorded["settings"] | seed})
+
+
+def global_command(run: RunInfo, per_node: int) -> str:
+    """Return the shell command that puts ``per_node`` containers on each node of a run's cluster.
+
+    Return "" if the run recorded no command, because its inventory and binary are then unknown.
+    """
+    if not (recorded := run.get("command")):
+        return ""
+    # Keep the scale, because it sets the size of the sandbox.
+    scale = run["scale"] if run.get("scale") in _SCALES else "custom"
+    playbook = f"playbooks/load-{scale}.yml"
+    example = Path(GLOBAL_EXAMPLE if os.path.isfile(GLOBAL_EXAMPLE) else Path(COLLECTION, "starter", GLOBAL_EXAMPLE))
+    kept = {
+        name: value
+        for name, value in recorded["settings"].items()
+        if SHORT_NAMES.get(name, name).removeprefix(PREFIX) in _SETUP
+    }
+    return _format(
+        {
+            "playbooks": [playbook if os.path.isfile(playbook) else f"warren.load.load_{scale}"],
+            "inventory": recorded["inventory"],
+            "settings": kept | {"services_file": display_path(example), "services": per_node},
+        }
+    )
+
+
+def _format(recorded: Command) -> str:
     words = ["ansible-playbook"]
     for inventory in recorded["inventory"]:
         words += ["-i", inventory]
     words += recorded["playbooks"]
     given = {name: value for name, value in recorded["settings"].items() if REMOVED not in str(value)}
-    if (seed := run.get("seed")) not in (None, ""):
-        given[f"{PREFIX}seed"] = seed
     for name, value in given.items():
         bare = isinstance(value, (str, int, float)) and _NEEDS_NO_QUOTES.fullmatch(str(value))
         words += ["-e", f"{name}={value}" if bare else json.dumps({name: value}, ensure_ascii=False)]

@@ -6,18 +6,21 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime
 import typing as t
+from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import MAX_HOSTS_NAMED
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import MEANING
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, rows_at
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import AnatomyRow, FindingRow, Results, RunInfo
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import AnatomyRow, FindingRow, Results
 
-from . import wording
+from . import nodes, wording
 from .command import command
 from .model import Finding, Objective, Problem, Report, Trust
 from .problems import deciding_limit, problems
@@ -29,7 +32,7 @@ __all__ = ["Fact", "Finding", "Note", "Objective", "Problem", "Report", "Section
 def content(document: Results) -> Report:
     """Return the report of a run."""
     run, judgement = document["run"], document["judgement"]
-    findings = tuple(_finding(one) for one in document["findings"])
+    findings = tuple(_findings(document))
     headline, sentence = wording.verdict_parts(document)
     figures, standalone = sections(document), standalone_phase(document)
     own = [section for section in figures if standalone and section.id in standalone.sections]
@@ -38,7 +41,7 @@ def content(document: Results) -> Report:
         title="Warren load test",
         terminal_title="Warren Load Test Results",
         run_id=str(run.get("id")),
-        subject=_subject(run, sized=not standalone),
+        subject=_subject(document, sized=not standalone),
         started=started,
         footer=(f"Started {started}. " if started else "")
         + "Every figure is in results.json, and the raw data in samples/.",
@@ -64,10 +67,13 @@ def content(document: Results) -> Report:
     )
 
 
-def _subject(run: RunInfo, *, sized: bool) -> str:
+def _subject(document: Results, *, sized: bool) -> str:
+    run = document["run"]
     parts = [] if run.get("scenario") in (None, "load") else [str(run["scenario"])]
     parts.append(f"scale {run.get('scale') or 'custom'}")
-    if run.get("services") and run.get("replicas") and sized:
+    if nodes.only_global(document) and sized:
+        parts.append(many(run["services"], "global service"))
+    elif run.get("services") and run.get("replicas") and sized:
         parts.append(f"{run['services']} services of {run['replicas']}")
     if isinstance(run.get("duration"), (int, float)):
         parts.append(f"{run['duration']:.0f} s")
@@ -83,6 +89,22 @@ def _trust(document: Results) -> Trust:
         marks=tuple(Fact(mark, wording.MARK_SENTENCES.get(mark, mark)) for mark in document["run"].get("marks") or []),
         incomplete=str(document["run"].get("incomplete") or ""),
     )
+
+
+def _findings(document: Results) -> t.Iterator[Finding]:
+    """Yield the findings. Of those that repeat, as for each of many workers, only the first few are listed."""
+    found = [_finding(one) for one in document["findings"]]
+    totals, seen = Counter((one.id, one.severity) for one in found), Counter[tuple[str, str]]()
+    for one in found:
+        kind = one.id, one.severity
+        seen[kind] += 1
+        if one.id == "placement" and (offered := nodes.offer(document)):
+            yield dataclasses.replace(one, offer="To load every node", command=offered)
+        elif seen[kind] < MAX_HOSTS_NAMED or totals[kind] == MAX_HOSTS_NAMED or one.id == "given":
+            yield one
+        elif seen[kind] == MAX_HOSTS_NAMED:
+            more = f"results.json has {many(totals[kind] - MAX_HOSTS_NAMED, 'more finding')} of this kind."
+            yield dataclasses.replace(one, sentence=f"{one.sentence} {more}")
 
 
 def _finding(one: FindingRow) -> Finding:

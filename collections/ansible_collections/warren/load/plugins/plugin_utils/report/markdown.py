@@ -153,7 +153,11 @@ def _findings(findings: t.Sequence[Finding]) -> list[str]:
     if not findings:
         return []
     lines = ["**Findings**", ""]
-    lines += [f"- {_SEVERITY_SIGNS.get(one.severity, '-')} {escaped(one.sentence)}" for one in findings[:MOST_FINDINGS]]
+    for one in findings[:MOST_FINDINGS]:
+        lines.append(f"- {_SEVERITY_SIGNS.get(one.severity, '-')} {escaped(one.sentence)}")
+        if one.command:
+            lines[-1] += f" {one.offer}:"
+            lines += [f"  {line}" for line in _fenced(clean(one.command)[:_MAX_COMMAND], "sh") if line]
     if len(findings) > MOST_FINDINGS:
         lines.append(f"- and {len(findings) - MOST_FINDINGS} more in report.txt")
     return [*lines, ""]

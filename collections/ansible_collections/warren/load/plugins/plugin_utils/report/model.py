@@ -50,6 +50,9 @@ class Finding:
     sentence: str
     because: str
     needs_action: bool
+    offer: str = ""
+    """What ``command`` would do, such as ``To load every node``."""
+    command: str = ""
 
 
 @dataclasses.dataclass(frozen=True)

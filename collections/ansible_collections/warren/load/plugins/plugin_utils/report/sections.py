@@ -35,6 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
+from . import nodes
 from .wording import audit_text, objective_caveats, seconds_text
 
 if t.TYPE_CHECKING:
@@ -50,7 +51,7 @@ def sections(document: Results) -> tuple[Section, ...]:
     if standalone := standalone_phase(document):  # a phase that varies the load itself supplies its own sections
         sources = {**standalone.sections, "steps": _steps, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
     else:
-        sources = {"configuration": _configuration, "results": _results, "steps": _steps}
+        sources = {"configuration": _configuration, "results": _results, "nodes": nodes.section, "steps": _steps}
         sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
         sources |= {"memory": _memory, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
     return tuple(
@@ -74,7 +75,8 @@ def _configuration(document: Results) -> Iterator[Entry]:
         yield fact("Scenario", run["scenario"])
     yield fact("Scale", run.get("scale", "custom"))
     yield fact("Services Created", created if created is not None else "none")
-    yield fact("Replicas per Service", run.get("replicas", "?"))
+    replicas = f"{run.get('replicas', '?')}{' on average' if run.get('per_node') else ''}"
+    yield fact("Replicas per Service", "1 on each node" if nodes.only_global(document) else replicas)
     yield fact("Total Tasks", run.get("containers", "?"))
     yield fact("Profiling", "true" if run.get("profiling") else "false")
 

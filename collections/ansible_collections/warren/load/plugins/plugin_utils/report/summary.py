@@ -9,6 +9,7 @@ PRIVATE to the collection.
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import (
@@ -44,6 +45,7 @@ _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
 }
 _ALL_FACTS = _REQUIRED_FACTS | {"profiles": ("Flame Graphs",)}
 _ALL_FACTS |= {section: prefixes for phase in PHASES.values() for section, prefixes in phase.main_facts.items()}
+_WITH_NODES = _ALL_FACTS | {"nodes": ("Containers per Node", "Slowest Node")}
 
 
 def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
@@ -51,12 +53,13 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
 
     It shows the problems, main metrics, judged objectives, urgent findings, verdict, and the report's ``path``.
     """
-    lines = _summary(report, path, columns, _ALL_FACTS)
-    return (
-        _summary(report, path, columns, _REQUIRED_FACTS)
-        if report.verdict == "pass" and len(lines) > SCREEN_LINES
-        else lines
-    )
+    # The finding that offers to spread the load already says how it is spread.
+    most = _ALL_FACTS if any(finding.command for finding in report.findings) else _WITH_NODES
+    for wanted in (most, _ALL_FACTS, _REQUIRED_FACTS):
+        lines = _summary(report, path, columns, wanted)
+        if report.verdict != "pass" or len(lines) <= SCREEN_LINES:
+            break
+    return lines
 
 
 def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[str, ...]]) -> list[Line]:
@@ -189,13 +192,16 @@ def _findings(report: Report, columns: int, room: int) -> list[Line]:
     # In a run that passed, list the findings about a busy host last, because they did not change the verdict.
     if report.verdict == "pass":
         wanted.sort(key=lambda one: one.id.startswith(DISTURBANCE_EVIDENCE))
-    for count in range(min(len(wanted), MAX_FINDINGS_ON_FAILURE) if report.verdict == "fail" else len(wanted), 0, -1):
-        lines = [line for finding in wanted[:count] for line in _finding(finding, columns)]
-        if count < len(wanted):
-            lines.append([(f"  and {len(wanted) - count} more in the report", "dim")])
-        if len(lines) <= room or count == 1:
-            return lines
-    return []
+    most = min(len(wanted), MAX_FINDINGS_ON_FAILURE) if report.verdict == "fail" else len(wanted)
+    lines: list[Line] = []
+    for count in range(most, 0, -1):
+        more: list[Line] = [[(f"  and {len(wanted) - count} more in the report", "dim")]] if count < len(wanted) else []
+        # Leave out an offered command before a finding.
+        for shown in (wanted[:count], [dataclasses.replace(one, command="") for one in wanted[:count]]):
+            lines = [line for finding in shown for line in _finding(finding, columns)] + more
+            if len(lines) <= room:
+                return lines
+    return lines
 
 
 def _remaining_findings(report: Report) -> list[Finding]:
@@ -206,4 +212,7 @@ def _remaining_findings(report: Report) -> list[Finding]:
 
 
 def _finding(finding: Finding, columns: int) -> list[Line]:
-    return _text(finding.sentence, f"{FINDING_SIGNS.get(finding.severity, '-')} ", columns, finding.severity)
+    text = f"{finding.sentence} {finding.offer}:" if finding.command else finding.sentence
+    lines = _text(text, f"{FINDING_SIGNS.get(finding.severity, '-')} ", columns, finding.severity)
+    # A command is never wrapped, so that it can be copied.
+    return [*lines, [(f"  {clean(finding.command)}", "")]] if finding.command else lines

@@ -94,6 +94,7 @@ class RunInfo(t.TypedDict):
     services: t.NotRequired[int]
     replicas: t.NotRequired[int]
     containers: t.NotRequired[int]
+    per_node: t.NotRequired[int]  # the number of global services, if there are any
     image: t.NotRequired[str]
     dialect: t.NotRequired[str]
     fail_at: t.NotRequired[str]

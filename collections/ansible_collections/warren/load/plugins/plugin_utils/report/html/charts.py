@@ -14,7 +14,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-from . import charts_calls, charts_capacity, charts_cluster, charts_processes, flame
+from . import charts_calls, charts_capacity, charts_cluster, charts_nodes, charts_processes, flame
 from .series import MALFORMED_DATA_ERRORS, Run
 
 if t.TYPE_CHECKING:
@@ -39,7 +39,8 @@ BUILDERS = (
     charts_processes.leaks,
     charts_calls.distribution,
     charts_cluster.start_time,
-    charts_cluster.placement,
+    charts_nodes.placement,
+    charts_nodes.start_by_node,
     flame.flame_graphs,
 )
 

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Charts of the cluster: the timeline, containers, workers, start time and placement. PRIVATE to the collection."""
+"""Charts of the cluster: the timeline, containers, workers and start time. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ import contextlib
 import itertools
 import math
 import typing as t
-from collections import Counter, defaultdict
+from collections import defaultdict
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
@@ -304,31 +304,4 @@ def start_time(run: Run) -> Iterator[Chart]:
                 for one, text in zip(stages, texts, strict=True)
             ],
         ),
-    )
-
-
-def placement(run: Run) -> Iterator[Chart]:
-    """Chart the number of containers on each node, fullest node first."""
-    counts = Counter({str(node): int(n) for node, n in (run.get("measurements.await.placement") or {}).items()})
-    if not counts.total():
-        return
-    nodes = counts.most_common()
-    known = max(len(nodes), run.get("environment.workers_ready") or 0)
-    even = counts.total() / known
-    names = [base.escape_label(node, 24) for node, _count in nodes] + ["(unused)"] * (known - len(nodes))
-    values = [count for _node, count in nodes] + [0] * (known - len(nodes))
-    bars = {"type": "bar", "y": values, "customdata": names, "marker": {"color": base.BLUE}}
-    bars["hovertemplate"] = "%{customdata}: %{y}<extra></extra>"
-    every = math.ceil(known / 10)
-    xaxis = {"tickvals": list(range(0, known, every)), "ticktext": names[::every], "automargin": True}
-    share = base.limit_line(f"even share: {number(even)}", even, base.GRAY)
-    share["label"] |= {"textposition": "end", "yanchor": "bottom"}
-    layout = {"height": 260, "xaxis": xaxis | {"fixedrange": True, "showgrid": False}, "shapes": [share]}
-    yield Chart(
-        "placement",
-        base.title_with_caveats(run, "Placement by node", "simulator", "hollow"),
-        f"{len(nodes)} of {many(known, 'worker')} got containers; the fullest worker has {nodes[0][1]} of "
-        f"{counts.total()}.",
-        {"data": [bars], "layout": layout | {"yaxis": base.axis("containers", fixedrange=True)}},
-        base.table(["Node", "Containers"], nodes),
     )

@@ -130,8 +130,8 @@ def test_markup_stays_text_in_markdown(markup):
 
 
 def test_a_setting_cannot_close_its_code_block(small):
-    small["run"]["command"] = {"playbooks": ["\n````\n<img>"], "inventory": [], "settings": {}}
-    assert markdown(assemble(small)).count("```") == 4
+    small["run"]["command"] = {"playbooks": ["\n````\n<img>"], "inventory": ["\n```\n"], "settings": {}}
+    assert markdown(assemble(small)).count("```") == 6  # the offered command, the figures, and the run's command
 
 
 def test_a_run_killed_in_the_planned_calls_of_a_throughput_step_has_a_report(small):

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.fleet_stats import stats_between
 from ansible_collections.warren.load.plugins.plugin_utils.results.fleets import merge_stats
 
 
@@ -14,3 +15,11 @@ def test_counts_are_added_and_the_rest_is_of_the_fleet_that_missed_most():
     assert merge_stats([calm, late]) == late | {"nodes": 7, "heartbeats": {"sent": 14, "missed": 2}}
     assert merge_stats([calm]) == calm
     assert merge_stats([]) == {}
+
+
+def test_missed_deadlines_by_node_are_those_of_this_run_in_all_fleets():
+    before = {"pid": 1, "missed_by": {"polls": {"a": 5}}}
+    first = stats_between(before, {"pid": 1, "missed_by": {"polls": {"a": 6}}})
+    assert merge_stats([first, {"pid": 2, "missed_by": {"polls": {"b": 2}}}])["missed_by"] == {
+        "polls": {"a": 1, "b": 2}
+    }

@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Charts with one bar for each node. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
+from ansible_collections.warren.load.plugins.plugin_utils.report import nodes
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import counts_at
+
+from . import charts_base as base
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+
+    from .series import Row, Run
+
+MAX_LABELS = 10  # the maximum number of node names on an axis
+
+
+def _bars(bars: Sequence[tuple[str, float]], colors: str | list[str], unit: str, label: str, level: float) -> Row:
+    """Return a figure with a bar for each (node, value), and a horizontal line at ``level``."""
+    names = [base.escape_label(node, 24) for node, _value in bars]
+    trace = {"type": "bar", "y": [value for _node, value in bars], "customdata": names, "marker": {"color": colors}}
+    trace["hovertemplate"] = "%{customdata}: %{y}<extra></extra>"
+    every = math.ceil(len(bars) / MAX_LABELS)
+    xaxis = {"tickvals": list(range(0, len(bars), every)), "ticktext": names[::every], "automargin": True}
+    line = base.limit_line(label, level, base.GRAY)
+    line["label"] |= {"textposition": "end", "yanchor": "bottom"}
+    top = 1.15 * max(level, *(value for _node, value in bars))  # leaves room for the line's label
+    layout = {"height": 260, "xaxis": xaxis | {"fixedrange": True, "showgrid": False}, "shapes": [line]}
+    return {"data": [trace], "layout": layout | {"yaxis": base.axis(unit, fixedrange=True, range=[0, top])}}
+
+
+def placement(run: Run) -> Iterator[Chart]:
+    """Chart the number of containers on each node, fullest node first."""
+    counts = nodes.containers_by_node(run.document)
+    if not counts:
+        return
+    used = Counter(counts_at(run.document, "measurements.await.placement")).most_common()
+    even = sum(counts) / len(counts)
+    bars = [*used, *[("(unused)", 0)] * (len(counts) - len(used))]
+    yield Chart(
+        "placement",
+        base.title_with_caveats(run, "Placement by node", "simulator", "hollow"),
+        f"{many(sum(counts), 'container')}: {nodes.counts_text(counts)}.",
+        _bars(bars, base.BLUE, "containers", f"even share: {number(even)}", even),
+        base.table(["Node", "Containers"], used),
+    )
+
+
+def start_by_node(run: Run) -> Iterator[Chart]:
+    """Chart the start time of each node's slowest container, slowest node first."""
+    found = nodes.starts(run.document)
+    if not found:
+        return
+    bars, slow = list(found.seconds.items()), set(found.slow)
+    colors = [base.ORANGE if node in slow else base.BLUE for node in found.seconds]
+    yield Chart(
+        "start-by-node",
+        base.title_with_caveats(run, "Last start by node", "simulator", "hollow"),
+        "The longest time from create to running on each node. Warren's timers and the polling explain up to "
+        f"{number(found.noise)} s above the median. Slowest node: {nodes.slowest_text(run.document)}.",
+        _bars(bars, colors, "seconds", "a node above this line stands out", found.median + found.noise),
+        base.table(["Node", "Last start (s)"], bars),
+    )

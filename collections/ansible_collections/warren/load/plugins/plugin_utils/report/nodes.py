@@ -1,0 +1,153 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Show how a run's load was spread over the nodes, and which node was slowest. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import statistics
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
+from ansible_collections.warren.load.plugins.plugin_utils.results.entries import Entry, fact
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    counts_at,
+    rows_at,
+    text_at,
+    tree_at,
+    value_at,
+    value_of,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import in_rounds
+
+from .command import global_command
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator
+
+MIN_NODES = 3  # with fewer nodes, there is no median to compare a node with
+NEARLY_ALL = 0.9  # the share of the containers on one node at which a run offers global services
+
+
+@dataclasses.dataclass(frozen=True)
+class Starts:
+    """The seconds from create to running of each node's slowest container."""
+
+    seconds: dict[str, float]
+    """By node, slowest first."""
+    noise: float
+    """The seconds by which two equally fast nodes can differ."""
+
+    @property
+    def median(self) -> float:
+        return statistics.median(self.seconds.values())
+
+    @property
+    def slow(self) -> list[str]:
+        """The nodes that are behind the median by more than the noise, slowest first."""
+        limit = self.median + self.noise
+        return [node for node, seconds in self.seconds.items() if seconds > limit]
+
+
+def containers_by_node(document: Results) -> list[int]:
+    """Return the number of containers on each node, including ready nodes without any. Empty if it is unknown."""
+    counts = list(counts_at(document["measurements"], "await.placement").values())
+    if not any(counts) or _truncated(document, "await.placement"):
+        return []
+    ready = count_at(document["measurements"], "await.nodes_ready")
+    if ready is None:  # no manager answered at the end of the wait
+        ready = count_at(document, "environment.workers_ready") or 0
+    return counts + [0] * (ready - len(counts))
+
+
+def starts(document: Results) -> Starts | None:
+    """Return the nodes' start times, or None if too few nodes have one or the times cannot be trusted."""
+    awaited = tree_at(document["measurements"], "await")
+    times = ((node, value_of(one)) for node, one in tree_at(awaited, "start_by_node").items())
+    seconds = {node: one for node, one in times if one is not None}
+    polling = value_at(awaited, "create_to_running_resolution_max")
+    unreliable = count_at(awaited, "impossible") or _truncated(document, "await.start_by_node")
+    if len(seconds) < MIN_NODES or polling is None or unreliable:
+        return None
+    # A worker finds a container at its next poll, and reports it with its next heartbeat. We see that at our next poll.
+    noise = (WORKER_POLL + HEARTBEAT) / (value_at(document, "environment.clock_factor") or 1.0) + polling
+    # All nodes wait equally for the scheduler to reach a global service, but not for the services of their replicas.
+    if not only_global(document):
+        noise += value_at(awaited, "scheduling_latency.max") or 0.0
+    return Starts(dict(sorted(seconds.items(), key=lambda pair: -pair[1])), noise)
+
+
+def only_global(document: Results) -> bool:
+    """Return whether all services of the run were global."""
+    return 0 < document["run"].get("per_node", 0) >= document["run"].get("services", 0)
+
+
+def _truncated(document: Results, path: str) -> bool:
+    return any(cut["path"] == f"measurements.{path}" for cut in document.get("truncated", []))
+
+
+def offer(document: Results) -> str:
+    """Return the command that spreads about as many containers over all nodes, if nearly all were on one. Else ""."""
+    run, counts = document["run"], containers_by_node(document)
+    if run.get("per_node") or len(counts) < 2 or max(counts) < NEARLY_ALL * sum(counts):
+        return ""
+    return global_command(run, max(1, round((run.get("containers") or sum(counts)) / len(counts))))
+
+
+def section(document: Results) -> Iterator[Entry]:
+    """Yield a few lines that summarize all nodes, however many there are."""
+    measured, counts = document["measurements"], containers_by_node(document)
+    if len(counts) < MIN_NODES:
+        return
+    yield "Nodes"
+    rounds = " in all rounds" if in_rounds(measured) else ""
+    yield fact(f"Containers per Node{rounds}", counts_text(counts))
+    if slowest := slowest_text(document):
+        yield fact("Slowest Node", slowest)
+    yield from _missed_deadlines(tree_at(measured, "hollow"))
+    for name, path, unit in (("Worker CPU", "cpu_share", "% of a core"), ("Worker Memory", "rss_peak", "MB")):
+        rows = ((value_at(row, path), text_at(row, "name")) for row in rows_at(measured, "resources.workers"))
+        used = [(value, worker) for value, worker in rows if value is not None]
+        if len(used) >= MIN_NODES and not _truncated(document, "resources.workers"):
+            (most, worker), median = max(used), statistics.median(value for value, _worker in used)
+            yield fact(name, f"median {number(median)}{unit}, most {number(most)}{unit} ({worker})")
+
+
+def counts_text(counts: list[int]) -> str:
+    """Describe the containers per node, such as ``fewest 0, median 3, most 4; 2 of 100 nodes have none``."""
+    if min(counts) == max(counts):
+        return f"{counts[0]} on each of {many(len(counts), 'node')}"
+    text = f"fewest {min(counts)}, median {statistics.median(counts):g}, most {max(counts)}"
+    empty = counts.count(0)
+    return text + (f"; none on {empty} of {len(counts)} nodes" if empty else f" on {len(counts)} nodes")
+
+
+def slowest_text(document: Results) -> str:
+    """Name the node that was slowest to run its containers, if it differs by more than noise. Empty if not measured."""
+    awaited = tree_at(document["measurements"], "await")
+    found = starts(document)
+    if not found:
+        return ""
+    if idle := [node for node in counts_at(awaited, "placement") if node not in found.seconds]:
+        return f"{some(idle, 3)}, on which no container ran"
+    if waiting := count_at(awaited, "not_running"):
+        return f"unknown, because {many(waiting, 'container')} never ran"
+    times = f"{number(max(found.seconds.values()))}s, median {number(found.median)}s"
+    if not (slow := found.slow):
+        return f"none stands out (last start after {times})"
+    return f"{slow[0]} (last start after {times})" + (f"; {len(slow) - 1} more stand out" if slow[1:] else "")
+
+
+def _missed_deadlines(hollow: Measurements) -> Iterator[Entry]:
+    missed = sum((Counter(counts_at(one)) for one in tree_at(hollow, "missed_by").values()), Counter[str]())
+    # Earlier releases stored the counts of only one process, since its start. Those can differ from the run's total.
+    if missed and missed.total() == count_at(hollow, "missed_deadlines"):
+        most = max(missed.values())
+        worst = some([node for node, count in missed.items() if count == most], 2)
+        yield fact("Missed Deadlines", f"{missed.total()} on {many(len(missed), 'node')}, most {most} ({worst})")

@@ -1,0 +1,192 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The spread of a load over many nodes, the slowest node, and the offer of global services."""
+
+from __future__ import annotations
+
+import dataclasses
+import shlex
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.report import nodes, reports
+from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import Fact, Section, content
+from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.plugins.plugin_utils.report.summary import SCREEN_LINES, summary
+from ansible_collections.warren.load.tests.support import documented
+
+NAMES = [f"worker-{number}" for number in range(1, 101)]
+
+
+@pytest.fixture
+def piled(small):
+    """150 containers on one of 10 nodes."""
+    settings = {"warren_load_binary": "/builds/my warren", "warren_load_workers": "10", "replicas": "3", "hold": "1h"}
+    settings |= {"warren_load_services": "50", "warren_load_services_file": "own.yml"}
+    small["run"]["command"] = {"playbooks": ["playbooks/soak.yml"], "inventory": ["ours"], "settings": settings}
+    small["measurements"]["await"] |= {"placement": {"worker-1": 150}, "nodes_ready": 10}
+    return small
+
+
+@pytest.fixture
+def spread(small):
+    """Three global services on 100 nodes, whose last containers ran after 6 to 14 s. Polls were 1 s apart."""
+    small["run"] |= {"services": 3, "replicas": 100, "containers": 300, "per_node": 3}
+    small["environment"]["clock_factor"] = 1.0
+    small["measurements"]["await"] |= {
+        "placement": dict.fromkeys(NAMES, 3),
+        "nodes_ready": 100,
+        "start_by_node": {name: 6.0 + place % 9 for place, name in enumerate(NAMES)},
+        "create_to_running_resolution_max": {"value": 1.0, "unit": "s"},
+        "scheduling_latency": {"max": {"value": 5.0, "unit": "s"}},
+    }
+    return small
+
+
+def facts(options):
+    sections = {section.id: section for section in content(assemble(options)).figures}
+    return {fact.name: fact.text for fact in sections["nodes"].facts}
+
+
+def screen(report):
+    return render(summary(report, "results/1/report.html")).splitlines()
+
+
+def every_format(options, folder):
+    document = assemble(options)
+    files = {name: text.decode() for name, text in reports.files(document, folder, junit=False).items()}
+    return ["\n".join(screen(content(document))), *(files[f"report.{kind}"] for kind in ("txt", "md", "html"))]
+
+
+@pytest.mark.parametrize("folder", [documented.REPOSITORY, Path(COLLECTION, "starter")])
+def test_the_offer_keeps_the_cluster_and_the_number_of_containers(piled, folder, monkeypatch):
+    monkeypatch.chdir(folder)
+    assert shlex.split(nodes.offer(assemble(piled))) == [
+        *("ansible-playbook", "-i", "ours", "playbooks/load-small.yml"),
+        *("-e", '{"warren_load_binary": "/builds/my warren"}', "-e", "warren_load_workers=10"),
+        *("-e", f"services_file={GLOBAL_EXAMPLE}", "-e", "services=15"),
+    ]
+
+
+def test_in_any_other_folder_the_offer_uses_the_collection_s_files(piled, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    words = shlex.split(nodes.offer(assemble(piled)))
+    assert words[3] == "warren.load.load_small"
+    assert Path(words[-3].removeprefix("services_file=")).is_file()
+
+
+def test_every_format_has_the_offer_on_one_line(piled, tmp_path):
+    piled["run"]["command"]["settings"] = {}
+    for text in every_format(piled, tmp_path):
+        assert nodes.offer(assemble(piled)).startswith("ansible-playbook -i ours")
+        assert nodes.offer(assemble(piled)) in text
+
+
+@pytest.mark.parametrize(
+    ("run", "awaited", "offered"),
+    [
+        ({}, {"placement": {"a": 140, "b": 10}}, True),
+        ({}, {"placement": {"a": 120, "b": 30}}, False),
+        ({}, {"nodes_ready": 1}, False),
+        ({"per_node": 1}, {}, False),
+    ],
+)
+def test_when_global_services_are_offered(piled, run, awaited, offered):
+    piled["run"] |= run
+    piled["measurements"]["await"] |= awaited
+    assert any(finding.command for finding in content(assemble(piled)).findings) == offered
+
+
+def test_nothing_is_offered_if_the_run_s_inventory_and_binary_are_unknown(piled):
+    del piled["run"]["command"]
+    assert not nodes.offer(assemble(piled))
+
+
+@pytest.mark.parametrize("load", ["piled", "spread"])
+@pytest.mark.parametrize("lines", range(7, 15))
+def test_the_offer_and_the_nodes_give_way_on_a_full_screen(load, lines, request):
+    report = content(assemble(request.getfixturevalue(load)))
+    faults = Section("faults", "Faults", (Fact("New Leader", "manager-2"),) * lines)
+    report = dataclasses.replace(report, figures=(*report.figures, faults))
+    plain = dataclasses.replace(
+        report,
+        figures=tuple(one for one in report.figures if one.id != "nodes"),
+        findings=tuple(dataclasses.replace(one, command="") for one in report.findings),
+    )
+    assert len(screen(report)) <= SCREEN_LINES
+    assert ("Faults:" in screen(report)) == ("Faults:" in screen(plain))
+
+
+def test_the_spread_counts_nodes_without_containers(piled):
+    assert facts(piled) == {"Containers per Node": "fewest 0, median 0, most 150; none on 9 of 10 nodes"}
+
+
+def test_every_format_has_the_spread_and_the_slowest_node(spread, tmp_path):
+    spread["measurements"]["await"]["start_by_node"]["worker-42"] = 31.0
+    texts = every_format(spread, tmp_path)
+    assert len(texts[0].splitlines()) <= SCREEN_LINES
+    assert "Replicas per Service: 1 on each node" in texts[0]
+    for text in texts:
+        assert "3 on each of 100 nodes" in text
+        assert "worker-42 (last start after 31s, median 10s)" in text
+
+
+@pytest.mark.parametrize(
+    ("seconds", "run", "awaited", "text"),
+    [
+        (19.0, {}, {}, "none stands out (last start after 19s, median 10s)"),
+        (19.5, {}, {}, "worker-42 (last start after 19.5s, median 10s)"),
+        (19.5, {}, {"create_to_running_resolution_max": 2.0}, "none stands out (last start after 19.5s, median 10s)"),
+        (24.0, {"per_node": 2}, {}, "none stands out (last start after 24s, median 10s)"),
+        (None, {}, {"not_running": 3}, "worker-42, on which no container ran"),
+        (31.0, {}, {"not_running": 1}, "unknown, because 1 container never ran"),
+        (31.0, {}, {"impossible": 1}, None),
+        (31.0, {}, {"start_by_node": None}, None),
+    ],
+)
+def test_a_node_is_the_slowest_only_beyond_timers_and_polling(spread, seconds, run, awaited, text):
+    spread["run"] |= run
+    spread["measurements"]["await"]["start_by_node"]["worker-42"] = seconds
+    spread["measurements"]["await"] |= awaited
+    assert facts(spread).get("Slowest Node") == text
+
+
+def test_a_truncated_placement_gives_no_spread(spread):
+    document = assemble(spread)
+    document["truncated"] = [{"path": "measurements.await.placement", "kept": 100, "of": 5000}]
+    assert not list(nodes.section(document))
+
+
+def test_missed_deadlines_are_shown_by_node_only_if_they_add_up(spread):
+    missed_by = {"heartbeats": {"worker-7": 3, "worker-8": 1, "worker-9": 0}, "polls": {"worker-7": 1}}
+    spread["measurements"]["hollow"] = {"missed_deadlines": 5, "missed_by": missed_by}
+    assert facts(spread)["Missed Deadlines"] == "5 on 2 nodes, most 4 (worker-7)"
+    spread["measurements"]["hollow"]["missed_deadlines"] = 2
+    assert "Missed Deadlines" not in facts(spread)
+
+
+def test_a_hundred_real_workers_take_a_few_lines(spread):
+    spread["measurements"]["resources"]["workers"] = [
+        {"name": name, "cpu_share": 2.0 + 10 * (name == "worker-5"), "rss_peak": 20.0, "ended": True} for name in NAMES
+    ]
+    assert facts(spread)["Worker CPU"] == "median 2% of a core, most 12% of a core (worker-5)"
+    ended = [one.sentence for one in content(assemble(spread)).findings if one.id == "process-ended"]
+    assert ended[4:] == ["worker-5 exited during the run. results.json has 95 more findings of this kind."]
+
+
+def test_the_charts_have_a_bar_for_each_node_and_mark_the_slow_ones(spread, tmp_path):
+    spread["measurements"]["await"]["start_by_node"]["worker-42"] = 31.0
+    spread["measurements"]["await"]["nodes_ready"] = 101
+    found = {chart.id: chart.figure for chart in charts(assemble(spread), tmp_path)}
+    (placed,), (started,) = found["placement"]["data"], found["start-by-node"]["data"]
+    assert placed["y"] == [3] * 100 + [0]
+    assert (started["customdata"][0], started["y"][0], len(started["y"])) == ("worker-42", 31.0, 100)
+    assert started["marker"]["color"].count(started["marker"]["color"][0]) == 1
+    assert len(found["start-by-node"]["layout"]["xaxis"]["ticktext"]) == 10
