@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the commands of docs/clouds.md#aws through to a verdict, with the real Warren and the shipped inventory.
+"""Runs the commands of docs/clouds.md for AWS through to a verdict, with the real Warren and the shipped inventory.
 
 The API is moto, and the instances are SSH hosts in network namespaces. Every command differs from the guide in this:
 
@@ -9,6 +9,7 @@ The API is moto, and the instances are SSH hosts in network namespaces. Every co
 - The prompt is confirmed with -e, and the results go to the test's folder.
 - The controller's public address is its address on the hosts' network.
 - All instances share this machine's CPUs, so the loads are smaller and shorter, and timings are not judged.
+- The hosts have no systemd or package mirror, so the test starts containerd in place of cluster-up.
 
 Each test states what else it changes.
 """
@@ -45,19 +46,15 @@ pytestmark = [
     pytest.mark.long,
     pytest.mark.skipif(not WARREN, reason="WARREN_BINARY does not name a real Warren"),
     pytest.mark.skipif(not shutil.which("nft"), reason="nft not installed"),
+    pytest.mark.skipif(not container_worlds.usable(), reason=container_worlds.WHY_NOT or "needs control groups"),
     needs("amazon.aws", "boto3", "moto", "flask"),
 ]
 
 
-def recipe(number: int) -> dict[str, list[str]]:
-    """The commands of one of the guide's recipes, in order, by playbook. Each recipe starts with hosts-up."""
-    recipes: list[dict[str, list[str]]] = []
-    for command in documented.commands(documented.DOCS / "clouds.md#aws", "ansible-playbook -i"):
-        playbook = Path(command[3]).stem
-        if playbook == "hosts-up":
-            recipes.append({})
-        recipes[-1][playbook] = command
-    return recipes[number]
+def recipe(section: str) -> dict[str, list[str]]:
+    """The commands of one of the guide's sections, in order, by playbook."""
+    commands = documented.commands(documented.DOCS / f"clouds.md#{section}", "ansible-playbook -i")
+    return {Path(command[3]).stem: command for command in commands}
 
 
 @dataclass
@@ -87,6 +84,10 @@ class Guide:
         tag = {"Key": "warren-load-role", "Value": role}
         return [self.instances.running[one["InstanceId"]] for one in self.account.instances() if tag in one["Tags"]]
 
+    def start_containerd(self) -> None:
+        for host in self.hosts("worker"):
+            container_worlds.start_containerd(self.instances.hosts, host)
+
 
 @contextlib.contextmanager
 def control_path_dir() -> Iterator[str]:
@@ -110,20 +111,17 @@ def guide(tmp_path: Path) -> Iterator[Guide]:
         sockets = stack.enter_context(control_path_dir())
         cloud = Cloud(tmp_path, "aws", aws_environment(address) | {"ANSIBLE_SSH_CONTROL_PATH_DIR": sockets})
         ssh_hosts.make_key(tmp_path / "home/.ssh/id_ed25519")
+        container_worlds.write_image(tmp_path / "pause.tar")
         yield Guide(cloud, account, instances)
 
 
-@pytest.mark.skipif(not container_worlds.usable(), reason=container_worlds.WHY_NOT or "needs control groups")
 def test_the_first_recipe_passes_with_real_workers(guide: Guide) -> None:
-    """The hosts have no systemd or package mirror, so the test starts containerd in place of cluster-up."""
-    commands = recipe(0)
+    commands = recipe("aws")
     assert list(commands) == ["hosts-up", "cluster-up", "load-small", "hosts-down"]
-    container_worlds.write_image(guide.cloud.folder / "pause.tar")
     before = guide.account.everything()
 
     guide.run(commands["hosts-up"])
-    for host in guide.hosts("worker"):
-        container_worlds.start_containerd(guide.instances.hosts, host)
+    guide.start_containerd()
     guide.run(commands["cluster-up"])
     assert "Verdict: ✓ PASS" in guide.run(commands["load-small"], **LOAD)
     containers = guide.measurements()["containers"]
@@ -135,24 +133,24 @@ def test_the_first_recipe_passes_with_real_workers(guide: Guide) -> None:
 
 
 def test_the_100_worker_recipe_reaches_its_verdicts(guide: Guide) -> None:
-    """With 2 workers instead of 100, and a search from 10 to 14 services."""
-    commands = recipe(1)
-    assert list(commands) == ["hosts-up", "cluster-up", "load-medium", "capacity", "hosts-down"]
+    """With 2 workers instead of 100, and a search that stops at 8 services."""
+    commands = recipe("100-nodes")
+    assert list(commands) == ["hosts-up", "cluster-up", "load-custom", "capacity", "hosts-down"]
     before = guide.account.everything()
 
     guide.run(commands["hosts-up"], workers=WORKERS)
+    guide.start_containerd()
     guide.run(commands["cluster-up"])
-    output = guide.run(commands["load-medium"], **LOAD)
-    assert f"1 manager, {WORKERS} hollow workers" in output
-    assert "Verdict: ✓ PASS" in output
+    assert "Verdict: ✓ PASS" in guide.run(commands["load-custom"], **UNTIMED, warren_load_latency_calls=100)
+    measured = guide.measurements()
+    assert list(measured["await"]["placement"].values()) == [6] * WORKERS
+    assert (measured["containers"]["running"], measured["containers"]["left"]) == (6 * WORKERS, 0)
 
-    search = {"warren_load_capacity_start": 10, "warren_load_capacity_max": 14}
-    # A search that stops at 14 services cannot tell whether the cluster carries the required 500.
-    output = guide.run(commands["capacity"], exit_code=2, **UNTIMED, **search)
+    # A search that stops at 8 services cannot tell whether the cluster carries the required size.
+    output = guide.run(commands["capacity"], exit_code=2, **UNTIMED, warren_load_capacity_max=8)
     assert "Verdict: ? INCONCLUSIVE" in output
-    assert "Services per cluster: ≥ 14 (limit >= 500)" in output
     capacity = guide.measurements()["capacity"]
-    assert (capacity["holds"], capacity["fails_at"]) == (14, None)
+    assert (capacity["holds"], capacity["fails_at"]) == (8, None)
 
     assert "Nothing of cluster-1 costs money any more." in guide.run(commands["hosts-down"])
     assert guide.account.everything() == before

@@ -155,14 +155,14 @@ def test_aws_with_104_hosts(aws_cloud: tuple[Cloud, Aws]) -> None:
     before = account.everything()
     older: dict[str, Any] = {"rpc": "ListTasks", "managers": 3}  # only Warren before v1.1 can have 3 managers
 
-    refused = cloud.follow("aws", "hosts-up", "workers=100", **older)
+    refused = cloud.follow("100-nodes", "hosts-up", **older)
     assert refused.returncode == 2
     assert "need 208 vCPUs, but the quota in eu-central-1 is 32 and 0 are in use" in refused.output
     assert account.everything() == before
 
     account.vcpus = 208
     account.drained = {"RunInstances": 20, "TerminateInstances": 20}
-    assert cloud.follow("aws", "hosts-up", "workers=100", **older).returncode == 0
+    assert cloud.follow("100-nodes", "hosts-up", **older).returncode == 0
     assert account.launches == [1, 2, 1, 20, 20, 20, 20, 20]
     found = cloud.hosts()
     assert [len(found[group]["hosts"]) for group in ("managers", "workers", "generators")] == [3, 100, 1]
@@ -359,7 +359,7 @@ def test_hetzner_refuses_what_cannot_work_before_it_creates_anything(hetzner_clo
     checked = cloud.play("hosts-up", "--check", workers=90)
     assert (checked.returncode, counts(api)) == (0, {})
     assert "Warning: Warren v1.6.0 is unlikely to hold load-large.yml or load-massive.yml" in checked.output
-    recipe = cloud.follow("hetzner", "hosts-up", "scale=medium")
+    recipe = cloud.follow("100-nodes", "hosts-up", workers=0)
     assert (recipe.returncode, counts(api)["servers"]) == (0, 2)
     assert "Warning" not in recipe.output
 

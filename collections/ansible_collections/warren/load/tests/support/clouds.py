@@ -138,11 +138,9 @@ class Cloud:
 
     def follow(self, guide: str, *containing: str, rpc: str = "ListContainers", **variables: t.Any) -> Ran:
         """Run a command of docs/clouds.md#GUIDE on this inventory, and confirm its question."""
-        paths = {
-            f"inventories/{self.inventory.name}": self.inventory,
-            "/builds/warren": fake_warren(self.folder / "warren", rpc),
-        }
         command = documented.command(documented.DOCS / f"clouds.md#{guide}", "ansible-playbook", *containing)
+        inventory = command[command.index("-i") + 1]
+        paths = {inventory: self.inventory, "/builds/warren": fake_warren(self.folder / "warren", rpc)}
         return self.run(documented.adapted(command, paths), confirm="yes", **variables)
 
     def run(self, command: list[str], **variables: t.Any) -> Ran:

@@ -27,7 +27,8 @@ class IntendedUse(t.TypedDict):
     dialect: str
     managers: int
     real_workers: bool
-    containers: int
+    containers: int  # the replicas of replicated services, which Warren places on one worker
+    per_node: int  # the containers that global services add to every worker
     container_memory: float
     seconds: float
 

@@ -16,12 +16,14 @@ from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     check_platform,
     detect_dialect,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, Workload
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, Workload
+from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import (
     ARCH_PLACEHOLDER,
     dialect_of,
     is_url,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import HEAVY_NODE
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
@@ -41,24 +43,26 @@ LARGEST_SCALE = max((name for name in CONTAINERS if CONTAINERS[name] <= HEAVY_NO
 
 
 def intended_use(public: Public, read_services: t.Callable[[str], str]) -> IntendedUse:
-    """Return the planned cluster and load. ``containers`` is 0 if the settings do not specify a load."""
+    """Return the planned cluster and load. The counts of containers are 0 if the settings specify no load."""
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
     kind = public.get("worker_kind")
+    load = _services_by_kind(public, read_services)
     return {
         "binary": binary,
         "one_manager": defaults_to_one_manager(public),
         "dialect": public.get("dialect"),
         "managers": public.get("managers", 0),
         "real_workers": kind == "real",
-        "containers": _containers(public, read_services),
+        "containers": sum(count * one.replicas for one, count in load if one.mode != GLOBAL),
+        "per_node": sum(count for one, count in load if one.mode == GLOBAL),
         "container_memory": public.get("container_memory"),
         "seconds": max(public.get("hold", 0), public.get("settle", 0)),
     }
 
 
-def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
+def _services_by_kind(public: Public, read_services: t.Callable[[str], str]) -> list[tuple[Kind, int]]:
     if all(public.given(name) is None for name in ("scale", "services", "replicas", "services_file")):
-        return 0
+        return []
     scale = SCALES[public.get("scale")]
     replicas = public.get("replicas", scale["replicas"])
     kinds = [Kind("any", replicas)]
@@ -68,7 +72,7 @@ def _containers(public: Public, read_services: t.Callable[[str], str]) -> int:
         except services_file.ServicesFileError as error:
             public.errors.append(str(error))
     shares = Workload(kinds).shares(public.get("services", scale["services"]))
-    return sum(count * kind.replicas for kind, count in zip(kinds, shares, strict=True))
+    return list(zip(kinds, shares, strict=True))
 
 
 def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
@@ -89,7 +93,7 @@ def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], miss
         found.lines.append(("Warren", "v1.1 or later, which can have only 1 manager"))
     else:
         _check_managers(use["managers"] or len(types["manager"]), dialect or use["dialect"], found)
-    _check_size(use["containers"], len(types["worker"]), found)
+    _check_size(use, len(types["worker"]), found)
     if use["real_workers"] and use["container_memory"] and types["worker"]:
         _check_memory(use, set(types["worker"]), known, found)
     if provider.terminates and use["seconds"] + EXPIRY_MARGIN_SECONDS > facts["hours"] * 3600:
@@ -135,7 +139,7 @@ def _check_managers(count: int, dialect: str, found: Findings) -> None:
         )
 
 
-def _check_size(containers: int, workers: int, found: Findings) -> None:
+def _check_size(use: IntendedUse, workers: int, found: Findings) -> None:
     """Warn if the load has more containers than Warren v1.6.0 is likely to handle.
 
     If the settings do not specify a load, warn if the number of workers suggests that such a large load is planned.
@@ -145,36 +149,50 @@ def _check_size(containers: int, workers: int, found: Findings) -> None:
         f"Unless your Warren fixes that, run load-{LARGEST_SCALE}.yml ({CONTAINERS[LARGEST_SCALE]} containers), then "
         "capacity.yml to find the limit."
     )
-    if containers > HEAVY_NODE:
+    containers = use["containers"] + use["per_node"] * max(1, workers)
+    if use["containers"] > HEAVY_NODE:
         found.warnings.append(
-            f"Warren v1.6.0 is unlikely to hold {containers} containers, however many workers you pay for: it puts "
-            f"them all on one node, and {limit}. {remedy}"
+            f"Warren v1.6.0 is unlikely to hold {use['containers']} containers, however many workers you pay for: it "
+            f"puts them all on one node, and {limit}. {remedy}"
+        )
+    elif containers > HEAVY_NODE:
+        found.warnings.append(
+            f"Warren v1.6.0 may not hold {containers} containers, even with global services: its manager makes one "
+            "Raft commit per container in every heartbeat. Run capacity.yml with fewer services to find the limit."
         )
     elif not containers and workers > SCALES[LARGEST_SCALE]["workers"]:
         too_large = " or ".join(f"load-{name}.yml" for name, size in CONTAINERS.items() if size > HEAVY_NODE)
         found.warnings.append(
             f"Warren v1.6.0 is unlikely to hold {too_large}, even with {workers} workers: it puts all containers on "
-            f"one node, and {limit}. {remedy}"
+            f"one node, and {limit}. {remedy} To load every worker, add -e services_file={GLOBAL_EXAMPLE} "
+            f"-e services={max(1, CONTAINERS[LARGEST_SCALE] // workers)}."
         )
 
 
 def _check_memory(
     use: IntendedUse, types: t.Collection[str], known: t.Mapping[str, MachineType], found: Findings
 ) -> None:
-    """Check that the smallest worker can hold the whole load, because Warren places all containers on one worker."""
+    """Check that the smallest worker can hold all replicas, which Warren places on one, and the global services."""
     if unknown := sorted(name for name in types if name not in known):
         found.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))
         return
     smallest = min(types, key=lambda name: known[name].memory)
     each = use["container_memory"]
     most = max(0, int((known[smallest].memory * USABLE_SHARE - SYSTEM_MB) / each))
-    if use["containers"] > most:
-        needed = (use["containers"] * each + SYSTEM_MB) / USABLE_SHARE / 1024
+    fullest = use["containers"] + use["per_node"]
+    where = f"all {fullest} containers on one worker"
+    if use["per_node"]:
+        where = f"{many(fullest, 'container')} on {'the fullest' if use['containers'] else 'each'} worker"
+    if fullest > most:
+        needed = (fullest * each + SYSTEM_MB) / USABLE_SHARE / 1024
         found.errors.append(
-            f"Warren places all {use['containers']} containers on one worker, and {smallest} has memory for only "
-            f"about {most} containers of {each:g} MB each: choose workers with at least {needed:.1f} GB "
-            "(warren_load_machine_types), or use -e warren_load_worker_kind=hollow."
+            f"Warren places {where}, and {smallest} has memory for only about {most} containers of {each:g} MB each: "
+            f"choose workers with at least {needed:.1f} GB (warren_load_machine_types), or use "
+            "-e warren_load_worker_kind=hollow."
         )
+    if use["per_node"]:
+        found.lines.append(("loads", f"{where}; one {smallest} has memory for about {most}"))
+        return
     fitting = [name for name, size in CONTAINERS.items() if size <= most]
     others = [name for name, size in CONTAINERS.items() if most < size <= HEAVY_NODE]
     text = (

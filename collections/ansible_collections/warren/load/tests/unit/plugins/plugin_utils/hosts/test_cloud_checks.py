@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import datetime as dt
 import shutil
 import subprocess
@@ -21,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.hosts import (
     cloud_plan,
     expiry,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
 from ansible_collections.warren.load.plugins.plugin_utils.settings import cluster_facts
 from ansible_collections.warren.load.plugins.plugin_utils.settings.inventory import Surroundings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import known_setting_names
@@ -30,6 +32,7 @@ from ansible_collections.warren.load.tests.support.clouds import fake_warren
 
 from .test_cloud_hosts import NOW, facts, row
 
+EXAMPLE = str(documented.REPOSITORY / GLOBAL_EXAMPLE)
 A, B, C = ZONES = ["eu-central-1a", "eu-central-1b", "eu-central-1c"]
 SMALL = {"vcpus": 2, "memory": 4096, "architectures": ["x86_64"], "zones": ZONES}
 
@@ -249,6 +252,24 @@ def test_the_load_must_fit_into_one_real_worker(provider, tmp_path):
     assert plan(provider, scale="massive", workers=0)["errors"] == []
 
 
+def test_global_services_need_memory_on_each_worker_and_load_the_manager_with_all(tmp_path):
+    cluster: dict[str, Any] = {"managers": 1, "workers": 100, "services_file": EXAMPLE}
+    fitting = plan(services=10, **cluster)
+    assert (fitting["errors"], fitting["warnings"]) == ([], [])
+    assert "10 containers on each worker; one t3.medium has memory for about 423" in fitting["text"]
+    (warning,) = plan(services=100, **cluster)["warnings"]
+    assert "may not hold 10000 containers, even with global services" in warning
+    assert "places 424 containers on each worker" in refusal(services=424, **cluster)
+    (tmp_path / "mixed.yml").write_text("- {mode: global}\n- {replicas: 10}", encoding="utf-8")
+    cluster["services_file"] = str(tmp_path / "mixed.yml")
+    assert "places 440 containers on the fullest worker" in refusal(services=80, **cluster)
+
+
+def test_many_workers_without_a_load_are_offered_global_services():
+    (warning,) = plan(managers=1, workers=100)["warnings"]
+    assert warning.endswith(f"To load every worker, add -e services_file={GLOBAL_EXAMPLE} -e services=6.")
+
+
 def test_the_smallest_worker_counts_even_if_it_exists():
     larger: dict[str, Any] = {"scale": "medium", "warren_load_machine_types": {"workers": "m6i.large"}}
     assert plan(**larger)["errors"] == []
@@ -290,16 +311,25 @@ def test_every_boot_schedules_the_same_shutdown(booted, minutes, tmp_path):
     assert subprocess.check_output(command, env={"PATH": str(tmp_path)}, text=True) == f"-P +{minutes}\n"
 
 
-@pytest.mark.parametrize(("guide", "provider"), [("aws", "aws"), ("hetzner", "hetzner"), ("google-cloud", "google")])
-def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, tmp_path):
-    paths = {"/builds/warren": fake_warren(tmp_path / "warren")}
-    counts, loads = {"manager": 1, "worker": 1, "generator": 1}, 0  # the gcloud loop
+@pytest.mark.parametrize(
+    ("guide", "provider", "workers"),
+    [
+        *(("aws", "aws", 2), ("hetzner", "hetzner", 2), ("google-cloud", "google", 1)),
+        *(("100-nodes", "aws", 100), ("100-nodes", "hetzner", 98), ("100-nodes", "google", 100)),
+    ],
+)
+def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, workers, tmp_path):
+    paths = {"/builds/warren": fake_warren(tmp_path / "warren"), GLOBAL_EXAMPLE: EXAMPLE}
+    counts, loads = {"manager": 1, "worker": workers, "generator": 1}, 0  # what gcloud creates
     for command in documented.commands(documented.DOCS / f"clouds.md#{guide}", "ansible-playbook -i"):
         words = documented.adapted(command, paths)
         playbook = Path(words[3]).stem
         assert (documented.REPOSITORY / words[3]).is_file()
         given: dict[str, Any] = dict(word.split("=", 1) for word in words[5::2])
+        if playbook.startswith("hosts-") and provider == "google":
+            continue
         if playbook == "hosts-up":
+            given |= {"workers": workers} if (guide, provider) == ("100-nodes", "hetzner") else {}
             found = plan(provider, **given)
             assert (found["errors"], found["warnings"]) == ([], [])
             counts, checked = found["missing"], given
@@ -310,16 +340,18 @@ def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, tm
             around = Surroundings(
                 "localhost", True, groups | {"all": hosts}, dict.fromkeys(hosts, own), {"HOME": "/home/me"}, "python3"
             )
+            around = dataclasses.replace(around, services_file=lambda path: Path(path).read_text(encoding="utf-8"))
             if playbook.startswith("load-"):
                 loads += 1
                 given["scale"] = playbook.removeprefix("load-")
-                for name in ("scale", "warren_load_worker_kind") if provider != "google" else ():
-                    assert given.get(name) == checked.get(name), "hosts-up checked another load"
+                for name in ("scale", "services", "services_file") if provider != "google" else ():
+                    assert given.get(name) == ({"scale": "custom"} | checked).get(name), "hosts-up checked another load"
             cluster = cluster_facts.derive(
                 Public({"warren_load_provider": provider, **given}, known_setting_names(), given), around
             )
             assert cluster["errors"] == [], command
             assert cluster["image_archive"] or not cluster["container_hosts"], "real workers would use a registry"
-            large = playbook in ("load-medium", "capacity") and provider != "google"  # gcloud creates those hosts
-            assert len(cluster["worker_hosts"]) + cluster["hollow_workers"] >= (100 if large else 1)
+            assert len(cluster["container_hosts"]) == workers
+            if guide == "100-nodes" and playbook != "cluster-up":
+                assert (cluster["per_node"], cluster["containers"]) == (6, 6 * workers)
     assert loads
