@@ -11,25 +11,24 @@ import gzip
 import json
 import shutil
 import xml.etree.ElementTree as ET
-from unittest.mock import Mock
 
 import pytest
 import yaml
 
-from ansible_collections.warren.load.plugins.action import compare, render
+from ansible_collections.warren.load.plugins.action import compare, history, render
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
 from ansible_collections.warren.load.plugins.module_utils.node import containerd_events
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging, merging, rows
 from ansible_collections.warren.load.plugins.module_utils.phases import await_containers, calling, create, probe
-from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils._released import outcome
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.results import document as results
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 
 from .interface import RELEASED, RELEASES, ROOT
+from .reading import act, assert_shows_whole_run
 
 CASES = yaml.safe_load((RELEASED / "7f81323/junit-cases.yml").read_text())
 OBJECTIVES = ROOT / "collections/ansible_collections/warren/load/roles/load/files/objectives.yml"
@@ -49,13 +48,6 @@ def stored(tmp_path):
     return folders
 
 
-def act(plugin, home, **args):
-    task = Mock(args={"results_dir": str(home), **args}, check_mode=False, async_val=0, no_log=False)
-    result = plugin.ActionModule(task, Mock(), Mock(), Mock(), Mock(), Mock()).run(task_vars={})
-    assert not result.get("failed"), result
-    return result
-
-
 def reported(path):
     """The objectives of a junit.xml, with their outcomes."""
     cases = (case for case in ET.parse(path).iter("testcase") if case.get("classname") == junit.OBJECTIVES)
@@ -67,28 +59,35 @@ def test_a_stored_run_is_reported_whole(stored, release):
     folder, original = stored[release], RELEASED / release / "results"
     document = json.loads((original / "results.json").read_text())
     (folder / "junit.xml").unlink()
-    result = act(render, folder.parent, run=folder.name)
+    result = act(render, results_dir=str(folder.parent), run=folder.name)
     assert results.load(folder / "results.json") == document
     assert (result["verdict"], result["green"]) == (document["judgement"]["verdict"], document["judgement"]["green"])
     assert results_problems(folder) == []  # today's schema, and every file that the run lists
     assert reported(folder / "junit.xml") == reported(original / "junit.xml")
-    for name in ("report.txt", "report.md"):
-        text = " ".join((folder / name).read_text().replace("\\", "").split())
-        for row in document["judgement"]["objectives"]:
-            assert row["label"] in text
-            assert row["value"] is None or (row.get("shown") or number(row["value"])) in text
-        assert [each["sentence"] for each in document["findings"] if each["sentence"] not in text] == []
+    assert_shows_whole_run(folder, document)
 
 
 @pytest.mark.parametrize("order", [RELEASES, RELEASES[::-1]])
 def test_runs_of_different_releases_are_compared(stored, order):
     base, new = stored[order[0]], stored[order[-1]]
-    compared = {row["label"]: row for row in act(compare, base.parent, base=base.name, new=new.name)["rows"]}
+    result = act(compare, results_dir=str(base.parent), base=base.name, new=new.name)
+    compared = {row["label"]: row for row in result["rows"]}
     for side, folder in (("base", base), ("new", new)):
         objectives = results.load(folder / "results.json")["judgement"]["objectives"]
         labels = [row["label"] for row in objectives if row["value"] is not None]
         assert len(labels) > 5
         assert [label for label in labels if not compared[label][side][0].isdigit()] == []
+
+
+def test_the_history_has_the_run_of_every_release(stored, tmp_path):
+    result = act(history, results_dir=str(tmp_path))
+    assert (result["runs"], result["unusable"], result["unfinished"]) == (len(RELEASES), [], [])
+    table = csv.DictReader((tmp_path / "history/runs.csv").read_text(encoding="utf-8").splitlines())
+    exported = {row["run"]: float(row["api-latency-p50 (ms)"]) for row in table}
+    for folder in stored.values():
+        objectives = results.load(folder / "results.json")["judgement"]["objectives"]
+        (value,) = (row["value"] for row in objectives if row["id"] == "api-latency-p50")
+        assert exported[folder.name] == pytest.approx(value, rel=1e-5)
 
 
 @pytest.mark.parametrize("release", RELEASES)

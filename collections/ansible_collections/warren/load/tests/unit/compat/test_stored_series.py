@@ -8,14 +8,10 @@ The runs are shortened copies of that release's stored run, with other ids, prog
 
 from __future__ import annotations
 
-import json
 import shutil
-import xml.etree.ElementTree as ET
 from unittest.mock import Mock
 
 import pytest
-from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.action import _series, compare, history
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_sets import HOLLOW
@@ -23,10 +19,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.series import launch
 from ansible_collections.warren.load.tests.support.stored_runs import store
 
 from .interface import RELEASED
+from .reading import EXPORTS, REPORTS, act, outcomes, read_json, table_cells
 
 STORED = RELEASED / "a7e6471/series/ab-20261226-100000-5e1f"
 BASE, NEW = (sorted(run.name for run in (STORED / side).iterdir()) for side in ("base", "new"))
-EXPORTS = ("benchmarks.txt", "openmetrics.txt", "runs.csv")
 VARIABLES = {
     "groups": {"all": []},
     "hostvars": {"localhost": {}},
@@ -45,35 +41,14 @@ def series(tmp_path, monkeypatch):
     monkeypatch.delenv("XDG_STATE_HOME", raising=False)
     for side in ("base", "new"):
         (tmp_path / side).write_text(side)
-    reports = shutil.ignore_patterns("compare-*", "report.*", "summary.json", "junit.xml", *EXPORTS)
+    reports = shutil.ignore_patterns(*REPORTS)
     return shutil.copytree(STORED, tmp_path / "results" / STORED.name, ignore=reports)
-
-
-def act(plugin, variables=None, **args):
-    task, loader = Mock(args=args, check_mode=False, async_val=0, no_log=False), DataLoader()
-    result = plugin.ActionModule(task, Mock(), Mock(), loader, Templar(loader, variables), Mock()).run(None, variables)
-    assert not result.get("failed"), result
-    return result
 
 
 def resume(series, **args):
     variables = VARIABLES | {"warren_load_results_dir": str(series.parent), "warren_load_resume": series.name}
     programs = {f"{side}_binary": str(series.parents[1] / side) for side in ("base", "new")}
     return act(_series, variables, kind="ab", playbook="load-small", **programs, **args)
-
-
-def read_json(path):
-    return json.loads(path.read_bytes())
-
-
-def outcomes(folder):
-    cases = ET.parse(folder / "junit.xml").iter("testcase")
-    return {(case.get("classname"), case.get("name")): [part.tag for part in case] for case in cases}
-
-
-def table_cells(path):
-    rows = (line for line in path.read_text(encoding="utf-8").splitlines() if line.startswith("| "))
-    return [[cell.strip() for cell in row.split("|")] for row in rows]
 
 
 def assert_same_comparison(folder, original):

@@ -1,0 +1,106 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A side-by-side comparison, as release f4a95cb wrote it, can still be compared, reported, charted and resumed.
+
+It is the output of ``ab.yml -e runs=2 -e services=5`` with Warren v1.6.0 on both sides. Each run keeps only the files
+that a comparison reads. Paths and the controller's name were replaced.
+"""
+
+from __future__ import annotations
+
+import csv
+import hashlib
+import json
+import os
+import shutil
+
+import pytest
+
+from ansible_collections.warren.load.plugins.action import compare, history, render
+from ansible_collections.warren.load.tests.support import netns
+from ansible_collections.warren.load.tests.support.plays import Place
+
+from .interface import RELEASED, ROOT
+from .reading import EXPORTS, REPORTS, act, assert_shows_whole_run, outcomes, read_json, table_cells
+
+(STORED,) = (RELEASED / "f4a95cb/series").iterdir()
+SUMMARY = read_json(STORED / "summary.json")
+RUNS = [f"{side}/{run}" for side, runs in SUMMARY["runs"].items() for run in runs]
+
+
+@pytest.fixture
+def series(tmp_path):
+    """A copy of the series without its reports."""
+    return shutil.copytree(STORED, tmp_path / "results" / STORED.name, ignore=shutil.ignore_patterns(*REPORTS))
+
+
+def assert_same_comparison(folder):
+    summary = read_json(folder / "summary.json")
+    for key in ("verdict", "green", "threshold", "differences", "changes", "functions", "runs"):
+        assert summary[key] == SUMMARY[key], key  # the intervals are the same only if the rounds are paired
+    assert outcomes(folder) == outcomes(STORED)
+    assert table_cells(folder / "report.md") == table_cells(STORED / "report.md")
+    page = (folder / "report.html").read_text(encoding="utf-8")
+    assert [change["label"] for change in SUMMARY["changes"] if change["label"] not in page] == []
+    for name in EXPORTS:
+        assert (folder / name).read_bytes() == (STORED / name).read_bytes()
+    # These pages need the profiles and the samples of every run.
+    for kind in ("cpu", "allocations"):
+        assert "(*BoltStore).ListServices" in (folder / f"managers-{kind}-change.html").read_text(encoding="utf-8")
+    assert [note for note in summary["notes"] if "damaged" in note or "missing" in note] == []
+
+
+def test_its_two_sides_are_compared_with_the_same_result(series):
+    result = act(compare, results_dir=str(series), base="base", new="new")
+    assert (result["verdict"], result["green"], result["comparable"]) == ("not enough runs", False, True)
+    assert_same_comparison(series / RUNS[-1] / f"compare-{SUMMARY['runs']['base'][0]}")
+
+
+def test_the_two_runs_of_a_round_are_compared(series):
+    result = act(compare, results_dir=str(series), base=RUNS[0], new=RUNS[2])
+    shown = {row["label"]: (row["base"], row["new"]) for row in result["rows"]}
+    assert result["comparable"]
+    assert shown["API latency p50"] == ("1.92 ms", "1.93 ms")
+    assert shown["Manager memory"] == ("43.1 MB", "43.3 MB")
+
+
+@pytest.mark.parametrize("run", RUNS)
+def test_each_run_is_reported_whole(series, run):
+    document, folder = read_json(STORED / run / "results.json"), series / run
+    assert act(render, results_dir=str(folder.parent), run=folder.name)["verdict"] == "pass"
+    assert read_json(folder / "results.json") == document
+    assert_shows_whole_run(folder, document)
+
+
+def test_its_history_has_every_run_with_its_values(series):
+    result = act(history, results_dir=str(series))
+    assert (result["runs"], result["unusable"], result["unfinished"]) == (4, [], [])
+    (group,) = result["groups"]
+    assert f"group: {group['id']}" in (STORED / "benchmarks.txt").read_text(encoding="utf-8")
+    now, stored = (
+        {row["run"]: row for row in csv.DictReader((folder / "runs.csv").read_text(encoding="utf-8").splitlines())}
+        for folder in (series / "history", STORED)
+    )
+    assert now == stored
+
+
+@pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and network namespaces")
+@pytest.mark.skipif((os.cpu_count() or 1) < 2, reason="needs two CPUs")
+def test_resuming_it_starts_no_run_and_reports_the_same(series, tmp_path):
+    place = Place(tmp_path, ROOT / "inventories/sandbox", {})
+    # A series is bound to its programs and folders, so the copy gets stand-ins. The program never runs.
+    (program := tmp_path / "warren").write_text("#!/bin/sh\nexit 1\n")
+    program.chmod(0o755)
+    record = read_json(series / "series.json")
+    record["identity"] |= dict.fromkeys(("base_binary", "new_binary"), hashlib.sha256(program.read_bytes()).hexdigest())
+    record["identity"] |= {"the inventory": [str(place.inventory)], "warren_load_state_dir": str(place.state)}
+    (series / "series.json").write_text(json.dumps(record))
+    place.variables = {"warren_load_state_dir": str(place.state), "warren_load_results_dir": str(place.results)}
+
+    play = place.start("ab", base_binary=str(program), new_binary=str(program), services=5, resume=series.name)
+    assert play.wait() == 2, play.output  # as in the stored comparison, two rounds are not enough
+    assert (series / "summary.json").is_file(), play.output
+    assert read_json(series / "series.json")["attempts"] == record["attempts"]
+    assert read_json(series / "summary.json")["method"].startswith("side by side")
+    assert_same_comparison(series)
