@@ -54,7 +54,7 @@ def _failing_section(document: Results) -> Iterator[Entry]:
 
 def _describe_kind(kind: ServiceKind) -> str:
     size = "on each node" if kind.get("mode") == GLOBAL else f"x {kind['replicas']}"
-    return f"{kind['services']} of {kind['image']} {size}" + (" (failing, not counted)" if kind.get("failing") else "")
+    return f"{kind['services']}{' failing' if kind.get('failing') else ''} of {kind['image']} {size}"
 
 
 class Create(Phase):
@@ -113,7 +113,10 @@ class Create(Phase):
         size = f"{options['services']} services x {options['replicas']}"
         if kinds := [_describe_kind(kind) for kind in options["kinds_shown"]]:
             more = f" and {len(kinds) - MAX_KINDS_SHOWN} more kinds" if len(kinds) > MAX_KINDS_SHOWN else ""
-            size = f"{options['services']} services, {', '.join(kinds[:MAX_KINDS_SHOWN])}{more}"
+            counts = {"global": options.get("per_node"), "failing": options.get("failing")}
+            special = [f"{count} {name}" for name, count in counts.items() if count]
+            size = many(options["services"], "service") + (f" ({', '.join(special)})" if special else "")
+            size += f", {', '.join(kinds[:MAX_KINDS_SHOWN])}{more}"
         yield "Creates", f"{size} = {options['containers']} containers, {order}"
         if 0 < rate <= 1 and not options["fault"]:
             yield (

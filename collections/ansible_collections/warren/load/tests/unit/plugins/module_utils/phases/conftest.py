@@ -152,6 +152,7 @@ class DoubleCluster:
             return Created("failed", None, 2, error)
         service = self.add_service(request.name, request.replicas)
         service.env.update(request.env)
+        service.mode = request.mode
         return Created("created", service, 1, None)
 
     def add_service(self, name: str, replicas: int = 3, created_at: float | None = None) -> t.Any:
