@@ -105,7 +105,7 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             f"{stopped} had exited; {removed} {'was' if removed == 1 else 'were'} removed",
             "Known in v1.6.0: docs/known-defects.md#forgotten-containers.",
         )
-    for row in evidence.table("containers.silent"):
+    for row in evidence.table("containers.silent")[:MAX_HOSTS_NAMED]:
         lasted = "until the end of the run" if row["seconds"] is None else f"for {read(row, 'seconds')} s"
         yield Finding(
             f"containerd-silent-{row['host']}",

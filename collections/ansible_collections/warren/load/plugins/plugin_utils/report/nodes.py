@@ -77,9 +77,9 @@ def starts(document: Results) -> Starts | None:
         return None
     # A worker finds a container at its next poll, and reports it with its next heartbeat. We see that at our next poll.
     noise = (WORKER_POLL + HEARTBEAT) / (value_at(document, "environment.clock_factor") or 1.0) + polling
-    # All nodes wait equally for the scheduler to reach a global service, but not for the services of their replicas.
-    if not only_global(document):
-        noise += value_at(awaited, "scheduling_latency.max") or 0.0
+    # The scheduler serves one node after another, and a node is not slow because it was served last.
+    first, last = (value_at(awaited, f"scheduling_latency.{name}") or 0.0 for name in ("min", "max"))
+    noise += last - first
     return Starts(dict(sorted(seconds.items(), key=lambda pair: -pair[1])), noise)
 
 
@@ -120,12 +120,12 @@ def section(document: Results) -> Iterator[Entry]:
 
 
 def counts_text(counts: list[int]) -> str:
-    """Describe the containers per node, such as ``fewest 0, median 3, most 4; 2 of 100 nodes have none``."""
+    """Describe the containers per node, such as ``fewest 0, median 3, most 4; none on 2 of 100 nodes``."""
     if min(counts) == max(counts):
         return f"{counts[0]} on each of {many(len(counts), 'node')}"
     text = f"fewest {min(counts)}, median {statistics.median(counts):g}, most {max(counts)}"
     empty = counts.count(0)
-    return text + (f"; none on {empty} of {len(counts)} nodes" if empty else f" on {len(counts)} nodes")
+    return text + (f"; none on {empty} of {len(counts)} nodes" if empty else f" ({len(counts)} nodes)")
 
 
 def slowest_text(document: Results) -> str:

@@ -193,14 +193,14 @@ def _findings(report: Report, columns: int, room: int) -> list[Line]:
     if report.verdict == "pass":
         wanted.sort(key=lambda one: one.id.startswith(DISTURBANCE_EVIDENCE))
     most = min(len(wanted), MAX_FINDINGS_ON_FAILURE) if report.verdict == "fail" else len(wanted)
-    lines: list[Line] = []
-    for count in range(most, 0, -1):
-        more: list[Line] = [[(f"  and {len(wanted) - count} more in the report", "dim")]] if count < len(wanted) else []
-        # Leave out an offered command before a finding.
-        for shown in (wanted[:count], [dataclasses.replace(one, command="") for one in wanted[:count]]):
-            lines = [line for finding in shown for line in _finding(finding, columns)] + more
-            if len(lines) <= room:
-                return lines
+    choices = [wanted[:count] for count in range(most, 0, -1)]
+    choices.append([dataclasses.replace(one, command="") for one in wanted[:1]])
+    for shown in choices:
+        lines = [line for finding in shown for line in _finding(finding, columns)]
+        if len(shown) < len(wanted):
+            lines.append([(f"  and {len(wanted) - len(shown)} more in the report", "dim")])
+        if len(lines) <= room:
+            break
     return lines
 
 

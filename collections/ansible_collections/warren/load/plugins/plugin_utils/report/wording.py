@@ -48,6 +48,7 @@ MARK_SENTENCES = {
 SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not judged": "–", "error": "✗"}
 FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
 NARROW_RANGE_FRACTION = 0.02  # a range narrower than this fraction of its upper end is shown as a single value
+_MAX_KINDS_OF_HOST = 6  # hosts of one machine type can differ in their CPU model or by a few MB
 _HASH_DIGITS = 12  # hex digits of a program's hash to show
 
 
@@ -179,10 +180,13 @@ def environment_facts(document: Results) -> list[tuple[str, str]]:
     if isinstance(ready := environment.get("workers_ready"), int):
         hollow = environment.get("hollow_workers") or 0
         facts.append(("Workers", f"{ready} ready" + (f", {hollow} hollow" if hollow else "")))
+    groups = _hosts_by_description(environment)
     facts += [
         ("Host" if len(names) == 1 else "Hosts", f"{some(names, 4)}: {kind}")
-        for kind, names in _hosts_by_description(environment)
+        for kind, names in groups[:_MAX_KINDS_OF_HOST]
     ]
+    if others := [name for _kind, names in groups[_MAX_KINDS_OF_HOST:] for name in names]:
+        facts.append(("Other hosts", f"{some(others, 4)}: see results.json"))
     if generator := environment.get("generator"):
         generators = environment.get("generators") or [generator]
         facts.append(("Load sent from", ", ".join(map(str, generators))))

@@ -66,7 +66,7 @@ def start_by_node(run: Run) -> Iterator[Chart]:
     yield Chart(
         "start-by-node",
         base.title_with_caveats(run, "Last start by node", "simulator", "hollow"),
-        "The longest time from create to running on each node. Warren's timers and the polling explain up to "
+        "The longest time from create to running on each node. Timers, scheduling and polling explain up to "
         f"{number(found.noise)} s above the median. Slowest node: {nodes.slowest_text(run.document)}.",
         _bars(bars, colors, "seconds", "a node above this line stands out", found.median + found.noise),
         base.table(["Node", "Last start (s)"], bars),

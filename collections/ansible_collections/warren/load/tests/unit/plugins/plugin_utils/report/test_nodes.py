@@ -45,7 +45,7 @@ def spread(small):
         "nodes_ready": 100,
         "start_by_node": {name: 6.0 + place % 9 for place, name in enumerate(NAMES)},
         "create_to_running_resolution_max": {"value": 1.0, "unit": "s"},
-        "scheduling_latency": {"max": {"value": 5.0, "unit": "s"}},
+        "scheduling_latency": {"min": {"value": 5.0, "unit": "s"}, "max": {"value": 5.0, "unit": "s"}},
     }
     return small
 
@@ -139,20 +139,19 @@ def test_every_format_has_the_spread_and_the_slowest_node(spread, tmp_path):
 
 
 @pytest.mark.parametrize(
-    ("seconds", "run", "awaited", "text"),
+    ("seconds", "awaited", "text"),
     [
-        (19.0, {}, {}, "none stands out (last start after 19s, median 10s)"),
-        (19.5, {}, {}, "worker-42 (last start after 19.5s, median 10s)"),
-        (19.5, {}, {"create_to_running_resolution_max": 2.0}, "none stands out (last start after 19.5s, median 10s)"),
-        (24.0, {"per_node": 2}, {}, "none stands out (last start after 24s, median 10s)"),
-        (None, {}, {"not_running": 3}, "worker-42, on which no container ran"),
-        (31.0, {}, {"not_running": 1}, "unknown, because 1 container never ran"),
-        (31.0, {}, {"impossible": 1}, None),
-        (31.0, {}, {"start_by_node": None}, None),
+        (19.0, {}, "none stands out (last start after 19s, median 10s)"),
+        (19.5, {}, "worker-42 (last start after 19.5s, median 10s)"),
+        (19.5, {"create_to_running_resolution_max": 2.0}, "none stands out (last start after 19.5s, median 10s)"),
+        (24.0, {"scheduling_latency": {"min": 1.0, "max": 6.0}}, "none stands out (last start after 24s, median 10s)"),
+        (None, {"not_running": 3}, "worker-42, on which no container ran"),
+        (31.0, {"not_running": 1}, "unknown, because 1 container never ran"),
+        (31.0, {"impossible": 1}, None),
+        (31.0, {"start_by_node": None}, None),
     ],
 )
-def test_a_node_is_the_slowest_only_beyond_timers_and_polling(spread, seconds, run, awaited, text):
-    spread["run"] |= run
+def test_a_node_is_the_slowest_only_beyond_timers_scheduling_and_polling(spread, seconds, awaited, text):
     spread["measurements"]["await"]["start_by_node"]["worker-42"] = seconds
     spread["measurements"]["await"] |= awaited
     assert facts(spread).get("Slowest Node") == text
@@ -179,6 +178,16 @@ def test_a_hundred_real_workers_take_a_few_lines(spread):
     assert facts(spread)["Worker CPU"] == "median 2% of a core, most 12% of a core (worker-5)"
     ended = [one.sentence for one in content(assemble(spread)).findings if one.id == "process-ended"]
     assert ended[4:] == ["worker-5 exited during the run. results.json has 95 more findings of this kind."]
+
+
+def test_a_hundred_different_hosts_take_a_few_lines(spread):
+    spread["environment"]["hosts"] = [{"name": name, "cpu_model": f"CPU of {name}"} for name in NAMES]
+    silent = [{"host": name, "seconds": None, "reason": "it exited"} for name in NAMES]
+    spread["measurements"]["containers"] = {"silent": silent}
+    report = content(assemble(spread))
+    assert sum(finding.id.startswith("containerd-silent") for finding in report.findings) == 5
+    hosts = [fact.text for fact in report.environment if "host" in fact.name.lower()]
+    assert hosts[6:] == ["worker-7, worker-8, worker-9, worker-10 and 90 more: see results.json"]
 
 
 def test_the_charts_have_a_bar_for_each_node_and_mark_the_slow_ones(spread, tmp_path):
