@@ -106,10 +106,9 @@ def section(document: Results) -> Iterator[Entry]:
     if len(counts) < MIN_NODES:
         return
     yield "Nodes"
-    rounds = " in all rounds" if in_rounds(measured) else ""
-    yield fact(f"Containers per Node{rounds}", counts_text(counts))
+    yield fact("Spread", counts_text(counts) + (", summed over all rounds" if in_rounds(measured) else ""))
     if slowest := slowest_text(document):
-        yield fact("Slowest Node", slowest)
+        yield fact("Slowest to Start", slowest)
     yield from _missed_deadlines(tree_at(measured, "hollow"))
     for name, path, unit in (("Worker CPU", "cpu_share", "% of a core"), ("Worker Memory", "rss_peak", "MB")):
         rows = ((value_at(row, path), text_at(row, "name")) for row in rows_at(measured, "resources.workers"))
@@ -120,12 +119,11 @@ def section(document: Results) -> Iterator[Entry]:
 
 
 def counts_text(counts: list[int]) -> str:
-    """Describe the containers per node, such as ``fewest 0, median 3, most 4; none on 2 of 100 nodes``."""
+    """Describe the containers per node, such as ``100 nodes with 0 to 4 containers (median 3), 2 with none``."""
     if min(counts) == max(counts):
-        return f"{counts[0]} on each of {many(len(counts), 'node')}"
-    text = f"fewest {min(counts)}, median {statistics.median(counts):g}, most {max(counts)}"
-    empty = counts.count(0)
-    return text + (f"; none on {empty} of {len(counts)} nodes" if empty else f" ({len(counts)} nodes)")
+        return f"{many(len(counts), 'node')} with {many(counts[0], 'container')}{' each' if counts[1:] else ''}"
+    text = f"{len(counts)} nodes with {min(counts)} to {max(counts)} containers (median {statistics.median(counts):g})"
+    return text + (f", {counts.count(0)} with none" if 0 in counts else "")
 
 
 def slowest_text(document: Results) -> str:
@@ -140,8 +138,8 @@ def slowest_text(document: Results) -> str:
         return f"unknown, because {many(waiting, 'container')} never ran"
     times = f"{number(max(found.seconds.values()))}s, median {number(found.median)}s"
     if not (slow := found.slow):
-        return f"none stands out (last start after {times})"
-    return f"{slow[0]} (last start after {times})" + (f"; {len(slow) - 1} more stand out" if slow[1:] else "")
+        return f"none stands out ({times})"
+    return f"{slow[0]} ({times})" + (f"; {len(slow) - 1} more stand out" if slow[1:] else "")
 
 
 def _missed_deadlines(hollow: Measurements) -> Iterator[Entry]:

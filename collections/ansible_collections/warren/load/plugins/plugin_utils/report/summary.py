@@ -45,7 +45,7 @@ _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
 }
 _ALL_FACTS = _REQUIRED_FACTS | {"profiles": ("Flame Graphs",)}
 _ALL_FACTS |= {section: prefixes for phase in PHASES.values() for section, prefixes in phase.main_facts.items()}
-_WITH_NODES = _ALL_FACTS | {"nodes": ("Containers per Node", "Slowest Node")}
+_WITH_NODES = _ALL_FACTS | {"nodes": ("Spread", "Slowest")}
 
 
 def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
@@ -127,6 +127,9 @@ def _trust(report: Report, columns: int) -> Iterator[Line]:
 def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> Iterator[Line]:
     for section in report.figures:
         facts = [fact for fact in section.facts if fact.name.startswith(wanted.get(section.id, ()))]
+        if facts and section.id == "nodes":  # one line after the results, so that it fits with real workers too
+            yield from _text("; slowest: ".join(fact.text for fact in facts), "  ", columns, below="    ")
+            continue
         if facts:
             yield [(f"{section.title}:", "")]
         for fact in facts:

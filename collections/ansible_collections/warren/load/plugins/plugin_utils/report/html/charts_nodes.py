@@ -10,7 +10,7 @@ import math
 import typing as t
 from collections import Counter
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.module_utils.units import number
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Chart
 from ansible_collections.warren.load.plugins.plugin_utils.report import nodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import counts_at
@@ -50,7 +50,7 @@ def placement(run: Run) -> Iterator[Chart]:
     yield Chart(
         "placement",
         base.title_with_caveats(run, "Placement by node", "simulator", "hollow"),
-        f"{many(sum(counts), 'container')}: {nodes.counts_text(counts)}.",
+        f"{nodes.counts_text(counts)}; {sum(counts)} in all.",
         _bars(bars, base.BLUE, "containers", f"even share: {number(even)}", even),
         base.table(["Node", "Containers"], used),
     )

@@ -125,26 +125,27 @@ def test_the_offer_and_the_nodes_give_way_on_a_full_screen(load, lines, request)
 
 
 def test_the_spread_counts_nodes_without_containers(piled):
-    assert facts(piled) == {"Containers per Node": "fewest 0, median 0, most 150; none on 9 of 10 nodes"}
+    assert facts(piled) == {"Spread": "10 nodes with 0 to 150 containers (median 0), 9 with none"}
 
 
 def test_every_format_has_the_spread_and_the_slowest_node(spread, tmp_path):
     spread["measurements"]["await"]["start_by_node"]["worker-42"] = 31.0
     texts = every_format(spread, tmp_path)
     assert len(texts[0].splitlines()) <= SCREEN_LINES
+    assert "\n  100 nodes with 3 containers each; slowest: worker-42 (31s, median 10s)\n" in texts[0]
     assert "Replicas per Service: 1 on each node" in texts[0]
     for text in texts:
-        assert "3 on each of 100 nodes" in text
-        assert "worker-42 (last start after 31s, median 10s)" in text
+        assert "100 nodes with 3 containers each" in text
+        assert "worker-42 (31s, median 10s)" in text
 
 
 @pytest.mark.parametrize(
     ("seconds", "awaited", "text"),
     [
-        (19.0, {}, "none stands out (last start after 19s, median 10s)"),
-        (19.5, {}, "worker-42 (last start after 19.5s, median 10s)"),
-        (19.5, {"create_to_running_resolution_max": 2.0}, "none stands out (last start after 19.5s, median 10s)"),
-        (24.0, {"scheduling_latency": {"min": 1.0, "max": 6.0}}, "none stands out (last start after 24s, median 10s)"),
+        (19.0, {}, "none stands out (19s, median 10s)"),
+        (19.5, {}, "worker-42 (19.5s, median 10s)"),
+        (19.5, {"create_to_running_resolution_max": 2.0}, "none stands out (19.5s, median 10s)"),
+        (24.0, {"scheduling_latency": {"min": 1.0, "max": 6.0}}, "none stands out (24s, median 10s)"),
         (None, {"not_running": 3}, "worker-42, on which no container ran"),
         (31.0, {"not_running": 1}, "unknown, because 1 container never ran"),
         (31.0, {"impossible": 1}, None),
@@ -154,7 +155,7 @@ def test_every_format_has_the_spread_and_the_slowest_node(spread, tmp_path):
 def test_a_node_is_the_slowest_only_beyond_timers_scheduling_and_polling(spread, seconds, awaited, text):
     spread["measurements"]["await"]["start_by_node"]["worker-42"] = seconds
     spread["measurements"]["await"] |= awaited
-    assert facts(spread).get("Slowest Node") == text
+    assert facts(spread).get("Slowest to Start") == text
 
 
 def test_a_truncated_placement_gives_no_spread(spread):
