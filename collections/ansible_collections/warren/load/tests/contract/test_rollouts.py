@@ -32,7 +32,7 @@ IMAGE = "registry.k8s.io/pause:3.9"
 def running(world, folder):
     """The id of a run with two services of three running replicas."""
     run_id = new_run_id()
-    with world.fleet(2) as fleet:
+    with world.fleet(2, "--repair", "stop-reports") as fleet:
         fleet.wait_registered()
         run_phase(world, create, create.Options(run_id, 2, 3, IMAGE), folder)
         run_phase(world, await_containers, await_containers.Options(run_id, interval=0.2), folder)

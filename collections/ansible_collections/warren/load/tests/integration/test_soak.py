@@ -31,7 +31,7 @@ SHORT: dict[str, Any] = {
 HELD = ["memory-plateau", "goroutines-plateau", "files-plateau", "load-held", "churn-failures"]
 LEAKS = ["leaked-services", "leaked-heap", "leaked-goroutines", "leaked-files"]
 # So many that what is there by chance, such as one connection more, is little for each; a heap takes three rounds.
-MANY = {"services": 100, "replicas": 1, "rounds": 3, "warren_load_repairs": "orphans"}
+MANY = {"services": 100, "replicas": 1, "rounds": 3, "warren_load_repairs": "orphans,stop-reports"}
 
 
 def judged(sandbox: Sandbox) -> tuple[dict[str, Any], dict[str, str]]:

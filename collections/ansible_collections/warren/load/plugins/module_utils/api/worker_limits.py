@@ -10,3 +10,7 @@ STOPPED_RETENTION = 2.0  # seconds after which the worker forgets a stopped cont
 
 REPLY_SIZE, STOP_REPORTS, RECONNECT = "reply-size", "stop-reports", "reconnect"
 WORKER_REPAIRS = (REPLY_SIZE, STOP_REPORTS, RECONNECT)
+
+# The runtime id that the cleanup writes into each record that it purges. Hollow workers stop reporting such a
+# container, also those that the cleanup cannot signal. Warren's worker does not read the field.
+PURGE_MARK = "purged-by-warren-load"

@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     run_id_of_probe,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.turns import WRITE_RATE, Turns
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
@@ -93,7 +94,8 @@ class CleanupOptions(t.Protocol):
 async def suppress_container_reports(pid_file: str | None) -> AsyncIterator[None]:
     """Make the hollow workers leave container states out of their heartbeats during the block.
 
-    Otherwise each heartbeat would set the records back to "running", and so undo the purge.
+    Otherwise each heartbeat would set the records back to "running", and so undo the purge. Hollow workers that get no
+    signal stop reporting a container once a poll shows them PURGE_MARK in its record.
     """
     if pid_file is None:
         yield
@@ -395,7 +397,7 @@ class Cleanup:
                     container_id=one.id,
                     node_id=one.node_id,
                     actual_state=state,
-                    runtime_container_id=one.runtime_container_id,
+                    runtime_container_id=PURGE_MARK,
                 )
             )
         if updates:

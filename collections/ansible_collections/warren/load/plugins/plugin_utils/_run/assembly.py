@@ -38,6 +38,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     truncate_to_fit,
 )
 
+from .real_workers import real_workers_command
 from .timeline import timeline
 
 # The version of the measurement method. Results that record no version are treated as version 1.
@@ -119,7 +120,7 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     document = t.cast("Results", plain(raw, secrets=secrets))
     findings: list[FindingRow] = [
         {"id": found.id, "severity": found.severity, "sentence": found.sentence, "because": found.because}
-        for found in find(document)
+        for found in find(document, real_workers_command(document["run"]))
     ]
     if lasted is not None and lasted < 0:
         findings.insert(0, _clock_set_back(-lasted))

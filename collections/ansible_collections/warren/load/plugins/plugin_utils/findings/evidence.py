@@ -65,7 +65,8 @@ def is_scheduler_test(phases: t.Iterable[t.Mapping[str, object]]) -> bool:
 class Evidence:
     """The parts of a run's results that the rules read. Its accessors tolerate missing measurements."""
 
-    def __init__(self, document: t.Mapping[str, object]) -> None:
+    def __init__(self, document: t.Mapping[str, object], real_workers_command: str = "") -> None:
+        self.real_workers_command = real_workers_command
         self.measurements = tree_at(document, "measurements")
         self.audit = tree_at(document, "audit")
         self.environment = tree_at(document, "environment")

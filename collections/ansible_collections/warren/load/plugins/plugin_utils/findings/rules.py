@@ -27,6 +27,7 @@ from . import (
     leftover_rules,
     resource_rules,
     rollout_rules,
+    worker_limit_rules,
 )
 from .evidence import Evidence, Finding
 
@@ -34,9 +35,12 @@ SEVERITIES = ("problem", "warning", "note")
 """The severities, most serious first: a failure, a caveat about the numbers, and plain information."""
 
 
-def find(document: t.Mapping[str, object]) -> list[Finding]:
-    """Apply all rules to a run's results, and return the findings, most serious first."""
-    evidence = Evidence(document)
+def find(document: t.Mapping[str, object], real_workers_command: str = "") -> list[Finding]:
+    """Apply all rules to a run's results, and return the findings, most serious first.
+
+    ``real_workers_command`` is the shell command that repeats the run with real workers.
+    """
+    evidence = Evidence(document, real_workers_command)
     found = [
         dataclasses.replace(finding, sentence=finding.sentence.rstrip(".") + ".")
         for rule in RULES
@@ -77,6 +81,7 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
 
 RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     phases_failed,
+    worker_limit_rules.limits,
     cause_rules.disk,
     cause_rules.network,
     cause_rules.suspect_functions,

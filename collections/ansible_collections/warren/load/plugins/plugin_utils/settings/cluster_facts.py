@@ -12,6 +12,7 @@ import os
 import typing as t
 from dataclasses import replace
 
+from ansible_collections.warren.load.plugins.module_utils.api.manager_repairs import REPAIRS
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import WORKER_REPAIRS
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 
@@ -47,6 +48,7 @@ def derive(public: Public, around: Surroundings) -> Settings:
     cluster = Cluster(public, around)
     # Skip port_base, which Cluster has already parsed because its maximum depends on the cluster.
     declared = t.cast(Declared, {name: public.get(name) for name in PASS_THROUGH if name != "port_base"})
+    declared["repairs"] = _repairs(cluster)
     settings: Settings = {
         **declared,
         **_nodes(cluster),
@@ -56,11 +58,27 @@ def derive(public: Public, around: Surroundings) -> Settings:
         **(monitoring := _processes(cluster)),
         **_load(cluster, monitoring["samplers"]),
         "_flags": {},
-        "_notes": cluster.notes(),
+        "_notes": cluster.notes() + _idle_repair_notes(cluster, declared["repairs"]),
         "errors": list(dict.fromkeys(public.errors)),
     }
     settings["_flags"] = _flags(settings)
     return settings
+
+
+def _repairs(cluster: Cluster) -> list[str]:
+    """Return the repairs that were given, or else those of the running sandbox. Records an error for unknown ones."""
+    given, known = cluster.public.get("repairs"), sorted({*REPAIRS, *WORKER_REPAIRS})
+    if not set(given) <= set(known):
+        cluster.public.record_invalid("repairs", cluster.public.given("repairs"), f"choose from {', '.join(known)}")
+    return given or [name for name in cluster.found.get("repairs", "").split(",") if name]
+
+
+def _idle_repair_notes(cluster: Cluster, repairs: list[str]) -> list[str]:
+    """Return a note if only the workers' repairs can take effect. If none can, the whole setting counts as unused."""
+    idle = [] if cluster.simulated else [name for name in repairs if name in REPAIRS]
+    if not idle or not set(repairs) & set(WORKER_REPAIRS):
+        return []
+    return [f"In warren_load_repairs, {' and '.join(idle)} can have no effect: the managers are not simulated."]
 
 
 def _nodes(cluster: Cluster) -> NodeSettings:

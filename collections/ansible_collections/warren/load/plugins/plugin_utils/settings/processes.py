@@ -63,7 +63,7 @@ def samplers(cluster: Cluster) -> list[Sampler]:
         else:
             add(host, cluster.worker(host), "worker", {"pprof_url": pprof, **_worker_match(cluster)})
     for name in cluster.apart:
-        add(cluster.generator, name, "other", {})
+        add_hollow(cluster.generator, name)
     for host, fleet in cluster.fleets.items():
         add_hollow(host, fleet["name"])
     machine(cluster.generator)  # always sample the load generator's machine, even if no node runs on it

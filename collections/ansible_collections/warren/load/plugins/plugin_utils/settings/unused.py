@@ -105,8 +105,10 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         yield ("binary_sha256", "memory_profile_rate"), f"{PREFIX}binary names no Warren program."
     if not cluster["simulated"]:
         yield ("costs", "defects"), "the managers are not simulated."
-        if not (hollow and set(cluster["repairs"]) & set(WORKER_REPAIRS)):
+        if not set(cluster["repairs"]) & set(WORKER_REPAIRS):
             yield ["repairs"], "the managers are not simulated."
+        elif not (hollow or playbook == "capacity"):  # a capacity search may add hollow workers
+            yield ["repairs"], "the managers are not simulated, and there are no hollow workers."
     if not (cluster["simulated"] or hollow or cluster["fault"]):
         yield ["clock_factor"], "it is for the simulator and for hollow workers."
     if not hollow:

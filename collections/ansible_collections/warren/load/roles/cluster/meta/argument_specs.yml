@@ -586,9 +586,9 @@ argument_specs:
         default: 1
       warren_load_repairs:
         description: >-
-          Known Warren bugs to fix in the simulator. V(orphans) stops the containers of deleted services, V(placement)
+          Known Warren bugs to fix. In the simulator, V(orphans) stops the containers of deleted services, V(placement)
           spreads replicas, V(register-crash) survives a malformed registration, and V(rolling-update) waits for each
-          replacement. List, or separated by commas.
+          replacement. In hollow workers, V(reply-size), V(stop-reports) and V(reconnect). List, or separated by commas.
         type: raw
       warren_load_defects:
         description: >-

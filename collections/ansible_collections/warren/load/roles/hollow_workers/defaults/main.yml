@@ -26,7 +26,8 @@ hollow_workers_files: >-
      if hollow_workers_remote else {} }}
 # The command line of a single hollow worker. A sandbox can run each worker in its own process, so that a fault can hit just one.
 hollow_workers_apart_argv: >-
-  {{ [hollow_workers_cluster.python, hollow_workers_cluster.simulator, 'hollow-workers', 'start', '--node-id', item] + hollow_workers_fleet_ways }}
+  {{ [hollow_workers_cluster.python, hollow_workers_cluster.simulator, 'hollow-workers', 'start', '--node-id', item,
+      '--stats-file', hollow_workers_cluster.dir ~ '/' ~ item ~ '/stats.json'] + hollow_workers_fleet_ways }}
 hollow_workers_ways: "{{ ['--manager', hollow_workers_leader.api_address] + hollow_workers_cluster['_flags'].hollow }}"
 hollow_workers_identity: >-
   {{ hollow_workers_cluster.found.founded | default((hollow_workers_first_manager.manager_founded | default({})).pid

@@ -14,6 +14,7 @@
     on_change: restart
     # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
     kept_labels: [run]
+    wipe: ["{{ hollow_workers_cluster.dir }}/{{ item }}/stats.json"]
     ready_pattern: Hollow workers are running
     ready_timeout: "{{ hollow_workers_ready_timeout | warren.load._seconds('hollow_workers_ready_timeout') }}"
   register: hollow_workers_start

@@ -11,7 +11,7 @@ from __future__ import annotations
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 # The statistics that are cumulative over the lifetime of the process.
-COUNTERS = ("heartbeats", "polls", "missed_deadlines", "missed_by", "errors", "cpu_seconds", "rpcs")
+COUNTERS = ("heartbeats", "polls", "missed_deadlines", "missed_by", "errors", "cpu_seconds", "rpcs", "limits")
 
 
 def read(path: str) -> dict[str, object]:

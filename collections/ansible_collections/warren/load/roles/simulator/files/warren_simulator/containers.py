@@ -109,6 +109,13 @@ class ContainerWorker(HollowWorker):
     def _start(self, container_id: str, image: str, now: float) -> None:
         self._spawn(self._run_container(container_id, image))
 
+    def _purge(self, container_id: str, desired: str, now: float) -> None:
+        # The container must still be stopped, so adopt the state that the cleanup has written and wait for Warren.
+        if desired == "shutdown":
+            self._stop(container_id, self.held.get(container_id), COMPLETE, now)
+        else:
+            self._set_state(container_id, FAILED)
+
     def _begin_stop(self, container_id: str, now: float) -> None:
         self._spawn(self._stop_container(container_id, now))
 

@@ -11,6 +11,8 @@ from __future__ import annotations
 
 import dataclasses
 
+from ansible_collections.warren.load.plugins.module_utils.api.manager_repairs import REPAIRS
+
 # Maps each defect's name to (default value of its parameter, description).
 DEFECTS: dict[str, tuple[float, str]] = {
     "slow-list": (300, "ListServices takes this many ms longer"),
@@ -71,13 +73,6 @@ DEFECTS: dict[str, tuple[float, str]] = {
     "rate-limit": (500, "ListServices answers this many calls a second, and the others queue"),
     "no-leader": (0, "this manager never knows a leader"),
     "join-quorum-loss": (0, "a `manager join` of dialect containers reaches the leader before it fails"),
-}
-REPAIRS: dict[str, str] = {
-    "placement": "replicas spread over the nodes; Warren puts all replicas of a tick on one node",
-    "orphans": "DeleteService shuts its containers down; Warren leaves them running",
-    "records": "DeleteService removes its container records; Warren keeps them",
-    "rolling-update": "an update waits for each replacement; Warren stops all replicas at once",
-    "register-crash": "RegisterNode without resources is refused; Warren's process dies",
 }
 
 

@@ -22,7 +22,8 @@ from ansible_collections.warren.load.plugins.module_utils.api.worker_limits impo
 
 from . import tokens
 from .containers import SOCKET, Containerd, ContainerWorker, CtrError
-from .hollow import DEFECTS, REGISTER_DEADLINE, Behaviour, FleetOptions, run_fleet
+from .fleet import REGISTER_DEADLINE, FleetOptions, run_fleet
+from .hollow import DEFECTS, Behaviour
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable

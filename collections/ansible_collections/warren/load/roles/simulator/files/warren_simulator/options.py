@@ -13,10 +13,11 @@ import os
 
 from ansible_collections.warren.load.plugins.module_utils.api.channel import split_address
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.manager_repairs import REPAIRS
 
 from . import tokens
 from .costs import COST_MODELS
-from .defects import DEFECTS, REPAIRS, Defects, parse_defects
+from .defects import DEFECTS, Defects, parse_defects
 
 
 @dataclasses.dataclass(frozen=True)

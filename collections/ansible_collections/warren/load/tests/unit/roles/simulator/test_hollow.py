@@ -2,12 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A hollow worker obeys and reports as Warren's worker does, and better where it says so."""
+"""A hollow worker obeys and reports as Warren's worker does; only the cleanup and the repairs get a kinder one."""
 
 from __future__ import annotations
 
 import asyncio
+import itertools
 import json
+import random
+import resource
 
 import grpc.aio
 import pytest
@@ -16,8 +19,11 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from warren_simulator import hollow
-from warren_simulator.hollow import Behaviour, Fleet, FleetOptions, HollowWorker, has_registry
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES, PURGE_MARK
+from warren_simulator import connection
+from warren_simulator import fleet as fleet_module
+from warren_simulator.fleet import Fleet, FleetOptions
+from warren_simulator.hollow import Behaviour, HollowWorker, has_registry
 from warren_simulator.hollow_cli import main
 
 IMAGE = "docker.io/library/nginx:alpine"
@@ -98,21 +104,48 @@ def test_the_repair_reports_stops_of_containers_that_it_never_knew():
     assert statuses(one.heartbeats_to_send()[0]) == {"old": ("complete", "old")}
 
 
-def test_what_has_no_record_any_more_is_forgotten():
+def test_a_container_without_a_record_is_reported_until_a_cleanup_sweeps():
     one = worker()
     one.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
     one.observe(reply(("b", "running", "running")), now=3)
+    assert one.heartbeats_to_send()[0].states == {"a": "running", "b": "running"}
+    one.observe(reply(("b", "running", "running")), now=6, sweep=True)
     assert list(one.heartbeats_to_send()[0].states) == ["b"]
 
 
-def test_what_a_cleanup_reports_failed_is_not_reported_running_again():
+def test_a_record_that_says_failed_is_overwritten():
     one = worker()
-    one.observe(reply(("a", "running", "pending"), ("b", "running", "running")), now=0)
-    one.observe(reply(("a", "running", "failed"), ("b", "running", "running")), now=3)
-    assert one.heartbeats_to_send()[0].states == {"a": "failed", "b": "running"}
-    one.observe(reply(("a", "shutdown", "failed"), ("b", "running", "running")), now=6)
-    one.advance(7)
-    assert one.heartbeats_to_send()[0].states == {"a": "complete", "b": "running"}
+    one.observe(reply(("a", "running", "pending")), now=0)
+    one.observe(reply(("a", "running", "failed")), now=3)
+    assert one.heartbeats_to_send()[0].states == {"a": "running"}
+
+
+@pytest.mark.parametrize("take", [HollowWorker.observe, HollowWorker.reject])
+@pytest.mark.parametrize("make", [worker, repaired])
+def test_what_the_cleanup_marks_is_neither_reported_nor_started_again(make, take):
+    one = make()
+    one.observe(reply(("a", "running", "pending"), ("b", "running", "pending")), now=0)
+    for now, desired in ((3, "running"), (6, "running"), (9, "shutdown")):
+        marked = {"id": "a", "desired_state": desired, "actual_state": "failed", "runtime_container_id": PURGE_MARK}
+        records = [marked, {"id": "b", "desired_state": "running"}]
+        take(one, message("ListContainersResponse")(containers=records).SerializeToString(), now)
+        assert one.heartbeats_to_send()[0].states == {"b": "running"}
+    assert one.forgotten_stops == 0
+
+
+@pytest.mark.parametrize("phase", [0.0, 0.3, 1.7, 2.5, 4.4])
+def test_three_of_five_stops_are_never_reported_whatever_the_phase_of_the_timers(phase):
+    one, ids = worker(), [str(poll) for poll in range(5)]
+    one.observe(reply(*((each, "running", "pending") for each in ids)), now=-1)
+    reported = set()
+    polls, beats = [(3 * poll, poll) for poll in range(5)], [(phase + 5 * beat, -1) for beat in range(4)]
+    for now, poll in sorted([*polls, *beats]):
+        if poll >= 0:
+            one.observe(reply(*((each, "shutdown" if int(each) <= poll else "running", "") for each in ids)), now)
+        else:
+            one.advance(now)
+            reported |= {each for each, state in one.heartbeats_to_send()[0].states.items() if state == "complete"}
+    assert (len(reported), one.forgotten_stops, one.held) == (2, 3, {})
 
 
 def test_an_unacknowledged_change_meanwhile_is_not_lost():
@@ -139,7 +172,7 @@ def test_changes_only_in_chunks():
     assert [len(beat.states) for beat in one.heartbeats_to_send()] == [0]  # still a heartbeat
 
 
-def test_quiet_heartbeats_carry_nothing():
+def test_quiet_heartbeats_carry_no_healthy_service():
     one = worker()
     one.observe(reply(("a", "running", "pending")), now=0)
     (beat,) = one.heartbeats_to_send(quiet=True)
@@ -198,6 +231,7 @@ def test_a_container_of_a_failing_service_runs_until_the_monitor_sees_its_exit()
     for now, state in ((5.9, "running"), (6, "failed"), (600, "failed")):
         one.advance(now)
         assert one.heartbeats_to_send()[0].states == {"bad": state, "good": "running"}
+        assert one.heartbeats_to_send(quiet=True)[0].states == {"bad": state}
 
 
 @pytest.mark.parametrize("one", [worker(), repaired(defects=frozenset({"leaked-shutdown"}))])
@@ -246,7 +280,7 @@ def test_whatever_happens_it_reports_exactly_what_it_holds(steps, mode):
         else:
             # Warren never takes a shutdown back; a worker that has forgotten the container takes it for a new one.
             again = {record[0] for record in step if record[1] == "running"} - one.held.keys()
-            one.observe(reply(*step), now)
+            one.observe(reply(*step), now, sweep=True)
             one.advance(now + 0.5)
             assigned = {record[0] for record in step}
             stopped = (stopped - again | {record[0] for record in step if record[1] == "shutdown"}) & assigned
@@ -267,6 +301,9 @@ class Manager:
         self.calls = []
         self.refusals = list(refusals)
         self.hangs = False
+        self.peers = set()
+        self.address = "127.0.0.1:0"
+        self.records = reply(("a", "running", "pending"))
 
     async def __aenter__(self):
         self.server = grpc.aio.server()
@@ -275,7 +312,7 @@ class Manager:
             for name in ("RegisterNode", "Heartbeat", "ListTasks")
         }
         self.server.add_generic_rpc_handlers((grpc.method_handlers_generic_handler("warren.v1.WarrenAPI", handlers),))
-        self.address = f"127.0.0.1:{self.server.add_insecure_port('127.0.0.1:0')}"
+        self.address = f"127.0.0.1:{self.server.add_insecure_port(self.address)}"
         await self.server.start()
         return self
 
@@ -287,9 +324,11 @@ class Manager:
             self.calls.append((name, request))
             if name == "RegisterNode" and self.refusals:
                 await context.abort(grpc.StatusCode.UNKNOWN, self.refusals.pop(0))
+            if name == "Heartbeat":
+                self.peers.add(context.peer())
             if name == "Heartbeat" and self.hangs:
                 await asyncio.sleep(30)
-            return reply(("a", "running", "pending")) if name == "ListTasks" else b""
+            return self.records if name == "ListTasks" else b""
 
         return handle
 
@@ -336,6 +375,7 @@ def test_a_fleet_registers_with_resources_then_beats_and_polls(tmp_path):
     beats = [message("HeartbeatRequest").FromString(request) for request in manager.of("Heartbeat")]
     assert {beat.node_id for beat in beats} == {"w-1", "w-2"}
     assert any(beat.container_statuses for beat in beats)
+    assert len(manager.peers) == 2  # a connection each
     assert (stats["nodes"], stats["registered"], stats["containers"]) == (2, 2, 2)
     assert stats["states"] == {"running": 2}
     assert stats["errors"] == {}
@@ -364,7 +404,7 @@ def test_a_refused_registration_is_tried_again_where_the_leader_is():
 
 
 def test_a_registration_waits_for_a_leader(monkeypatch):
-    monkeypatch.setattr(hollow, "REGISTER_PAUSE", 0.01)
+    monkeypatch.setattr(fleet_module, "REGISTER_PAUSE", 0.01)
 
     async def scenario():
         async with Manager(["no leader elected yet"] * 3) as manager:
@@ -377,7 +417,7 @@ def test_a_registration_waits_for_a_leader(monkeypatch):
 
 
 def test_missed_deadlines_are_counted(monkeypatch):
-    monkeypatch.setattr(hollow, "MIN_CALL_TIMEOUT", 0.05)
+    monkeypatch.setattr(fleet_module, "MIN_CALL_TIMEOUT", 0.05)
 
     async def scenario():
         async with Manager() as manager:
@@ -389,6 +429,87 @@ def test_missed_deadlines_are_counted(monkeypatch):
     assert stats["heartbeats"]["missed"] == stats["heartbeats"]["failed"] >= 2
     assert stats["missed_deadlines"] == stats["heartbeats"]["missed"] + stats["polls"]["missed"]
     assert any("DEADLINE_EXCEEDED" in text for text in stats["errors"])
+
+
+@pytest.mark.parametrize(("extra", "repairs", "started"), [(0, (), 1), (1, (), 0), (1, ("reply-size",), 1)])
+def test_a_reply_over_4_mib_starts_nothing(extra, repairs, started):
+    def of_size(image):
+        return reply(("a", "running", "pending", "x" * image))
+
+    async def scenario():
+        async with Manager() as manager:
+            manager.records = of_size(2 * MAX_REPLY_BYTES - len(of_size(MAX_REPLY_BYTES)) + extra)
+            assert len(manager.records) == 4 * 1024 * 1024 + extra
+            behaviour = Behaviour(repairs=frozenset(repairs))
+            run, _said = drive(manager, lambda fleet: fleet.polls.sent > 2, node_ids=("w-1",), behaviour=behaviour)
+            return await run()
+
+    stats = asyncio.run(scenario())
+    assert stats["containers"] == started
+    assert bool(stats["limits"]["rejected_replies"]) is any("4 MiB" in text for text in stats["errors"])
+    assert bool(stats["limits"]["rejected_replies"]) is not bool(started)
+    assert stats["rpcs"]["ListContainers"]["refused"] == {}  # the manager did answer
+
+
+def test_records_that_go_in_quiet_mode_are_swept_once_it_has_ended():
+    async def scenario():
+        async with Manager() as manager:
+
+            def swept(fleet):
+                if fleet.workers[0].held and manager.records:
+                    fleet.set_quiet(True)
+                    manager.records = b""
+                    fleet.set_quiet(False)
+                return not (manager.records or fleet.workers[0].held)
+
+            run, _said = drive(manager, swept, node_ids=("w-1",))
+            return await run()
+
+    assert asyncio.run(scenario())["containers"] == 0
+
+
+def test_the_back_off_of_grpc_go():
+    waits = list(itertools.islice(connection.delays(random.Random(1)), 14))
+    assert waits[0] == 1
+    assert all(0.8 <= wait / min(120, 1.6**retries) <= 1.2 for retries, wait in enumerate(waits))
+    assert len(set(waits[-3:])) == 3  # jitter, also at the maximum
+
+
+@pytest.mark.parametrize(("repairs", "slow"), [((), 1), (("reconnect",), 0)])
+def test_a_worker_backs_off_while_its_manager_is_away(repairs, slow):
+    """30 failed calls take 56 s on the worker's clock. The waits of up to 5 s add up to 11 s."""
+
+    async def scenario():
+        async with Manager() as manager:
+            behaviour = Behaviour(repairs=frozenset(repairs))
+            options = FleetOptions(("w-1",), manager.address, behaviour=behaviour, clock_factor=25.0)
+            fleet = Fleet(options, lambda _text: None)
+            running = asyncio.create_task(fleet.run())
+
+            async def until(check):
+                async with asyncio.timeout(30):
+                    while not check():  # noqa: ASYNC110 - plain counters
+                        await asyncio.sleep(0.005)
+
+            await until(lambda: manager.of("Heartbeat"))
+            await manager.server.stop(0)
+            await until(lambda: fleet.heartbeats.failed + fleet.polls.failed >= 30)
+            manager.calls.clear()
+            async with manager:
+                await until(lambda: manager.of("Heartbeat"))
+                fleet.stop()
+                await running
+            return fleet.stats()["limits"]
+
+    limits = asyncio.run(scenario())
+    assert limits["slow_reconnects"] == slow
+    assert (limits["seconds_waited"] >= 5) is bool(slow)
+
+
+def test_too_few_open_files_for_the_connections():
+    count = max(resource.getrlimit(resource.RLIMIT_NOFILE)[1], 0) or pytest.skip("there is no hard limit")
+    with pytest.raises(OSError, match=r"open files, which this process may not have: raise the hard limit"):
+        fleet_module._allow_open_files(count << 20)
 
 
 def test_a_stats_file_that_cannot_be_written_ends_the_fleet(tmp_path):
@@ -411,13 +532,13 @@ def test_texts_of_errors_do_not_grow_without_end():
 
     async def count():
         fleet = Fleet(FleetOptions(node_ids=(), manager="127.0.0.1:1"))
-        for number in range(hollow.MAX_ERROR_MESSAGES + 30):
+        for number in range(fleet_module.MAX_ERROR_MESSAGES + 30):
             fleet._count_error(Rejected(f"text {number}"))
         return fleet.errors
 
     errors = asyncio.run(count())
     assert errors["other errors"] == 30
-    assert len(errors) == hollow.MAX_ERROR_MESSAGES + 1
+    assert len(errors) == fleet_module.MAX_ERROR_MESSAGES + 1
 
 
 @pytest.mark.parametrize(

@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 
-from .derived import facts
+from .derived import facts, manager
 
 
 def test_python_is_the_generators_own() -> None:
@@ -124,3 +124,28 @@ def test_warren_is_started_with_finer_heap_profiles_only_where_asked() -> None:
 def test_the_runtime_is_installed_only_on_hosts_that_hosts_up_created(provider, own, given, installs):
     values = {"warren_load_sandbox": False, "warren_load_provider": provider, "warren_load_install_runtime": given}
     assert facts(values, host="worker-1", local=False, host_vars={"worker-1": own})["install_runtime"] is installs
+
+
+def repairs_in(flags: list[str]) -> list[str]:
+    return [flags[place + 1] for place, word in enumerate(flags) if word == "--repair"]
+
+
+def test_each_repair_goes_to_the_program_that_has_it() -> None:
+    flags = facts({"warren_load_repairs": "reply-size,placement,reconnect"})["_flags"]
+    assert (repairs_in(flags["manager"]), repairs_in(flags["hollow"])) == (["placement"], ["reply-size", "reconnect"])
+
+
+def test_the_workers_of_a_running_sandbox_keep_their_repairs() -> None:
+    found = facts(running=[manager({"repairs": "orphans,stop-reports"})])
+    assert (repairs_in(found["_flags"]["hollow"]), found["errors"]) == (["stop-reports"], [])
+
+
+def test_repairs_with_a_real_manager() -> None:
+    def given(repairs: str) -> dict[str, Any]:
+        return facts({"warren_load_binary": "/bin/warren", "warren_load_repairs": repairs}, files=("/bin/warren",))
+
+    found = given("placement,reply-size")
+    assert (repairs_in(found["_flags"]["hollow"]), found["errors"]) == (["reply-size"], [])
+    assert "In warren_load_repairs, placement can have no effect: the managers are not simulated." in found["_notes"]
+    (error,) = given("reply-sise")["errors"]
+    assert error.startswith("warren_load_repairs is 'reply-sise': choose from orphans, placement, reconnect, ")

@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about the limits of Warren's worker that hollow workers ran into. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import (
+    MAX_REPLY_BYTES,
+    RECONNECT,
+    REPLY_SIZE,
+    STOP_REPORTS,
+)
+from ansible_collections.warren.load.plugins.module_utils.units import many, number
+
+from .evidence import Evidence, Finding
+
+
+class _Limit(t.NamedTuple):
+    """A limit's repair, the id prefixes of the objectives that it can fail, and their families (report/causes.py)."""
+
+    repair: str
+    objectives: tuple[str, ...]
+    families: str
+
+
+_REPLY_SIZE = _Limit(
+    REPLY_SIZE,
+    ("containers-running", "load-held", "replicas-", "scale-converged", "update-finished", "start-p99", "capacity-"),
+    "containers+workers+rollout+capacity",
+)
+_STOP_REPORTS = _Limit(STOP_REPORTS, ("failed-records", "leaked-records", "leaked-database"), "leaks")
+_RECONNECT = _Limit(
+    RECONNECT, ("containers-running", "containers-stable", "load-held", "replicas-"), "containers+workers"
+)
+
+
+def limits(evidence: Evidence) -> Iterator[Finding]:
+    """Report each limit that the hollow workers counted, as the cause of the missed objectives that it can fail."""
+    if rejected := evidence.count("hollow.limits.rejected_replies"):
+        yield _finding(
+            evidence,
+            _REPLY_SIZE,
+            f"Hollow workers rejected the reply to {many(rejected, 'poll')} as larger than {MAX_REPLY_BYTES >> 20} "
+            "MiB, like Warren's worker, which then starts and stops no container",
+        )
+    if forgotten := evidence.count("hollow.limits.forgotten_stops"):
+        yield _finding(
+            evidence,
+            _STOP_REPORTS,
+            f"Hollow workers forgot {many(forgotten, 'stopped container')} before a heartbeat reported the stop, like "
+            "Warren's worker; Warren never deletes such a record",
+        )
+    if slow := evidence.count("hollow.limits.slow_reconnects"):
+        waited = evidence.count("hollow.limits.seconds_waited") / slow / evidence.clock_factor
+        yield _finding(
+            evidence,
+            _RECONNECT,
+            f"Before {many(slow, 'successful reconnect')}, hollow workers backed off for {number(waited)} s on "
+            "average, like Warren's worker",
+        )
+
+
+def _finding(evidence: Evidence, limit: _Limit, sentence: str) -> Finding:
+    because = f"If you have repaired that in the worker, add {limit.repair} to warren_load_repairs."
+    if command := evidence.real_workers_command:
+        because += f" To confirm it, repeat the run on hosts with real workers (docs/hosts.md): {command}"
+    if not any(str(name).startswith(limit.objectives) for name in evidence.missed):
+        return Finding(f"worker-limit-{limit.repair}", "warning", sentence, because)
+    return Finding(f"cause-{limit.families}-{limit.repair}", "problem", sentence, because)

@@ -1,0 +1,69 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""A failure that rests on a limit of the worker names the limit, its repair and the run that confirms it."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run.real_workers import real_workers_command
+from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
+
+CASES = [
+    ({"rejected_replies": 7}, "containers-running", "reply-size", "the reply to 7 polls as larger than 4 MiB"),
+    ({"forgotten_stops": 12}, "failed-records", "stop-reports", "forgot 12 stopped containers"),
+    ({"slow_reconnects": 2, "seconds_waited": 90}, "replicas-missing", "reconnect", "backed off for 45 s"),
+]
+
+
+def found(limits, missed):
+    judgement = {"objectives": [{"id": missed, "failing": True}]}
+    return find({"measurements": {"hollow": {"limits": limits}}, "judgement": judgement}, "ansible-playbook again")
+
+
+@pytest.mark.parametrize(("limits", "missed", "repair", "words"), CASES)
+def test_a_limit_is_the_cause_only_of_what_it_can_fail(limits, missed, repair, words):
+    (cause,) = found(limits, missed)
+    assert (cause.id.split("-")[0], cause.severity) == ("cause", "problem")
+    assert words in cause.sentence
+    assert f"add {repair} to warren_load_repairs" in cause.because
+    assert cause.because.endswith(": ansible-playbook again")
+    (aside,) = found(limits, "api-latency-p99")
+    assert (aside.id, aside.severity, aside.sentence) == (f"worker-limit-{repair}", "warning", cause.sentence)
+    assert found(dict.fromkeys(limits, 0), missed) == []
+
+
+REAL = "-e warren_load_worker_kind=real"
+NETNS = "ansible-playbook -i inventories/netns soak.yml"
+
+
+@pytest.mark.parametrize(
+    ("cluster", "marks", "settings", "expected"),
+    [
+        (
+            "sandbox",
+            ["simulator"],
+            {"hold": "5m", "warren_load_workers": 9, "warren_load_clock_factor": 10, "warren_load_repairs": "orphans"},
+            f"{NETNS} -e hold=5m -e warren_load_binary=WARREN {REAL} -e warren_load_image_archive=IMAGE.tar",
+        ),
+        (
+            "sandbox",
+            [],
+            {"warren_load_binary": "/w", "warren_load_port_base": 20000},
+            f"{NETNS} -e warren_load_binary=/w {REAL} -e warren_load_image_archive=IMAGE.tar",
+        ),
+        (
+            "manager-1",
+            [],
+            {"warren_load_binary": "/w", "warren_load_worker_kind": "hollow"},
+            f"ansible-playbook -i mine soak.yml -e warren_load_binary=/w {REAL}",
+        ),
+    ],
+)
+def test_the_command_with_real_workers(cluster, marks, settings, expected):
+    run = {"cluster": cluster, "marks": marks}
+    assert real_workers_command(run) == ""
+    recorded = {"playbooks": ["soak.yml"], "inventory": ["mine"], "settings": settings}
+    assert real_workers_command(run | {"command": recorded}) == expected
