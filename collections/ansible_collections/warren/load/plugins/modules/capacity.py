@@ -18,7 +18,8 @@ description:
   - At each size the module waits until all containers run, measures the latency of API calls and probe services, and
     judges the results. After a size has failed, the module goes back to the largest size that held, and checks that the
     cluster has recovered.
-  - The services of the last size that was tried stay on the cluster. M(warren.load.cleanup) removes them.
+  - The services of the last size that was tried stay on the cluster, and so do the added nodes that have
+    containers of them. M(warren.load.cleanup) removes both.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.progress
@@ -66,7 +67,9 @@ options:
     type: str
     required: true
   kinds:
-    description: A mix of services in JSON, as in M(warren.load.create).
+    description: >-
+      A mix of services in JSON, as in M(warren.load.create), but without failing kinds. A size holds only if each ready
+      node runs exactly one container of each global service.
     type: str
     default: ""
   rate:

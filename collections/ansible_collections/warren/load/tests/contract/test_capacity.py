@@ -4,6 +4,7 @@
 
 """Capacity searches on running managers."""
 
+import json
 import subprocess
 
 import pytest
@@ -17,6 +18,9 @@ from ansible_collections.warren.load.tests.support.worlds import World, python_e
 
 # What a busy machine could make fail.
 UNTIMED = [{"id": name, "disabled": True} for name in ("api-latency-p50", "api-latency-p99", "scheduler-latency")]
+
+GLOBAL = {"image": "registry.k8s.io/pause:3.9", "replicas": 1, "mode": "global"}
+MIXED = json.dumps([GLOBAL, GLOBAL | {"mode": "replicated", "replicas": 5}])
 
 
 def limited(tmp_path, *flags, other="", **options):
@@ -42,6 +46,35 @@ def test_added_nodes_are_removed(tmp_path):
     found, nodes = limited(tmp_path, dimension="nodes", start=5, max_size=7)
     assert [row["nodes"] for row in found["sizes"]] == [5, 7]
     assert (found["summary"], nodes) == ("holds at least 7 nodes; nothing failed", ["worker-1", "worker-2"])
+
+
+def searched_and_cleaned(tmp_path, kinds, *flags, **options):
+    """Return a search's measurements, and the node ids and container records that are left after its cleanup."""
+    run_id = new_run_id()
+    with World(simulator(Dialect.TASKS, CLOCK_FACTOR, *flags), 1) as world, world.fleet(2) as fleet:
+        fleet.wait_registered()
+        found = search(world, fleet, tmp_path, changes=UNTIMED, seconds=1.0, run_id=run_id, kinds=kinds, **options)
+        run_phase(world, cleanup, cleanup.Options(run_id), tmp_path)
+        nodes = [node.id for node in world.api.read("ListNodes").nodes]
+        return found, (nodes, list(world.api.read("ListContainers").containers))
+
+
+def test_a_search_for_nodes_with_global_services_goes_back_and_leaves_nothing(tmp_path):
+    # The limit counts every registered node, so a node that is left from a larger size would fail the smaller ones.
+    # Without the manager's process, the search cannot blame a busy machine.
+    options = {"dimension": "nodes", "services": 3, "start": 6, "processes": []}
+    found, left = searched_and_cleaned(tmp_path, MIXED, "--defect", "node-limit=7", **options)
+    assert tried(found) == [(6, False, []), (8, False, ["heartbeats"]), (6, True, []), (7, False, [])]
+    assert [row["containers"] for row in found["sizes"]] == [17, 21, 17, 19]
+    assert found["summary"].startswith("holds 7 nodes with 2 containers each and 5 replicas, fails at 8: ")
+    assert left == (["worker-1", "worker-2"], [])
+
+
+def test_a_search_for_services_counts_a_global_one_on_each_node(tmp_path):
+    found, left = searched_and_cleaned(tmp_path, json.dumps([GLOBAL]), start=3, max_size=4)
+    assert [row["containers"] for row in found["sizes"]] == [6, 8]
+    assert found["summary"] == "holds at least 4 services with 4 containers on each of 2 nodes; nothing failed"
+    assert left == (["worker-1", "worker-2"], [])
 
 
 def test_no_nodes_are_added_beside_foreign_services(tmp_path):

@@ -11,7 +11,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES, Growth
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
-from .search import format_load_size
+from .search import format_load_size, format_spread
 
 if t.TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -22,11 +22,11 @@ WARREN, GENERATOR, HOLLOW, CPU = "warren", "generator", "hollow-workers", "share
 LIMITED_BY = {GENERATOR: "the generator", HOLLOW: "the hollow workers", CPU: "a shared CPU"}
 # The ways in which a cluster can fail under load, with root causes listed before their symptoms.
 CAUSES = (
-    *("crash", "replies", "refusals", "unreachable", "creates", "heartbeats", "nodes", "containers", "memory"),
-    *("scheduler", "calls"),
+    *("crash", "replies", "refusals", "unreachable", "creates", "heartbeats", "nodes", "duplicates", "containers"),
+    *("memory", "scheduler", "calls"),
 )
 WORKER_CAUSES = ("heartbeats", "nodes", "containers")
-CPU_INDEPENDENT_CAUSES = ("crash", "replies", "refusals", "memory", "creates")
+CPU_INDEPENDENT_CAUSES = ("crash", "replies", "refusals", "memory", "creates", "duplicates")
 CPU_WAIT_LIMIT = 20.0  # a process counts as starved if it waits for a CPU for more than this percentage of the time
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
@@ -106,12 +106,17 @@ def add_conclusions(search: Mapping[str, t.Any]) -> Data:
     )
 
 
+def _format_row(row: Data, dimension: str) -> str:
+    spread = format_spread(dimension, row["nodes"], row.get("per_node", 0), row["containers"])
+    return format_load_size(row["size"], dimension) + spread
+
+
 def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None, root: Mapping[str, t.Any]) -> str:
     dimension = search["dimension"]
-    holds = format_load_size(held["size"], dimension) if held else ""
+    holds = _format_row(held, dimension) if held else ""
     if failed is None:
         return f"holds at least {holds}; nothing failed" if held else "no size was measured"
-    at = str(failed["size"]) if held else format_load_size(failed["size"], dimension)
+    at = str(failed["size"]) if held else _format_row(failed, dimension)
     if root["of"] == WARREN:
         return f"{f'holds {holds},' if held else 'holds no size that was tried, and'} fails at {at}: {root['evidence']}"
     bound = f"holds at least {holds}" if held else "Warren's limit is unknown"
@@ -124,6 +129,8 @@ def _capacity_measurement(name: str, conclusions: Data, held: Data | None, faile
     value = held[name] if held else conclusions["holds"]
     capacity: Data = {"value": value, "unit": name}
     if conclusions["dimension"] != dimension:
+        if held and held.get("per_node") and name == "containers":
+            setting = TARGETS["services"][1]  # a global service has no replicas to raise
         return capacity | {"capped": setting} if held else {"value": None, "unit": name}
     if failed and conclusions["fails_at"]:
         return capacity | {"low": value, "high": failed[name] - 1, "coverage": f"limited by {conclusions['cause']}"}

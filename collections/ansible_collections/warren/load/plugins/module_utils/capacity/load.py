@@ -9,14 +9,12 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
-    owning_run,
-    run_id_of_node,
-    service_name,
-)
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_node
 from ansible_collections.warren.load.plugins.module_utils.phases import added_nodes, create
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer
 from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cleanup, suppress_container_reports
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, workload
+from ansible_collections.warren.load.plugins.module_utils.units import many
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -28,12 +26,14 @@ if t.TYPE_CHECKING:
     from .options import Options
 
 CREATES_AT_ONCE = 4
-# Seconds to wait for deleted services and their container records to disappear.
-# If records remain after REMOVAL_TIMEOUT, the capacity search detects them in its next recovery check.
-REMOVAL_TIMEOUT = 300.0
+REMOVAL_TIMEOUT = 300.0  # seconds to wait for deleted services and their container records to disappear
 
 
-@dataclasses.dataclass(frozen=True)
+class LeftoversError(Exception):
+    """Raised if parts of an earlier load size cannot be removed, as they would distort the next size."""
+
+
+@dataclasses.dataclass(frozen=True, order=True)
 class LoadSize:
     """The load at one step of a capacity search: the numbers of services, replicas and nodes, and the call rate."""
 
@@ -53,64 +53,115 @@ class _CleanupOptions:
 class Load:
     """The services and nodes that a capacity search currently runs on the cluster.
 
-    ``replicas`` maps each service name to its replica count, oldest first. ``nodes`` is the initial number of workers.
+    ``services`` maps each service name to its kind, oldest first. ``nodes`` is the initial number of workers.
     """
 
     def __init__(self, cluster: Cluster, options: Options, fleets: WorkerProcesses, nodes: int) -> None:
-        self.replicas: dict[str, int] = {}
+        self.services: dict[str, Kind] = {}
         self.nodes = nodes
         self._cluster = cluster
         self._options = options
         self._fleets = fleets
-        self._replicas_per_service = options.replicas
+        self._shape = LoadSize(0, options.replicas, nodes, 0.0)
         self._next_number = 1
+
+    @property
+    def per_node(self) -> int:
+        """The number of containers that each node has of global services."""
+        return sum(kind.mode == GLOBAL for kind in self.services.values())
 
     async def resize(self, shape: LoadSize, reporter: Reporter) -> str:
         """Create or delete services and nodes to match ``shape``, without waiting for containers to start.
 
-        Return an error message if services could not be created, or else "".
+        Return an error message if services could not be created, or else "". Raises LeftoversError.
         """
-        # To change the replica count, recreate the services instead of resizing them.
-        # Resizing a service would make replica placement depend on the load sizes that were tested earlier.
-        kept = list(self.replicas)[: shape.services if shape.replicas == self._replicas_per_service else 0]
-        if len(kept) < len(self.replicas):
-            self.replicas = {name: self.replicas[name] for name in kept}
-            reporter.progress(0, 0, "", "deleting services and their container records", now=True)
-            async with suppress_container_reports(self._options.hollow_workers):
-                await self._cleanup(reporter).run()
-        elif kept:
+        before, self._shape = self._shape, shape
+        if shape.replicas != before.replicas or (shape.nodes < before.nodes and self.per_node):
+            # Resizing a service would make replica placement depend on the load sizes that were tested earlier.
+            # And a node cannot leave while a global service has a container on it.
+            await self._clear(reporter)
+        elif shape.services < len(self.services):
+            await self._delete_beyond(shape.services, reporter)
+        elif self.services:
             # Start deleting the container records of earlier probe services, so that they do not accumulate.
             # Do not wait for the old container records to be deleted, because Warren finishes that in the background.
             await self._cleanup(reporter).step()
-        self._replicas_per_service = shape.replicas
+        if shape < before and self.services:
+            await self.resize_fleets(shape.nodes)  # first, because an overloaded manager may not list its containers
+            if await self._was_disturbed():
+                await self._clear(reporter)
+        if reporter.stopped():
+            return ""
         await self.resize_fleets(shape.nodes)
-        missing = shape.services - len(self.replicas)
+        missing = shape.services - len(self.services)
         return await self._create(missing, reporter) if missing else ""
+
+    async def _was_disturbed(self) -> bool:
+        """Return whether Warren retired containers of the load, or placed any on added nodes.
+
+        Both happen when an overload takes nodes down. The records can stay for ever, and each slows Warren's scans.
+        """
+        return any(
+            one.desired_state != "running" or run_id_of_node(one.node_id)
+            for one in await Observer(self._cluster).containers()
+            if one.service_name in self.services
+        )
+
+    async def _clear(self, reporter: Reporter) -> None:
+        """Remove all services and added nodes.
+
+        The workers stop first, which relieves the manager and keeps their heartbeats from undoing the purge. Their
+        nodes go last, because Warren never deletes the container records of a removed node.
+        """
+        await self._fleets.resize(0, "")
+        if self.services:
+            await self._delete_beyond(0, reporter)
+        await self._remove_stopped_nodes()
+
+    async def _delete_beyond(self, kept: int, reporter: Reporter) -> None:
+        """Delete all but the oldest ``kept`` services, and wait until their container records are gone."""
+        self.services = dict(list(self.services.items())[:kept])
+        reporter.progress(0, 0, "", "deleting services and their container records", now=True)
+        cleanup = self._cleanup(reporter)
+        cleanup.leftovers.waiting = False  # only the cleanup phase needs to see what Warren removes by itself
+        async with suppress_container_reports(self._options.hollow_workers):
+            await cleanup.run()
+        if cleanup.left and not reporter.stopped():
+            raise LeftoversError(
+                f"{many(len(cleanup.services_left), 'service')} and "
+                f"{many(len(cleanup.containers_left), 'container record')} of the previous size could not be removed"
+            )
 
     async def resize_fleets(self, nodes: int) -> None:
         """Start or stop hollow workers to reach ``nodes`` in total, and remove the stopped workers' node records."""
         before, wanted = self._fleets.added, max(0, nodes - self.nodes)
         await self._fleets.resize(wanted, await self._leader_address() if wanted else "")
         if wanted < before:
-            run_id = self._options.run_id
-            await added_nodes.remove(
-                self._cluster, lambda name: run_id_of_node(name) == run_id and not self._fleets.is_running(name)
-            )
+            await self._remove_stopped_nodes()
+
+    async def _remove_stopped_nodes(self) -> None:
+        run_id = self._options.run_id
+        await added_nodes.remove(
+            self._cluster, lambda name: run_id_of_node(name) == run_id and not self._fleets.is_running(name)
+        )
 
     async def _leader_address(self) -> str:
         name, _client = await self._cluster.leader()
         return self._cluster.managers[name].api_address
 
     async def _create(self, count: int, reporter: Reporter) -> str:
-        options, first = self._options, self._next_number
-        work = workload(options.kinds, options.image, self._replicas_per_service)
-        self._next_number += count
+        options = self._options
+        work = workload(options.kinds, options.image, self._shape.replicas)
+        # A service's number decides its kind. Skip numbers, so that a size has the same mix whenever it is tried.
+        period = sum(kind.weight for kind in work.kinds)
+        first = self._next_number + (len(self.services) + 1 - self._next_number) % period
+        self._next_number = first + count
         for number in range(first, self._next_number):
-            self.replicas[service_name(options.run_id, number)] = work.of(number).replicas
+            self.services[work.of(number).name(options.run_id, number)] = work.of(number)
         create_options = create.Options(
             options.run_id,
             count,
-            self._replicas_per_service,
+            self._shape.replicas,
             options.image,
             CREATES_AT_ONCE,
             first=first,
@@ -125,7 +176,7 @@ class Load:
         options = self._options
 
         def owns(name: str) -> bool:
-            return owning_run(name) == options.run_id and name not in self.replicas
+            return owning_run(name) == options.run_id and name not in self.services
 
         limited = reporter.part(reporter.step, seconds=REMOVAL_TIMEOUT)
         return Cleanup(self._cluster, _CleanupOptions(owns, 0.5 / options.clock_factor), limited, silent=True)

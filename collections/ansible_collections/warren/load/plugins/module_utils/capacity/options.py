@@ -61,7 +61,8 @@ class Options:
                 "kinds: each kind of service sets its own number of replicas; leave this option out, or choose "
                 "another dimension"
             )
-        workload(self.kinds, self.image, self.replicas)
+        if any(kind.failing for kind in workload(self.kinds, self.image, self.replicas).kinds):
+            raise ValueError("kinds: the records of failing services grow with time, not with size; leave those out")
         parse_mix(self.methods)
         self.objective_rows()
 

@@ -9,6 +9,8 @@ from __future__ import annotations
 import math
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
@@ -59,6 +61,18 @@ def format_load_size(size: int, dimension: str) -> str:
     """Format a size with its unit: ``420 services``, ``1 node``, ``800 calls/s``."""
     unit = DIMENSIONS[dimension]
     return f"{size} {unit.removesuffix('s') if size == 1 and dimension != 'rate' else unit}"
+
+
+def format_spread(dimension: str, nodes: int, per_node: int, containers: int) -> str:
+    """Return the words that follow a size to say how its containers are spread, such as `` with 10 containers each``.
+
+    ``per_node`` is the number of global services. Without any, the result is "".
+    """
+    if not per_node:
+        return ""
+    where = "each" if dimension == "nodes" else f"on each of {nodes} nodes" if nodes != 1 else "on 1 node"
+    replicas = containers - per_node * nodes
+    return f" with {many(per_node, 'container')} {where}" + (f" and {many(replicas, 'replica')}" if replicas else "")
 
 
 def _rounded(size: float) -> int:

@@ -6,10 +6,8 @@
 
 from __future__ import annotations
 
-import dataclasses
 import time
 import typing as t
-from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN
@@ -17,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import EXCUSED
-from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running, ready_workers
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import default_count
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplySummary, merge_summaries
@@ -25,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.throughput impo
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, quantity
 
 from .answer import CPU, CPU_WAIT_LIMIT, GENERATOR, HOLLOW, WARREN, Failure, rank_failures
+from .census import Census, take_census
 from .fleets import describe_failed_calls, failed_calls
 from .options import SCENARIO
 
@@ -60,19 +59,6 @@ FIGURES = {
 }
 
 
-@dataclasses.dataclass(frozen=True)
-class _PollResult:
-    """The result of one poll: counts of unplaced containers, containers not running, and nodes not ready."""
-
-    unplaced: int
-    not_running: int
-    not_ready: int
-
-    @property
-    def left(self) -> int:
-        return self.unplaced + self.not_running + self.not_ready
-
-
 class TrialRunner:
     """Tests a cluster at successive load sizes.
 
@@ -100,11 +86,13 @@ class TrialRunner:
     async def run(self, shape: LoadSize, reporter: Reporter, *, recovery: bool) -> Data:
         """Test one load size, and return its measurements and ``failures``.
 
-        The caller must discard the result if ``reporter`` was stopped during the test.
+        The caller must discard the result if ``reporter`` was stopped during the test. Raises LeftoversError.
         """
         since, removes_nodes = time.time(), shape.nodes < self._load.nodes + self._fleets.added
-        row = await self._try(shape, reporter, recovery)
         # Do not blame Warren for replacing containers if the search itself removed or overloaded their workers.
+        if removes_nodes:
+            reporter.event(EXCUSED, since=since, until=None, services=None)
+        row = await self._try(shape, reporter, recovery)
         if removes_nodes or reporter.stopped() or any(one["cause"] in OVERLOAD_CAUSES for one in row["failures"]):
             self._disturbed_at = time.time()
             reporter.event(EXCUSED, since=since, until=None, services=None)
@@ -145,22 +133,16 @@ class TrialRunner:
         figures = {name: use and round(getattr(use, name), 2) for name in ("memory", "cpu", "cpu_wait")}
         return {"started": started, "ended": ended, "failures": failures, **dict.fromkeys(FIGURES), **figures}
 
-    async def _poll(self, shape: LoadSize) -> _PollResult:
-        wanted, ready = self._load.replicas, ready_workers(await self._observer.nodes())
-        records = [one for one in await self._observer.containers() if one.desired_state == "running"]
-        placed, running = (Counter(one.service_name for one in some) for some in (records, filter(is_running, records)))
-        return _PollResult(
-            unplaced=sum(max(0, count - placed[name]) for name, count in wanted.items()),
-            not_running=sum(max(0, count - running[name]) for name, count in wanted.items()),
-            not_ready=max(0, shape.nodes - len(ready)),
-        )
+    async def _poll(self, shape: LoadSize) -> Census:
+        ready = ready_workers(await self._observer.nodes())
+        return take_census(self._load.services, shape.nodes, ready, await self._observer.containers())
 
     def _wall_seconds(self, warren_seconds: float) -> float:
         return max(MIN_STALL_TIMEOUT, warren_seconds / self._options.clock_factor)
 
     async def _wait_for_convergence(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> list[Failure]:
         """Wait until all containers run and the workers' calls succeed. Return the failures if progress stalls."""
-        total, factor = sum(self._load.replicas.values()), self._options.clock_factor
+        factor = self._options.clock_factor
         timeout = self._wall_seconds(STALL_TIMEOUT) * (RECOVERY_FACTOR if recovery else 1)
         before = last = self._fleets.snapshot()
         fewest_left, progress_at, healthy_from = None, time.monotonic(), 0.0
@@ -180,30 +162,19 @@ class TrialRunner:
                 or self._vitals.exited_managers()
             ):
                 waited = f" after {now - progress_at:.0f} s without progress"
-                return self._worker_failures(shape, state, before, snapshot, waited)
-            running = total - state.not_running
-            text = (
-                f"{running} of {total} containers running, {shape.nodes - state.not_ready} of {shape.nodes} nodes ready"
-            )
-            reporter.progress(running, total, "containers", text)
+                return self._worker_failures(state, before, snapshot, waited)
+            ready = f"{shape.nodes - state.not_ready} of {shape.nodes} nodes ready"
+            text = f"{state.running} of {state.total} containers running, {ready}"
+            reporter.progress(state.running, state.total, "containers", text)
             await reporter.pause(max(1 / factor, POLL_PAUSE_FACTOR * self._observer.last_time))
         return []
 
-    def _worker_failures(
-        self, shape: LoadSize, state: _PollResult, before: Snapshot, after: Snapshot, when: str
-    ) -> list[Failure]:
+    def _worker_failures(self, state: Census, before: Snapshot, after: Snapshot, when: str) -> list[Failure]:
         """Return the heartbeat, node, container and scheduling failures at one load size.
 
         ``state`` is the latest poll of the cluster. ``before`` and ``after`` are the hollow workers' statistics.
         """
-        total = sum(self._load.replicas.values())
-        waiting = state.not_running - state.unplaced
-        texts = {
-            "heartbeats": describe_failed_calls(before, after),
-            "nodes": state.not_ready and f"{state.not_ready} of {shape.nodes} nodes were not ready{when}",
-            "containers": waiting and f"{waiting} of {total} containers were placed but not running{when}",
-            "scheduler": state.unplaced and f"{state.unplaced} of {total} containers were not placed{when}",
-        }
+        texts = {"heartbeats": describe_failed_calls(before, after), **state.problems(when)}
         failures = [_failure(cause, text) for cause, text in texts.items() if text]
         if own := self._fleets.health_problem(before, after):
             return [
@@ -235,7 +206,7 @@ class TrialRunner:
             timed = await latency.run(self._cluster, calls, part)
         self.replies = merge_summaries(self.replies, timed["replies"])
         workers = self._worker_failures(
-            shape, await self._poll(shape), before, self._fleets.snapshot(), " after the timed calls"
+            await self._poll(shape), before, self._fleets.snapshot(), " after the timed calls"
         )
         row = self._row(timed["started"], timed["ended"], workers)
         row |= {name: _value(timed, path) for name, path in FIGURES.items()}

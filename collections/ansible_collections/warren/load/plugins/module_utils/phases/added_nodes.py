@@ -13,7 +13,8 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NotFound
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 
-from .observing import Observer
+from .observing import Observer, ready_workers
+from .workload import GLOBAL
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -26,12 +27,16 @@ AT_ONCE = 16
 async def remove(cluster: Cluster, unwanted: Callable[[str], bool]) -> None:
     """Remove the nodes for which ``unwanted(id)`` is true. Raise WarrenError on failure.
 
-    Nodes that still have container records are kept, because Warren never deletes the records of a removed node.
+    Warren never deletes the container records of a removed node. So a node is kept if it has any, or if the scheduler
+    may be about to give it one for a global service.
     """
     observer = Observer(cluster)
-    node_ids = {node.id for node in await observer.nodes() if unwanted(node.id)}
-    if not node_ids:
+    nodes = [node for node in await observer.nodes() if unwanted(node.id)]
+    if not nodes:
         return
+    node_ids = {node.id for node in nodes}
+    if any(service.mode == GLOBAL for service in await observer.services()):
+        node_ids -= set(ready_workers(nodes))
     waiting = iter(sorted(node_ids - {one.node_id for one in await observer.containers()}))
 
     async def sender() -> None:

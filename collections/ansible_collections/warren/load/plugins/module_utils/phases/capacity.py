@@ -14,7 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_claim
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
     TARGETS,
     WARREN,
@@ -23,9 +23,13 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.answer import
     rank_failures,
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses
-from ansible_collections.warren.load.plugins.module_utils.capacity.load import Load, LoadSize
+from ansible_collections.warren.load.plugins.module_utils.capacity.load import LeftoversError, Load, LoadSize
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
-from ansible_collections.warren.load.plugins.module_utils.capacity.search import format_load_size, next_size
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import (
+    format_load_size,
+    format_spread,
+    next_size,
+)
 from ansible_collections.warren.load.plugins.module_utils.capacity.trial import TrialRunner
 from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import ResourceMonitor
 from ansible_collections.warren.load.plugins.module_utils.units import clock, some
@@ -33,6 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import clock, so
 from .expected_services import EXCUSED
 from .observing import Observer, foreign_service_names, ready_workers
 from .retries import Retries
+from .workload import GLOBAL, workload
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -47,11 +52,16 @@ READINGS_PER_WINDOW = 20  # number of times that memory and CPU use are sampled 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     """Run the search and return the ``capacity`` module's measurements.
 
-    The services of the last load size that was tried are left for the cleanup phase to remove.
+    The services of the last load size that was tried are left for the cleanup phase to remove, and so are the
+    added nodes that have containers of them.
     """
     started, observer, retries = time.monotonic(), Observer(cluster), Retries(reporter)
     nodes = len(ready_workers(await retries(observer.nodes)))
-    others = [name for name in foreign_service_names(await retries(observer.services)) if not run_id_of_claim(name)]
+    services = await retries(observer.services)
+    others = [name for name in foreign_service_names(services) if not run_id_of_claim(name)]
+    others += [
+        one.name for one in services if one.mode == GLOBAL and owning_run(one.name) not in (None, options.run_id)
+    ]
     if options.dimension == "nodes" and others:
         raise ValueError(
             f"dimension: Warren could move the containers of {some(others)} to the added hollow nodes, where they "
@@ -66,6 +76,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Data:
     search = _Search(options, load, trials, reporter)
     try:
         ended = await search.run()
+    except LeftoversError as error:
+        ended = str(error)
     finally:
         # Removing the added nodes may make Warren replace containers, so later container changes are not failures.
         if fleets.added:
@@ -130,21 +142,32 @@ class _Search:
             return None
         base = LoadSize(options.services, options.replicas, self._load.nodes, options.rate)
         shape = dataclasses.replace(base, **{options.dimension: size})
+        counts = self._counts(shape)
         step = f"{self._reporter.step}-{len(self.rows) + 1}"
-        part = self._reporter.part(step, self._label(size, recovery), self._deadline - began)
+        part = self._reporter.part(step, self._label(size, recovery, counts), self._deadline - began)
         measured = await self._trials.run(shape, part, recovery=recovery)
         if part.stopped():
             return None
-        counts = {"services": shape.services, "containers": sum(self._load.replicas.values()), "nodes": shape.nodes}
         row = {"size": size, "recovery": recovery, **counts, **measured, "duration": time.monotonic() - began}
         self.rows.append(row)
         self._reporter.event("size", **row)
         return row
 
-    def _label(self, size: int, recovery: bool) -> str:
+    def _counts(self, shape: LoadSize) -> dict[str, int]:
+        work = workload(self._options.kinds, self._options.image, shape.replicas)
+        shares = list(zip(work.kinds, work.shares(shape.services), strict=True))
+        return {
+            "services": shape.services,
+            "containers": sum(count * kind.containers(shape.nodes) for kind, count in shares),
+            "nodes": shape.nodes,
+            "per_node": sum(count for kind, count in shares if kind.mode == GLOBAL),
+        }
+
+    def _label(self, size: int, recovery: bool, counts: dict[str, int]) -> str:
         held, failed = bracketing_rows(self.rows)
         known = [f"{word} {row['size']}" for word, row in (("holds", held), ("fails at", failed)) if row]
         text = f"{'back at ' if recovery else ''}{format_load_size(size, self._options.dimension)}"
+        text += format_spread(self._options.dimension, counts["nodes"], counts["per_node"], counts["containers"])
         return f"{text} ({', '.join(known)}): " if known else f"{text}: "
 
     def _objective_sizes(self) -> list[int]:

@@ -17,13 +17,15 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.answer import
     WORKER_CAUSES,
     Failure,
     add_conclusions,
+    bracketing_rows,
     rank_failures,
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import FIRST_SIZES, MAX_SIZES, SCENARIO
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS, format_load_size
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, workload
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
-from ansible_collections.warren.load.plugins.module_utils.units import clock, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import clock, many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import STARVATION_THRESHOLD
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import manager_waits, process_waits
@@ -79,6 +81,8 @@ def _section(document: Results) -> Iterator[Entry]:
     yield fact("Result", search["summary"])
     for text in texts_at(search, "evidence")[1:]:
         yield fact("Also at that size", text)
+    if commits := _commits(search):
+        yield fact("Raft commits", commits)
     if ended := text_at(search, "ended"):
         yield Fact("Search ended early", ended, "warning")
     yield fact("Faster than linear", _growth(tree_at(search, "growth")))
@@ -163,6 +167,11 @@ class Capacity(Phase):
                 "warren_load_services_file sets the replicas: remove that setting, or choose another "
                 "warren_load_capacity_dimension."
             )
+        if any(kind.failing for kind in workload(settings["kinds"], "", 1).kinds):
+            raise SettingsError(
+                "warren_load_services_file has a failing kind, whose records grow with time and not with the size of "
+                "the load: remove that kind, or run soak.yml."
+            )
         if start and most and start > most:
             raise SettingsError("warren_load_capacity_start is above warren_load_capacity_max: lower it.")
         if settings["capacity_budget"] < 2 * settings["latency_seconds"]:
@@ -172,6 +181,7 @@ class Capacity(Phase):
     def add_demand(self, demand: Demand, options: Options) -> None:
         # The search chooses the later load sizes while it runs, so only the starting size can be counted.
         demand.add(options["services"], options["containers"])
+        demand.per_node += options.get("per_node", 0)
 
     def estimate(self, options: Options) -> Span:
         return min(options["capacity_budget"], 4 * options["latency_seconds"]), options["capacity_budget"]
@@ -181,14 +191,14 @@ class Capacity(Phase):
         most = options["capacity_max"] or MAX_SIZES[dimension]
         default = FIRST_SIZES.get(dimension) or options["replicas" if dimension == "replicas" else "services"]
         first = min(most, options["capacity_start"] or default)
-        base = {"services": f"of {options['replicas']} replicas", "replicas": f"of {options['services']} services"}
-        beside = base.get(dimension, f"with {options['services']} services x {options['replicas']}")
-        yield "Creates", f"from {first} up to {format_load_size(most, dimension)} {beside}, until an objective fails"
+        sizes = f"from {first} up to {format_load_size(most, dimension)}{_fixed_load(options)}"
+        yield "Creates", f"{sizes}, until an objective fails"
         yield (
             "Measures",
             f"latency, scheduler, heartbeats and memory for {number(options['latency_seconds'])} s at each size",
         )
-        if options["real_workers"] and not options["memory"] and dimension in base and not options["capacity_max"]:
+        fills_workers = options["real_workers"] and dimension in ("services", "replicas")
+        if fills_workers and not options["memory"] and not options["capacity_max"]:
             yield (
                 NOTE,
                 "The workers' free memory is unknown, so the search can exhaust it: set warren_load_capacity_max.",
@@ -196,6 +206,23 @@ class Capacity(Phase):
 
     def fold(self, run: FoldInput) -> Measurements:
         return add_sampler_readings(run.measurements, run.seen.resources, run.seen.clocks)
+
+
+def _fixed_load(options: Options) -> str:
+    """Return the words that follow the range of sizes in the plan. They describe what the search does not vary."""
+    dimension, services = options["capacity_dimension"], options["services"]
+    work = workload(options["kinds"], "", options["replicas"])
+    modes = {kind.mode for kind in work.kinds}
+    if GLOBAL not in modes:
+        base = {"services": f" of {options['replicas']} replicas", "replicas": f" of {services} services"}
+        return base.get(dimension, f" with {services} services x {options['replicas']}")
+    if dimension == "services":
+        return f", {'each' if len(modes) == 1 else 'the global ones'} with a container on every node"
+    shares = list(zip(work.kinds, work.shares(services), strict=True))
+    per_node = sum(count for kind, count in shares if kind.mode == GLOBAL)
+    replicas = sum(count * kind.replicas for kind, count in shares if kind.mode != GLOBAL)
+    parts = [f"{many(per_node, 'container')} {'each' if dimension == 'nodes' else 'on each node'}"] if per_node else []
+    return " with " + " and ".join(parts + ([many(replicas, "replica")] if replicas else []))
 
 
 def add_sampler_readings(
@@ -225,6 +252,7 @@ def add_sampler_readings(
             "cpu_wait": [min(100.0, 100 * share) for one in waits if (share := one.mean(window)) is not None],
         }
         added = {name: round(max(values), 2) for name, values in seen.items() if values and row[name] is None}
+        added |= _commits_within(resources, window, clocks)
         limit, memory = value_at(search, "memory_limit"), added.get("memory")
         beyond = []
         if limit and memory and memory >= limit:
@@ -238,6 +266,21 @@ def add_sampler_readings(
         note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
         found["resources"] = own | {name: tree_at(own, name) | note for name in PEAKS if own.get(name)}
     return found
+
+
+def _commits_within(
+    resources: Measurements, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
+) -> dict[str, float]:
+    """Return the number of Raft commits per second in ``window``, and their mean duration in ms, if they were seen."""
+    count, spent = (
+        sum(
+            (one[-1][1] - one[0][1]) / (one[-1][0] - one[0][0])
+            for one in _readings_within(resources, name, window, clocks)
+            if one[-1][0] > one[0][0]
+        )
+        for name in ("commits", "commit_time")
+    )
+    return {"commit_rate": round(count, 2), "commit_time": round(1e3 * spent / count, 2)} if count and spent else {}
 
 
 def _reattribute_failure(failure: Failure, starved: float) -> Failure:
@@ -277,6 +320,16 @@ def outcome_text(row: Measurements) -> str:
 def exponent_text(exponent: object) -> str:
     """Format a growth exponent with its interval: ``size^1.9 (1.7 to 2.1)``."""
     return f"size^{read(exponent)} ({read(exponent, 'low')} to {read(exponent, 'high')})"
+
+
+def _commits(search: Measurements) -> str:
+    """Compare the Raft commits at both ends of the bracket. Every heartbeat and placement waits for such commits."""
+    return "; ".join(
+        f"{read(row, 'commit_rate')}/s, {read(row, 'commit_time')} ms each, at "
+        + format_load_size(row["size"], text_at(search, "dimension"))
+        for row in bracketing_rows(rows_at(search, "sizes"))
+        if row and row.get("commit_rate")
+    )
 
 
 def _growth(growth: Measurements) -> str:

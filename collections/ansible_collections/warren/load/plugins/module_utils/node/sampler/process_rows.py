@@ -29,6 +29,7 @@ if TYPE_CHECKING:
     from .row_types import Containers, ProcessRow, SamplerRow
 
 
+RAFT_COMMITS = "warren_raft_commit_duration_seconds"
 # The CPU seconds that the sampler's benchmark takes on a typical host. An emulated CPU takes ten times as long.
 TYPICAL_BENCHMARK_SECONDS = 0.005
 
@@ -176,13 +177,14 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
 
 
 def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -> None:
-    """Add a ``counters`` entry to each manager's row, with time series of its CPU time, allocations and RSS."""
+    """Add a ``counters`` entry to each manager's row, with series of its CPU time, allocations, RSS and commits."""
     managers = [row for row in rows if row["kind"] == "manager"]
     if not managers:
         return
     used, page_cpu, allocated = (
         read_metric(path, name) for name in (sampling.CPU_USED, sampling.PAGE_CPU, sampling.ALLOCATED)
     )
+    commits, commit_time = (read_metric(path, f"{RAFT_COMMITS}_{part}") for part in ("count", "sum"))
     for row in managers:
         name = row["name"]
         own = series.get(name, Series())
@@ -194,6 +196,8 @@ def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -
             "cpu": counters.encode(cpu, restarts),
             "allocated": counters.encode(allocated.get(name, {}), restarts),
             "rss": counters.encode(dict(zip(own.times, own.rss)), restarts),
+            "commits": counters.encode(commits.get(name, {}), restarts),
+            "commit_time": counters.encode(commit_time.get(name, {}), restarts),
         }
 
 

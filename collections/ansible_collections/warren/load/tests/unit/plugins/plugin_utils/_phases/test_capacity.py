@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.rows import
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 from ansible_collections.warren.load.tests.support.searches import objectives
 
 HEARTBEAT = {"cause": "heartbeats", "of": "warren", "evidence": "the heartbeat of worker-1 was late"}
@@ -42,6 +43,62 @@ def test_the_bracket_has_the_root_cause_of_the_smallest_failure():
     found = answer(size(400), size(570, SLOW), size(400, recovery=True), size(480, SLOW, HEARTBEAT), size(440))
     assert found["summary"] == "holds 440 services, fails at 480: the heartbeat of worker-1 was late"
     assert (found["holds"], found["fails_at"], found["cause"], found["gave_out"]) == (440, 480, "heartbeats", "warren")
+
+
+def test_the_bracket_says_how_many_containers_each_node_has():
+    def nodes(count, *failures):
+        return size(10, *failures, size=count, nodes=count, per_node=10, containers=10 * count)
+
+    found = answer(nodes(100), nodes(110, HEARTBEAT), dimension="nodes")
+    assert found["summary"].startswith("holds 100 nodes with 10 containers each, fails at 110: the heartbeat")
+    assert (found["nodes"]["value"], found["containers"]["value"]) == (100, 1000)
+    none_held = answer(nodes(25, HEARTBEAT), dimension="nodes")["summary"]
+    assert "fails at 25 nodes with 10 containers each: " in none_held
+
+
+def search_with(folder, kinds, **settings):
+    (folder / "services.yml").write_text(kinds)
+    return Tasks(make_run(folder, "capacity", services_file=str(folder / "services.yml"), **settings))
+
+
+@pytest.mark.parametrize(
+    ("kinds", "dimension", "words"),
+    [
+        ("[{mode: global}]", "nodes", "from 25 up to 5000 nodes with 10 containers each, until"),
+        ("[{mode: global}, {replicas: 3}]", "nodes", "nodes with 5 containers each and 15 replicas, until"),
+        ("[{mode: global}]", "services", "from 10 up to 20000 services, each with a container on every node, until"),
+        ("[{mode: global}]", "rate", "calls/s with 10 containers on each node, until"),
+        ("[{replicas: 3}]", "nodes", "nodes with 10 services x 3, until"),
+    ],
+)
+def test_the_plan_says_what_each_node_carries(tmp_path, capsys, kinds, dimension, words):
+    tasks = search_with(tmp_path, kinds, services=10, capacity_dimension=dimension)
+    for stage in ("begin", "prepare"):
+        assert not tasks(stage).get("failed")
+    assert words in " ".join(capsys.readouterr().out.split())
+
+
+@pytest.mark.parametrize(
+    ("kinds", "dimension", "remedy"),
+    [
+        ("[{mode: global}]", "replicas", "choose another warren_load_capacity_dimension"),
+        # The first size has no failing service, but a later one would.
+        ("[{weight: 9}, {failing: true}]", "services", "remove that kind, or run soak.yml"),
+    ],
+)
+def test_a_search_that_makes_no_sense_is_refused(tmp_path, kinds, dimension, remedy):
+    tasks = search_with(tmp_path, kinds, services=1, capacity_dimension=dimension)
+    assert remedy in tasks("check")["msg"]
+    assert not tasks.host.called("preflight")
+
+
+def test_added_hollow_workers_get_the_flags_of_the_others(tmp_path):
+    tasks = search_with(tmp_path, "[{mode: global}]", capacity_dimension="nodes", repairs="stop-reports")
+    for stage in ("begin", "prepare", "start_step"):
+        tasks(stage, load_step={"key": "capacity"})
+    flags = " ".join(tasks.run().settings["_flags"]["hollow"])
+    assert "stop-reports" in flags
+    assert flags in " ".join(tasks.host.called("capacity")[0]["hollow_command"])
 
 
 def test_a_failed_recovery_does_not_move_the_bracket():
@@ -140,3 +197,13 @@ def test_samplers_supply_the_figures_of_a_manager_on_another_host():
     assert [(row["memory"], row["cpu"], row["cpu_wait"]) for row in found["sizes"][:2]] == [(100, 20, 1), (600, 50, 0)]
     assert found["summary"] == "holds 100 services, fails at 200: Manager memory was 600 MB (limit < 512 MB)"
     assert measured["resources"]["manager_rss_max"]["unjudged"]
+
+
+def test_the_report_compares_the_raft_commits_at_both_ends_of_the_bracket():
+    series = {"commits": "101:0 111:800 201:5000 211:5900", "commit_time": "101:0 111:16 201:100 211:1450"}
+    search = {"capacity": answer(size(50), size(100), size(200, HEARTBEAT))}
+    measured = capacity.add_sampler_readings(search, {"managers": [{"name": "m", "host": "h", "counters": series}]}, {})
+    assert "commit_time" not in measured["capacity"]["sizes"][0]
+    facts = capacity.Capacity.sections["capacity"]({"measurements": measured})
+    (commits,) = (one.text for one in facts if isinstance(one, Fact) and one.name == "Raft commits")
+    assert commits == "80/s, 20 ms each, at 100 services; 90/s, 1500 ms each, at 200 services"

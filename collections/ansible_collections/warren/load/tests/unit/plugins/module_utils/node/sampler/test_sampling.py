@@ -322,6 +322,21 @@ def test_the_cpu_clock_is_that_of_the_process():
     assert process_table.cpu_clock(1 << 23) is None  # no pid is that large
 
 
+def test_a_manager_has_its_raft_commits(tmp_path, program, watch, monkeypatch):
+    name = process_rows.RAFT_COMMITS
+    pages = (f"warren_up 1\n{name}_sum {count / 4}\n{name}_count {count}\n" for count in (4, 12))
+    monkeypatch.setattr(metrics_page, "get", lambda *_args, **_more: next(pages))
+    watching = watch(tmp_path / "s", Target("m", pid_file=program(), metrics_url="http://manager.test/metrics"))
+    for now in (100.0, 105.0):
+        watching.tick(now, pages=True)
+    rows = [{"name": "m", "kind": "manager"}]
+    process_rows.add_counters(rows, series(tmp_path / "s"), str(tmp_path / "s/metrics.csv"))
+    found = [
+        [value for _at, value in counters.decode(rows[0]["counters"][one])[0]] for one in ("commits", "commit_time")
+    ]
+    assert found == [[4, 12], [1, 3]]
+
+
 def test_a_manager_has_its_counters_for_every_page(tmp_path, program, watch, monkeypatch):
     pages = (f"warren_up 1\n{sampling.ALLOCATED} {size}\n" for size in ("1e+09", "1e+09", "1.000000001e+09"))
     monkeypatch.setattr(metrics_page, "get", lambda *_args, **_more: next(pages))

@@ -1,0 +1,99 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compare a cluster's containers with the load of a capacity search. Pure functions."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils.phases.observing import is_active, is_running
+from ansible_collections.warren.load.plugins.module_utils.phases.placement import Slot, slot_of, slots
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL
+from ansible_collections.warren.load.plugins.module_utils.units import many
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterable, Mapping, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord
+    from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind
+
+
+@dataclasses.dataclass(frozen=True)
+class Census:
+    """How far a cluster is from a load.
+
+    Attributes:
+        nodes: The number of nodes that the load needs.
+        not_ready: How many of these nodes are not ready.
+        total: The number of containers that the load needs.
+        running: How many of these containers run. Of the others, ``waiting`` are placed, ``unplaced`` could be placed,
+            and the rest belong on nodes that are not ready.
+        lacking: The number of unplaced containers of global services, for each ready node that lacks any.
+        doubled: The slot of each surplus container of a global service.
+    """
+
+    nodes: int
+    not_ready: int
+    total: int
+    running: int
+    waiting: int
+    unplaced: int
+    lacking: Counter[str]
+    doubled: list[Slot]
+
+    @property
+    def left(self) -> int:
+        """The number of steps to go. It falls whenever a node gets ready, or a container is placed or starts."""
+        return self.not_ready + 2 * (self.total - self.running) - self.waiting + len(self.doubled)
+
+    def problems(self, when: str) -> dict[str, str]:
+        """Describe each difference from the load, keyed by its failure cause. ``when`` says when it was seen."""
+        found = {}
+        if self.not_ready:
+            found["nodes"] = f"{self.not_ready} of {self.nodes} nodes were not ready{when}"
+        if self.doubled:
+            service, node = self.doubled[0]
+            found["duplicates"] = (
+                f"global services had {many(len(self.doubled), 'container')} too many{when}: "
+                f"{node} had more than one of {service}"
+            )
+        if self.waiting:
+            found["containers"] = f"{self.waiting} of {self.total} containers were placed but not running{when}"
+        if self.unplaced:
+            found["scheduler"] = f"{self.unplaced} of {self.total} containers were not placed{when}"
+            for node, count in self.lacking.most_common(1):
+                others = len(self.lacking) - 1
+                found["scheduler"] += f": {node} lacked {count}"
+                found["scheduler"] += f", and {many(others, 'other node')} lacked some" if others else ""
+        return found
+
+
+def take_census(
+    services: Mapping[str, Kind], nodes: int, ready: Sequence[str], records: Iterable[ContainerRecord]
+) -> Census:
+    """Count the containers of ``services``, which maps names to kinds, on a cluster that should have ``nodes`` workers.
+
+    A global service is counted on each ready node separately, so a surplus on one node cannot hide a gap on another.
+    """
+    sizes = {name: None if kind.mode == GLOBAL else kind.replicas for name, kind in services.items()}
+    wanted = Counter(slots(sizes, ready))
+    kept = [one for one in records if one.desired_state == "running"]
+    placed, active, running = (
+        Counter(slot_of(one, sizes) for one in some)
+        for some in (kept, filter(is_active, kept), filter(is_running, kept))
+    )
+    unplaced = wanted - placed
+    return Census(
+        nodes=nodes,
+        not_ready=max(0, nodes - len(ready)),
+        total=sum(kind.containers(max(nodes, len(ready))) for kind in services.values()),
+        running=(wanted & running).total(),
+        waiting=((wanted & placed) - running).total(),
+        unplaced=unplaced.total(),
+        lacking=Counter(slot.node for slot in unplaced if slot.node),
+        doubled=sorted(slot for slot in (active - wanted).elements() if slot.node and slot in wanted),
+    )
