@@ -24,7 +24,8 @@ if t.TYPE_CHECKING:
 Snapshot = dict[str, dict[str, t.Any]]  # the statistics of each process, keyed by the path of its stats file
 
 WORKERS_PER_PROCESS = 1000  # maximum hollow workers per process, because a process can use only one core
-STOP_TIMEOUT = 10.0
+START_TIMEOUT, STOP_TIMEOUT = 30.0, 10.0
+START_POLL_INTERVAL = 0.1
 STALE_AFTER = 15.0  # seconds without a statistics update after which a process counts as dead
 MIN_FAILED_CALLS = 2  # fewer failed calls than this are ignored, because a single one can be a fluke
 MAX_LATE_FRACTION = 0.25  # maximum fraction of late calls before the hollow workers count as overloaded
@@ -67,12 +68,20 @@ class WorkerProcesses:
     async def resize(self, count: int, manager: str) -> None:
         """Start or stop extra hollow workers until ``count`` of them run. New workers register with ``manager``.
 
-        The newest workers are stopped first.
+        The newest workers are stopped first. This waits until new processes are up, so that the time they take to
+        start does not count against Warren.
         """
         while self.added > count:
             await self._stop(self._added.pop())
         while self.added < count:
             self._start(min(WORKERS_PER_PROCESS, count - self.added), manager)
+        end = time.monotonic() + START_TIMEOUT
+        while self._starting and time.monotonic() < end:  # noqa: ASYNC110 - other processes cannot set an event
+            await asyncio.sleep(START_POLL_INTERVAL)
+
+    @property
+    def _starting(self) -> bool:
+        return any(one.process.poll() is None and not one.stats_file.exists() for one in self._added)
 
     def _start(self, count: int, manager: str) -> None:
         stats_file = self._folder / f"hollow-workers-{self._next_number}.json"
@@ -115,6 +124,8 @@ class WorkerProcesses:
         """
         if any(one.process.poll() is not None for one in self._added):
             return f"a process that runs hollow workers has exited (see {self._folder / 'hollow-workers.log'})"
+        if self._starting:
+            return f"a process that runs hollow workers has not started (see {self._folder / 'hollow-workers.log'})"
         for path, now in after.items():
             if time.time() - now["time"] > STALE_AFTER:
                 return f"a process that runs hollow workers has been silent for {time.time() - now['time']:.0f} s"

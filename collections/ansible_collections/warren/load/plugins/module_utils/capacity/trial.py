@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.probe_results i
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplySummary, merge_summaries
 from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity
 
 from .answer import CPU, CPU_WAIT_LIMIT, GENERATOR, HOLLOW, WARREN, Failure, rank_failures
 from .census import Census, take_census
@@ -165,6 +165,7 @@ class TrialRunner:
                 return self._worker_failures(state, before, snapshot, waited)
             ready = f"{shape.nodes - state.not_ready} of {shape.nodes} nodes ready"
             text = f"{state.running} of {state.total} containers running, {ready}"
+            text += f", {many(len(state.doubled), 'container')} too many" if state.doubled else ""
             reporter.progress(state.running, state.total, "containers", text)
             await reporter.pause(max(1 / factor, POLL_PAUSE_FACTOR * self._observer.last_time))
         return []

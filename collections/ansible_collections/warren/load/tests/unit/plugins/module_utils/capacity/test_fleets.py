@@ -4,10 +4,13 @@
 
 """What the statistics of hollow workers show."""
 
+import asyncio
+import sys
 import time
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.capacity import fleets
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses, describe_failed_calls
 
 
@@ -51,5 +54,26 @@ def test_refusals_are_quoted():
 )
 def test_workers_that_fall_short_are_named(tmp_path, after, words):
     found = WorkerProcesses(None, [], "20261123-120102-4f1a", tmp_path).health_problem(stats(), stats(**after))
+    assert words in found
+    assert bool(found) == bool(words)
+
+
+SLOW_START = """
+import json, pathlib, sys, time
+time.sleep(0.3)
+pathlib.Path(sys.argv[-2]).write_text(json.dumps({"time": time.time()}))
+"""
+
+
+@pytest.mark.parametrize(("script", "timeout", "words"), [(SLOW_START, 60, ""), ("import sys", 0.1, "has not started")])
+def test_the_time_that_workers_take_to_start_is_not_warrens(tmp_path, monkeypatch, script, timeout, words):
+    monkeypatch.setattr(fleets, "START_TIMEOUT", timeout)
+    command = [sys.executable, "-c", f"{script}\nsys.stdin.read()"]
+    processes = WorkerProcesses(None, command, "20261123-120102-4f1a", tmp_path)
+    asyncio.run(processes.resize(1, "nowhere"))
+    try:
+        found = processes.health_problem({}, processes.snapshot())
+    finally:
+        asyncio.run(processes.resize(0, ""))
     assert words in found
     assert bool(found) == bool(words)
