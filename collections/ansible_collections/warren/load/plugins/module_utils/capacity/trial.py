@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import latency
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import EXCUSED
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, ready_workers
 from ansible_collections.warren.load.plugins.module_utils.phases.probe_results import default_count
-from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
+from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes, watch_records
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplySummary, merge_summaries
 from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity
@@ -161,6 +161,9 @@ class TrialRunner:
                 now - progress_at > (self._wall_seconds(FAILING_STALL_TIMEOUT) if calls_failing else timeout)
                 or self._vitals.exited_managers()
             ):
+                if state.doubled:  # this also breaks an invariant, and those are checked from the journal
+                    ours = [one for one in await self._observer.containers() if one.service_name in self._load.services]
+                    Changes(reporter).take(ours, time.time())
                 waited = f" after {now - progress_at:.0f} s without progress"
                 return self._worker_failures(state, before, snapshot, waited)
             ready = f"{shape.nodes - state.not_ready} of {shape.nodes} nodes ready"

@@ -5,15 +5,19 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
+import json
 import math
 import random
 import statistics
+import time
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.capacity import trial, vitals
-from ansible_collections.warren.load.plugins.module_utils.phases import capacity
+from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.phases import capacity, cleanup
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import Growth
 from ansible_collections.warren.load.tests.support import decisions
 from ansible_collections.warren.load.tests.support.memory_warren import IMAGE, Warren, run_phase
@@ -50,6 +54,21 @@ def test_wrong_replies_on_a_busy_host_are_warrens(tmp_path, monkeypatch):
     sizes = {"dimension": "rate", "start": 280, "max_size": 308, "seconds": 2, "services": 10}
     options = capacity.Options(new_run_id(), IMAGE, objectives(), **sizes)
     assert run_phase(warren, tmp_path, "capacity", capacity, options, 120)["measurements"]["gave_out"] == "warren"
+
+
+def test_a_doubled_container_fails_the_size_and_the_invariants(tmp_path, monkeypatch):
+    monkeypatch.setattr(trial, "MIN_STALL_TIMEOUT", 0.1)
+    warren, run_id = Warren(), new_run_id()
+    start = warren.start_container
+    monkeypatch.setattr(warren, "start_container", lambda service: [start(service), start(service)])
+    kinds = json.dumps([{"image": IMAGE, "replicas": 1, "mode": "global"}])
+    options = capacity.Options(run_id, IMAGE, objectives(), kinds=kinds, start=1, clock_factor=1000)
+    assert run_phase(warren, tmp_path, "capacity", capacity, options)["measurements"]["cause"] == "duplicates"
+    # A search excuses whatever happens after it has stopped its added nodes.
+    with contextlib.closing(journal.Journal(tmp_path / "journal.jsonl")) as events:
+        events.write("capacity", {"event": "excused", "since": time.time(), "until": None, "services": None})
+    cleaned = run_phase(warren, tmp_path, "cleanup", cleanup, cleanup.Options(run_id), 4)
+    assert cleaned["measurements"]["invariants"]["containers_extra"] == 1
 
 
 def test_a_prediction_covers_a_linear_plus_a_quadratic_cost():
