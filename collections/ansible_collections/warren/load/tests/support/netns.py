@@ -11,6 +11,7 @@ import itertools
 import json
 import os
 import shutil
+import socket
 import subprocess
 import sys
 import tempfile
@@ -189,9 +190,17 @@ def only_hosts(tmp_path: Path) -> Iterator[Hosts]:
 
 @pytest.fixture
 def hosts(tmp_path: Path) -> Iterator[Hosts]:
-    """The same beside other tests. A second network reserves its range and keeps the mount points meanwhile."""
+    """The same beside other tests."""
+    with reserved_network(tmp_path) as made:
+        yield made
+
+
+@contextlib.contextmanager
+def reserved_network(tmp_path: Path) -> Iterator[Hosts]:
+    """A network that is not up. A second network reserves its range and keeps the mount points meanwhile."""
     with alone():
-        number = min(one for one in range(200, 250, 2) if not os.path.exists(f"/sys/class/net/wl-test-{one}"))
+        links = {name for _index, name in socket.if_nameindex()}
+        number = min(one for one in range(200, 250, 2) if f"wl-test-{one}" not in links)
         keeper = Hosts(tmp_path / "keeper", number)
         keeper.up({"keeper": "managers"})
     try:
