@@ -14,11 +14,13 @@ import shutil
 import socket
 import sys
 
-from ansible_collections.warren.load.plugins.module_utils.node import commands
+from ansible_collections.warren.load.plugins.module_utils.node import commands, identity, process_table
 
 from .kind import FaultError, FaultRequest, Kind, Plan
 
 RULE_PRIORITY = 1913  # the preference (priority) of our routing rules, which also identifies them for removal
+LOCAL_RULE = ("pref", "0", "table", "local", "protocol")  # the kernel's first rule, which delivers local traffic
+OUR_PROTOCOL = "213"  # marks our copy of that rule; iproute2 has no name for this number
 FAMILIES = ("-4", "-6")  # the ip options that select IPv4 and IPv6 routing rules
 NO_IPV6_ERROR = "family not supported"  # part of ip's error message if the kernel lacks IPv6 or IPv6 routing rules
 LOOPBACK = re.compile(r"^(127\.|::1$|localhost$)")
@@ -40,6 +42,9 @@ class Cut(Kind):
 
     Loopback and all other ports, including SSH, keep working. The host no longer acknowledges packets, so incoming
     traffic also stops within one retransmission.
+
+    The only manager is cut off from its own host too, which makes the fault work in the sandbox. Its ports are nobody
+    else's, so the rules can go before the kernel's rule for local traffic.
     """
 
     def refusal(self, ask: FaultRequest) -> str | None:
@@ -49,10 +54,10 @@ class Cut(Kind):
             host, _colon, port = address.rpartition(":")
             if not port.isdigit():
                 return f"addresses: {address!r} is not an address: write host:port, such as 10.0.0.1:8080."
-            if LOOPBACK.match(host.strip("[]")):
+            if LOOPBACK.match(host.strip("[]")) and not _is_only_manager(ask):
                 return (
-                    f"Fault `cut` needs separate hosts: {ask.name} uses loopback ({address}), which cannot be cut; "
-                    "use inventory netns, or set warren_load_fault to `pause`."
+                    f"Fault `cut` needs separate hosts: {ask.name} uses loopback ({address}), where it can cut off "
+                    "only a cluster's single manager; use inventory netns, or set warren_load_fault to `pause`."
                 )
             if port in _login_ports():
                 return (
@@ -62,7 +67,7 @@ class Cut(Kind):
         if not sys.platform.startswith("linux"):
             return "Fault `cut` needs Linux on the host: set warren_load_fault to `pause`."
         if os.geteuid() != 0:
-            return "Fault `cut` needs root on the host: set ansible_become to true."
+            return "Fault `cut` needs root on the host: set ansible_become to true, or warren_load_fault to `pause`."
         if shutil.which("ip") is None:
             return (
                 "Fault `cut` needs the program ip: install iproute2 on the host, or set warren_load_fault to `pause`."
@@ -91,18 +96,41 @@ class Cut(Kind):
 
     def prepare(self, ask: FaultRequest) -> Plan:
         ports = sorted({int(address.rpartition(":")[2]) for address in ask.addresses})
-        return {"name": ask.name, "ports": ports, "preference": RULE_PRIORITY}
+        return {"name": ask.name, "ports": ports, "preference": 0 if _is_only_manager(ask) else RULE_PRIORITY}
 
     def apply(self, plan: Plan) -> None:
         for family in FAMILIES:
-            for port in plan["ports"]:
-                for side in ("sport", "dport"):
-                    words = ["pref", str(plan["preference"]), "ipproto", "tcp", side, str(port), "blackhole"]
-                    refused = _ip(family, "rule", "add", *words)
-                    if refused is not None and not _ipv6_unsupported(family, refused):
-                        raise FaultError(f"{plan['name']} could not be cut off: ip: {refused}.")
+            changes = [("add", *rule) for rule in _blackholes(plan)]
+            if not plan["preference"] and _local_rules(family) == ["kernel"]:
+                # Rules of equal preference apply in the order in which they were added. Add a copy of the local rule
+                # before deleting it, so that the host is never without one.
+                changes += [("add", *LOCAL_RULE, OUR_PROTOCOL), ("del", *LOCAL_RULE, "kernel")]
+            for words in changes:
+                refused = _ip(family, "rule", *words)
+                if refused is not None and not _ipv6_unsupported(family, refused):
+                    raise FaultError(f"{plan['name']} could not be cut off: ip: {refused}.")
 
     def undo(self, plan: Plan) -> str:
+        gone = self._remove_rules(plan) if plan["preference"] else self._remove_first_rules(plan)
+        return f"{plan['name']} reaches the others again" if gone else f"{plan['name']} was already reconnected"
+
+    def _remove_first_rules(self, plan: Plan) -> int:
+        """Remove our rules of preference 0 one by one, since the kernel's own rule has that preference too."""
+        gone = sum(_ip(family, "rule", "del", *rule) is None for family in FAMILIES for rule in _blackholes(plan))
+        for family in FAMILIES:
+            if OUR_PROTOCOL in _local_rules(family):
+                _ip(family, "rule", "add", *LOCAL_RULE, "kernel")
+                if "kernel" in _local_rules(family):
+                    _ip(family, "rule", "del", *LOCAL_RULE, OUR_PROTOCOL)
+            ours = "|".join(map(str, plan["ports"]))
+            if left := re.search(rf"(?m)^0:.* ([sd]port (?:{ours})) blackhole", _rules(family)):
+                raise FaultError(
+                    f"{plan['name']} is still cut off: remove each rule by hand, as in ip {family} rule del pref 0 "
+                    f"ipproto tcp {left.group(1)} blackhole."
+                )
+        return gone
+
+    def _remove_rules(self, plan: Plan) -> int:
         gone = 0
         for family in FAMILIES:
             # Each ip command deletes one rule, so repeat it until it fails.
@@ -117,7 +145,7 @@ class Cut(Kind):
                 f"{plan['name']} is still cut off: remove the rule by hand with ip {left} rule del pref "
                 f"{plan['preference']}."
             )
-        return f"{plan['name']} reaches the others again" if gone else f"{plan['name']} was already reconnected"
+        return gone
 
 
 class PacketLoss(Kind):
@@ -181,21 +209,42 @@ class PacketLoss(Kind):
         return f"{plan['name']} no longer loses packets"
 
 
+def _is_only_manager(ask: FaultRequest) -> bool:
+    """Return whether the target process itself listens on all addresses that are to be cut."""
+    record = identity.read_record(ask.pid_file) if ask.pid_file else None
+    ports = {address.rpartition(":")[2] for address in ask.addresses}
+    if record is None or len(ports) < len(set(ask.addresses)):  # several hosts use the same ports
+        return False
+    return all(port.isdigit() and process_table.is_listening(record.pid, int(port)) for port in ports)
+
+
+def _blackholes(plan: Plan) -> list[tuple[str, ...]]:
+    start = ("pref", str(plan["preference"]), "ipproto", "tcp")
+    return [(*start, side, str(port), "blackhole") for port in plan["ports"] for side in ("sport", "dport")]
+
+
+def _rules(family: str, *options: str) -> str:
+    """Return the list of routing rules. Raises FaultError if they cannot be listed."""
+    rules, error = commands.run(["ip", family, *options, "rule", "show"], TIMEOUT)
+    if error is not None and not _ipv6_unsupported(family, error):
+        raise FaultError(
+            f"The host's routing rules cannot be listed (ip {family} rule show: {error}), so a cut may still be "
+            "in effect: fix that error, and run playbook cleanup."
+        )
+    return rules
+
+
+def _local_rules(family: str) -> list[str]:
+    """Return the protocol of each rule of preference 0 that delivers all local traffic."""
+    return re.findall(r"(?m)^0:\s+from all lookup local proto (\S+)", _rules(family, "-details"))
+
+
 def _family_with_rule(preference: int) -> str:
     """Return the address family ("-4" or "-6") that has a routing rule with this preference, or "" if neither has.
 
     Raises FaultError if the rules cannot be listed.
     """
-    for family in FAMILIES:
-        rules, error = commands.run(["ip", family, "rule", "show"], TIMEOUT)
-        if error is not None and not _ipv6_unsupported(family, error):
-            raise FaultError(
-                f"The host's routing rules cannot be listed (ip {family} rule show: {error}), so a cut may still be "
-                "in effect: fix that error, and run playbook cleanup."
-            )
-        if f"\n{preference}:" in "\n" + rules:
-            return family
-    return ""
+    return next((family for family in FAMILIES if f"\n{preference}:" in "\n" + _rules(family)), "")
 
 
 def _ipv6_unsupported(family: str, error: str) -> bool:

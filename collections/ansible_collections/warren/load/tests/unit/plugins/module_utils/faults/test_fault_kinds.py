@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
@@ -145,6 +146,21 @@ def test_a_host_is_cut_off_on_warrens_ports_alone_and_reached_again(two_hosts):
     assert asked(two_hosts, 1, "10.99.0.1", 7946) == "ping"
     assert two_hosts(0, PYTHON, "-c", CUT, "undo") == "manager-1 was already reconnected"
     assert str(network_faults.RULE_PRIORITY) not in two_hosts(0, "ip", "rule", "show")
+
+
+def test_the_only_manager_is_cut_off_from_its_own_host_too(two_hosts, tmp_path):
+    pid = int(commands.output(["ip", "netns", "pids", f"wlf{os.getpid()}a"]))
+    record = {"name": "m", "pid": pid, "start_time": process_table.start_time(pid), "argv_sha256": "", "labels": {}}
+    (tmp_path / "pid.json").write_text(json.dumps(record))
+    cut = CUT.replace('addresses=["10.99.0.1:7946"]', f'"{tmp_path}/pid.json", addresses=["127.0.0.1:7946"]')
+    before = two_hosts(0, "ip", "-details", "rule", "show")
+    assert two_hosts(0, PYTHON, "-c", cut, "apply") == ""
+    assert "ping" not in (asked(two_hosts, 0, "127.0.0.1", 7946), asked(two_hosts, 1, "10.99.0.1", 7946))
+    assert asked(two_hosts, 0, "127.0.0.1", 2222) == "ping"
+    assert two_hosts(0, PYTHON, "-c", cut, "undo") == "manager-1 reaches the others again"
+    assert two_hosts(0, PYTHON, "-c", cut, "undo") == "manager-1 was already reconnected"
+    assert asked(two_hosts, 0, "127.0.0.1", 7946) == "ping"
+    assert two_hosts(0, "ip", "-details", "rule", "show") == before
 
 
 def test_a_rule_of_others_that_has_the_preference_of_the_trial_stays(two_hosts):
