@@ -8,10 +8,11 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import math
 import time
 import typing as t
 
-from .channel import Resolved, Security, resolve, split_address
+from .channel import GRPC_IMPORT_ERROR, Resolved, Security, resolve, split_address
 from .client import CALL_TIMEOUT, Client, detect_dialect
 from .dialect import Dialect
 from .errors import (
@@ -30,6 +31,10 @@ from .schema import message
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
+if GRPC_IMPORT_ERROR is None:
+    import grpc
+
+RECONNECT_INTERVAL = 0.5  # seconds
 RETRY_PAUSE = 0.1  # seconds between attempts while there is no leader
 ENQUEUE_TIMEOUT = 5.0  # seconds for which Warren may queue a write before proposing it to Raft
 # Extra seconds to wait beyond Warren's enqueue timeout, which starts only when the request reaches the server.
@@ -79,6 +84,7 @@ class Cluster:
         self.clients: dict[str, Client] = {}
         self._leader: str | None = None
         self._listed = frozenset(self.managers)
+        self._replaced: list[Client] = []  # still open, because closing would cancel other tasks' calls
 
     @classmethod
     async def connect(
@@ -122,12 +128,47 @@ class Cluster:
 
     async def close(self) -> None:
         """Close every connection."""
-        await asyncio.gather(*(client.close() for client in self.clients.values()))
+        await asyncio.gather(*(client.close() for client in (*self.clients.values(), *self._replaced)))
 
     def _open(self, name: str) -> Client:
         client = Client(self.managers[name].api_address, self.resolved[name], self.dialect, name=name)
         self.clients[name] = client
         return client
+
+    async def reconnect(self, seconds: float) -> bool:
+        """Open new connections until a manager answers on one, and use that. Return False after ``seconds``.
+
+        After a network cut, TCP backs off on an old connection, and on an old attempt to connect, for about as long as
+        the cut has lasted. So a new attempt starts every RECONNECT_INTERVAL.
+        """
+
+        async def attempt(name: str, delay: float) -> Client | None:
+            await asyncio.sleep(delay)
+            client = Client(
+                self.managers[name].api_address, self.resolved[name], self.dialect, name=name, own_connection=True
+            )
+            opened.append(client)
+            try:
+                await client.raw("GetClusterInfo")(b"", timeout=seconds - delay)
+            except grpc.RpcError:
+                return None
+            return client
+
+        opened: list[Client] = []
+        delays = [turn * RECONNECT_INTERVAL for turn in range(math.ceil(seconds / RECONNECT_INTERVAL))]
+        attempts = [asyncio.create_task(attempt(name, delay)) for delay in delays for name in self.clients]
+        try:
+            for finished in asyncio.as_completed(attempts):
+                if client := await finished:
+                    opened.remove(client)
+                    self._replaced.append(self.clients[client.name])
+                    self.clients[client.name] = client
+                    return True
+            return False
+        finally:
+            for one in attempts:
+                one.cancel()
+            await asyncio.gather(*attempts, *(one.close() for one in opened), return_exceptions=True)
 
     async def reach(self, name: str) -> Client:
         """Return a manager's client, connecting first if necessary. Raises Unreachable or SecurityError."""

@@ -151,6 +151,13 @@ class LeanClient:
                     socket.abort()
         self.room()
 
+    def reconnect(self) -> None:
+        """Send further calls on a new connection. Calls in flight stay on the old one until they end or time out."""
+        if self._opening:
+            self._opening.cancel()
+        self._connection, self._opening, self._connect_error = None, None, ""
+        self._reconnect()
+
     def _reconnect(self) -> None:
         if self._opening is None or self._opening.done():
             self._opening = asyncio.ensure_future(self._reopen())
