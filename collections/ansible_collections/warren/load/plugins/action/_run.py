@@ -29,7 +29,16 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.progress impor
 
 SPEC = documented_spec(__name__)
 # These modules need gRPC and JMESPath, so they run with the load generator's Python interpreter.
-MODULES_NEEDING_LIBRARIES = ("_share", "cleanup", "cluster_info", "fault_target", "judge", "preflight", "resume")
+MODULES_NEEDING_LIBRARIES = (
+    "_edits",
+    "_share",
+    "cleanup",
+    "cluster_info",
+    "fault_target",
+    "judge",
+    "preflight",
+    "resume",
+)
 # These keys of a module's result are meant for Ansible itself, and their values cannot be stored as JSON.
 ANSIBLE_RESULT_KEYS = ("ansible_facts", "deprecations", "exception", "invocation", "warnings")
 POLL_INTERVAL = 1.0  # seconds between checks that ansible-playbook is still running

@@ -55,7 +55,8 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "profilers_to_signal": watch.profilers_to_signal,
     "companions": steps.companions,
     "helpers": steps.helper_hosts,
-    "fault_host": lambda run: faults.current_target(run)["host"],
+    "fault_turns": faults.turns,
+    "fault_host": faults.current_host,
     "collectors": lambda run: sorted(set(watch.uncollected_hosts(run).values())),
     "hosts_to_collect": lambda run: [name for name, by in watch.uncollected_hosts(run).items() if by == run.host],
     # Lookups used by the tasks that start and stop nodes.

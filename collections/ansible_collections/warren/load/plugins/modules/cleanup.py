@@ -113,7 +113,8 @@ measurements:
     - C(invariants) covers the whole of a single run. C(containers_ended) counts containers that stopped or failed
       before their service was deleted, C(containers_extra) those created beyond the replicas, and C(containers_changed)
       the larger of the two for each service. C(containers_missing) is the most that had stopped running at one time.
-      C(containers_skipped) counts those that global services lacked on ready nodes at the end.
+      C(containers_skipped) counts those that global services lacked on ready nodes at the end, and
+      C(containers_moved) those that moved to another node, which count as changed too.
       C(creates_lost) and C(deletes_lost) count acknowledged writes that had no effect.
     - C(failing) is present if some services are expected to fail. C(replacements) is per minute. C(leaked) counts the
       records that still exist C(leak_age) seconds after their container ended, and C(leak_rate) is per minute.

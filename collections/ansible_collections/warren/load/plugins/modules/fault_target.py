@@ -14,8 +14,8 @@ version_added: 0.1.0
 author: warren.load contributors (@warren-load)
 description:
   - Asks the cluster for its leader, or for the worker with the most containers, at the moment when the fault is due.
-  - Fails if the cluster could not recover from the fault. That is the case if the fault would hit the only manager or
-    the last worker, or would leave no majority of the managers. A killed manager still counts as a voter, and since
+  - Fails if the cluster could not recover from the fault. That is the case if the fault would kill the only manager,
+    hit the last worker, or leave no majority of the managers. A killed manager still counts as a voter, and since
     Warren v1.1 it cannot rejoin.
 extends_documentation_fragment:
   - warren.load.attributes

@@ -55,6 +55,14 @@ options:
     type: list
     elements: str
     default: []
+  beside_faults:
+    description:
+      - Whether the run injects faults meanwhile. The module then never gives up, reconnects when a fault on its manager
+        has ended, and leaves the calls that such a fault can have touched out of its figures. The role C(load) sets
+        this option.
+    type: bool
+    default: false
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""
@@ -91,6 +99,8 @@ measurements:
     - C(replies) says how many replies were checked and how many were wrong, with examples. A call with a wrong reply
       counts as answered.
     - C(answers) records when calls were answered. The report uses that record to compute the server's cost per call.
+    - With O(beside_faults), C(excused) counts the calls that were left out, and C(around_faults) has all calls before,
+      during and after each fault.
     - With several generators, C(generators) has the calls, response times, audit and clock offset of each generator.
   returned: always
   type: dict
@@ -192,6 +202,7 @@ ARGUMENTS: Arguments = {
     "probes": {"type": "int", "default": 0},
     "probe_image": {"type": "str", "default": ""},
     "generators": {"type": "list", "elements": "str", "default": []},
+    "beside_faults": {"type": "bool", "default": False},
 }
 
 

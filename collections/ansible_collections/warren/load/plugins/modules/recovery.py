@@ -45,6 +45,13 @@ options:
     description: Speed-up factor of the simulator's timers.
     type: float
     default: 1.0
+  steady:
+    description: >-
+      Whether the load is already complete. The module then does not wait for a create phase to end, and looks for the
+      fault's marker files in O(work_dir).
+    type: bool
+    default: false
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""
@@ -78,6 +85,9 @@ measurements:
     - C(replaced) counts the replacement containers, and C(last_replaced) is when the last one was seen.
     - C(placed_on_lost) counts the containers that the scheduler placed on a worker after that worker was lost. That
       count excludes containers that were already present at the first poll after the fault.
+    - C(bystanders) counts the running containers that stopped on workers that the fault did not hit, and
+      C(bystanders_starting) those that had not been seen running yet.
+    - C(back) has the time at which each worker's heartbeats resumed, or null. C(heartbeat) is their usual interval.
     - C(changes) lists the status changes of nodes.
   returned: always
   type: dict
@@ -143,6 +153,7 @@ ARGUMENTS: Arguments = {
     "beside": {"type": "path", "required": True},
     "interval": {"type": "float", "default": 1.0},
     "clock_factor": {"type": "float", "default": 1.0},
+    "steady": {"type": "bool", "default": False},
 }
 
 

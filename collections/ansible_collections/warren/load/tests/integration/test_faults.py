@@ -92,7 +92,7 @@ def test_a_leader_is_killed_and_comes_back(up: Sandbox) -> None:
     before = up.processes()
     run = up.play("leader-loss", **SHORT)
     assert run.rc == 2
-    assert red(up) == ["wrong-replies", "writes-applied", "lost-writes", "replicas-missing"]
+    assert red(up) == ["wrong-replies", "writes-applied", "containers-stable", "lost-writes", "replicas-missing"]
     assert len(up.processes()) == len(before) == 4
 
     found = results(up)
@@ -136,7 +136,7 @@ def test_a_sound_cluster_loses_no_write_with_its_leader(sandbox: Sandbox) -> Non
     measured = results(sandbox)["measurements"]
     assert (measured["audit_writes"]["acknowledged"], measured["audit_writes"]["broken"]) == (24, 0)
     assert measured["loss"]["missing"] == 48
-    assert red(sandbox) == ["replicas-missing"]
+    assert red(sandbox) == ["containers-stable", "replicas-missing"]
     assert sandbox.processes() == {}
 
 
@@ -150,6 +150,23 @@ def test_a_worker_is_killed(sandbox: Sandbox) -> None:
     assert 1.5 < loss["detection"]["value"] < loss["restored"]["value"]  # 3 s, less a heartbeat
     assert loss["replaced"] > 0
     assert loss["replacement"]["value"] <= loss["restored"]["value"]
+    assert sandbox.processes() == {}
+
+
+@pytest.mark.long
+def test_two_workers_are_lost_and_regained_under_a_steady_load(sandbox: Sandbox, tmp_path: Path) -> None:
+    example = (ROOT / "examples/two-workers.yml").read_text(encoding="utf-8")
+    shorter = example.replace("hold: 200", "hold: 40").replace("seconds: 190", "seconds: 35")
+    (tmp_path / "two.yml").write_text(shorter.replace("fault_seconds: 60", "fault_seconds: 7"), encoding="utf-8")
+    load = {name: value for name, value in SHORT.items() if name != "warren_load_create_rate"}
+    assert sandbox.play("scenario", **load, scenario_file=str(tmp_path / "two.yml")).rc == 0
+    found = results(sandbox)
+    first, second = (found["measurements"]["steps"][name]["loss"] for name in ("first", "second"))
+    assert first["targets"] != second["targets"]
+    assert first["latency"]["during"]["calls"] > 0
+    verdicts = {one["id"]: one["verdict"] for one in found["judgement"]["objectives"]}
+    assert {verdicts[f"replicas-missing-{name}"] for name in ("first", "second")} == {"pass"}
+    assert verdicts["containers-stable"] == verdicts["load-held"] == verdicts["calls-answered"] == "pass"
     assert sandbox.processes() == {}
 
 

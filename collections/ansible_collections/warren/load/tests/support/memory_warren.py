@@ -52,6 +52,9 @@ class LeanClient:
     async def __aexit__(self, *_error):
         return None
 
+    def reconnect(self):
+        return None
+
     def raw(self, method, timeout=None):
         def send(request):
             call = Call(Request(method, b"", b"", bytes(5) + request, (b"", b"", b"")), float("inf"))

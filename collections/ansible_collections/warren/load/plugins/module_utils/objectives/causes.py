@@ -20,14 +20,14 @@ FAMILIES = {
     "calls": ("calls-answered", "api-latency", "write-latency", "list-average", "request-rate", "looks-answered"),
     "reads": ("reads-during",),
     "creates": ("failed-creations", "service-creation", "create-p99", "churn-failures"),
-    "workers": ("worker-undetected", "worker-detection", "replicas-"),
+    "workers": ("worker-undetected", "worker-detection", "replicas-", "workers-back"),
     "containers": (
         *("containerd-", "containers-died", "containers-stable", "containers-running"),
         *("load-held", "schedule", "start-p99"),
     ),
     "rollout": ("scale-converged", "update-"),
     "memory": ("manager-memory", "worker-memory", "memory-", "goroutines-plateau", "files-plateau"),
-    "leaks": ("leaked-",),
+    "leaks": ("leaked-", "failed-records"),
     "capacity": ("capacity-",),
     "cleanup": ("no-leftover", "left-on-hosts", "delete-p99"),
 }
@@ -81,6 +81,8 @@ def _explains(cause: Judgement, entry: Judgement, missed: t.Sequence[Judgement])
     kind, other = family(cause), family(entry)
     if kind == other:
         return True
+    if kind == "workers" and cause["id"] == "replicas-missing":
+        return other == "containers"
     if kind == "crash":
         return other in _API_DEPENDENT
     if kind == "containers" and _is_overloaded(missed):

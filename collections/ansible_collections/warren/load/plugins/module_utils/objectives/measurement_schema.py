@@ -85,7 +85,9 @@ _CAPACITY = Fields(
                     "size": Leaf("1"),
                     **{name: Leaf(name) for name in ("nodes", "services", "containers")},
                     **dict.fromkeys(("recovery", "started", "ended"), Leaf()),
-                    **dict.fromkeys(("latency_p50", "latency_p99"), Leaf("ms")),
+                    "per_node": Leaf("containers"),
+                    "commit_rate": Leaf("1/s"),
+                    **dict.fromkeys(("latency_p50", "latency_p99", "commit_time"), Leaf("ms")),
                     **dict.fromkeys(("scheduler_time", "duration"), Leaf("s")),
                     **dict.fromkeys(("cpu", "cpu_wait"), Leaf("%")),
                     "memory": Leaf("MB"),
@@ -230,8 +232,14 @@ _PROBE_SERVICES = Fields(
         "scheduler_period": Leaf("s"),
     }
 )
+_CALLS_AROUND = Fields({"calls": Leaf("calls"), "failed": Leaf("calls"), "response_time": _distribution("ms")})
+_AROUND_FAULT = Fields(
+    {"began": Leaf(), "method": Leaf(), **dict.fromkeys(("before", "during", "after"), _CALLS_AROUND)}
+)
 _LATENCY = Fields(
     {
+        "around_faults": Items(_AROUND_FAULT),
+        "excused": Leaf("calls"),
         "probes": _PROBE_SERVICES,
         **_CALLS,
         "method": Leaf(),
@@ -298,6 +306,7 @@ _OUTAGES: dict[str, Shape] = {
 }
 _PROBE = Fields(
     {
+        "around_faults": Items(_AROUND_FAULT),
         "started": Leaf(),
         "ended": Leaf(),
         "duration": Leaf("s"),
@@ -343,6 +352,7 @@ _FAULT = ("kind", "target", "host", "undone_by", "outcome", "start", "end", "unc
 _FAILOVER = Fields(
     {
         "was": Leaf(),
+        "imposed": Leaf(),
         "wrong_target": Leaf("nodes"),
         "leader": Leaf(),
         "election": Leaf("s"),
@@ -399,6 +409,9 @@ _RECOVERY = Fields(
         "workers": Leaf("nodes"),
         "ready_most": Leaf("nodes"),
         "ready_end": Leaf("nodes"),
+        **dict.fromkeys(("bystanders", "bystanders_starting"), Leaf("containers")),
+        "heartbeat": Leaf("s"),
+        "back": Each(Leaf()),
         "changes": Items(Fields({"time": Leaf(), "node": Leaf(), "status": Leaf()})),
     }
 )
@@ -406,7 +419,9 @@ _LOSS = Fields(
     {
         "targets": Items(Leaf()),
         **{name: Leaf("nodes") for name in ("workers", "down", "undetected", "ready_end")},
-        **{name: Leaf("s") for name in ("detection", "all_down", "replacement", "restored")},
+        **{name: Leaf("s") for name in ("detection", "all_down", "replacement", "restored", "returned")},
+        "bystanders": Leaf("containers"),
+        "latency": _AROUND_FAULT,
         "touched": Leaf("services"),
         "replaced": Leaf("records"),
         "placed_on_lost": Leaf("records"),
@@ -434,7 +449,7 @@ _CONTAINERS = Fields(
 _INVARIANTS = Fields(
     {
         **{f"containers_{name}": Leaf("containers") for name in ("changed", "ended", "extra", "missing", "running")},
-        "containers_skipped": Leaf("containers"),
+        **dict.fromkeys(("containers_skipped", "containers_moved"), Leaf("containers")),
         **dict.fromkeys(("services", "creates_lost", "deletes_lost", "writes_lost"), Leaf("services")),
         "examples": Each(Items(Leaf())),
         "unreadable": _UNREADABLE,

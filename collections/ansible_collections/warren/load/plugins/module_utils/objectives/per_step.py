@@ -62,8 +62,8 @@ def split_by_step(
     measured, audits = as_dict(measurements.get("steps")), as_dict(audit.get("steps"))
     for step in own:
         found = measured.get(step["key"])
-        # A throughput step keeps its latency measurements under the key "planned".
-        view = {key: as_dict(found).get("planned", found) if key == "latency" else found for key in step["stands_for"]}
+        # A throughput step keeps its latency measurements under the key "planned", and a fault step its own by name.
+        view = {key: as_dict(found).get("planned" if key == "latency" else key, found) for key in step["stands_for"]}
         seen: Tree = {"steps": {**measured, named: found}} if named else view
         shared = {name: part for name, part in audit.items() if name != "steps"}
         yield (

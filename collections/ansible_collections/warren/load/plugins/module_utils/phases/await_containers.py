@@ -345,7 +345,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         scheduler["rate"]["capped"] = CAP
     sentences = []
     if not settled:
-        skipped = [slot for slot in wanted.keys() - _by_slot(sightings).keys() if slot.node and slot in stamps]
+        placed = _by_slot(sightings).keys()
+        served = {slot.service for slot in placed}
+        skipped = [slot for slot in wanted.keys() - placed if slot.service in served]
         sentences = describe_skipped_nodes(skipped) + explain_missing(
             sightings.records.values(),
             nodes,

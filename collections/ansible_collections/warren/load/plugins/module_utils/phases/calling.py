@@ -178,6 +178,8 @@ class Calls:
         self.reply_bytes = 0
         self.streams = 0
         self.closed = Counter[str]()
+        self.excused: set[int] = set()  # the numbers of the calls that are not judged, because a fault touched them
+        self.reconnect: Callable[[], None] = lambda: None
         turns = {name: itertools.cycle(encoded[name]) for name in mix}
         self._requests = [next(turns[name]) for name in self.plan]
         self._first_request = {name: encoded[name][0] for name in mix}
@@ -195,6 +197,7 @@ class Calls:
                 for name, send in senders.items()
             ]
             self.reply_bytes, self.streams = len(replies[0]), lean.streams
+            self.reconnect = lean.reconnect
             plan, encoded = [senders[name] for name in self.plan], self._requests
 
             def call(index: int) -> Awaitable[object]:
@@ -228,21 +231,26 @@ class Calls:
         return slowest_calls(recording, lambda index: self.plan[index])
 
     def by_method(
-        self, recording: Recording, options: CallOptions, seconds: float | None, stalls: Stalls | None = None
+        self,
+        recording: Recording,
+        options: CallOptions,
+        seconds: float | None,
+        stalls: Stalls | None = None,
+        excused: float = 0.0,
     ) -> list[dict[str, t.Any]]:
         """Summarize the calls of each method, for ``latency.methods`` in the results.
 
         ``seconds`` is the planned duration of an open loop, or None for a closed loop.
         """
         found = []
-        counts = Counter(self.plan)
+        counts = Counter(name for index, name in enumerate(self.plan) if index not in self.excused)
         for name in self.mix:
             method_calls = recording.only(lambda index, name=name: self.plan[index] == name)  # type: ignore[misc]
             if seconds is None:
                 times = summarize_calls(method_calls, counts[name], timeout=options.timeout, planned=False)
             else:
                 times = summarize_open_loop(
-                    method_calls, counts[name], _covered_seconds(recording, seconds), options, stalls
+                    method_calls, counts[name], _covered_seconds(recording, seconds), options, stalls, excused
                 )
             row = {"method": name, "write": name in WRITES} | {key: times[key] for key in _BREAKDOWN_KEYS}
             found.append(row | ({"slow_spans": slow_spans(method_calls)} if len(self.mix) > 1 else {}))
@@ -259,7 +267,7 @@ class Calls:
         spans = parts(options.arrivals, rate, schedule_duration(options.arrivals, rate, len(offsets)))
         for name, span in itertools.product(self.mix, spans):
             due = range(bisect.bisect_left(offsets, span.begin), bisect.bisect_left(offsets, span.end))
-            wanted = {index for index in due if self.plan[index] == name}
+            wanted = {index for index in due if self.plan[index] == name} - self.excused
             times = summarize_calls(
                 recording.only(wanted.__contains__), len(wanted), timeout=options.timeout, stalls=stalls
             )
@@ -286,13 +294,18 @@ def tally(method: str, recording: Recording, *, judged: bool) -> None:
 
 
 def summarize_open_loop(
-    recording: Recording, calls: int, seconds: float, options: CallOptions, paused: Stalls | None = None
+    recording: Recording,
+    calls: int,
+    seconds: float,
+    options: CallOptions,
+    paused: Stalls | None = None,
+    excused: float = 0.0,
 ) -> dict[str, t.Any]:
     """Summarize the open-loop calls that were scheduled over ``seconds``, and detect periodic server stalls.
 
     ``paused`` holds the periods in which the load generator itself stalled. If the measurement was too short, p99 and
     p999 are marked as incomplete. If the rate was rising, the response times are excluded from judging, because the
-    limits assume a constant rate.
+    limits assume a constant rate. ``excused`` is how many of the seconds are left out because of a fault.
     """
     answered, seconds = recording.answered(), _covered_seconds(recording, seconds)
     starts, waits = answered.due(), answered.waits(options.timeout)
@@ -302,7 +315,10 @@ def summarize_open_loop(
     found = summarize_calls(recording, calls, timeout=options.timeout, stalls=paused, regular=regular)
     # Divide by at least the planned duration, because the last call is sent before the schedule ends.
     if recording.sending:
-        found["rate_achieved"] = number(found["ok"] / max(recording.sending, seconds), "1/s", found["ok"])
+        found["rate_achieved"] = number(
+            found["ok"] / max(max(recording.sending, seconds) - excused, 1e-6), "1/s", found["ok"]
+        )
+    seconds = max(0.0, seconds - excused)
     enough = seconds >= TOLERANCE * options.window
     coverage = f"over {seconds:.3g} s" + ("" if enough else f" of the {options.window:g} s required")
     for tail in ("p99", "p999"):

@@ -182,13 +182,12 @@ def _container_history(cleanup: Cleanup, reporter: Reporter, checks: FinalChecks
     damaged = Tally()
     events = list(journal.read(reporter.journal.path, damaged.callback_for(reporter.journal.path.name)))
     history = History(events, checks.spread.listed if checks.spread else None)
-    lost = (one for one in history.containers.values() if one.service.is_global and history.may_be_replaced(one))
     return {
         "time": now,
         "running": [one.id for one in cleanup.containers_left.values() if is_running(one)],
         "services": service_histories(events),
         "records": container_times(events),
-        "lost_with_node": [one.id for one in lost],
+        "excused": history.excused_periods(),
         "unreadable": damaged.rows(),
     }
 

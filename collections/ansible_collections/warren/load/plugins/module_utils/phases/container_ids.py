@@ -22,6 +22,7 @@ if t.TYPE_CHECKING:
 
 EVENT = "containers"
 RECORDS = "records"  # the journal event for changes in container records, written by record_watch.py
+MOVED = "moved"  # the journal event for containers whose record names another node than before
 # The cleanup playbook keeps its journal in this folder. It lists containers that appeared after a run was killed.
 CLEANUP = "cleanup"
 
@@ -114,6 +115,17 @@ def service_histories(events: Iterable[dict[str, t.Any]]) -> list[ServiceRow]:
                 _row(rows, str(service_id))["running"].append((event["at"], count))
     # Remove duplicate ids: two concurrent phases may both have journaled the same container.
     return [{**row, "ids": list(dict.fromkeys(row["ids"]))} for row in rows.values() if row["ids"]]
+
+
+def nodes_of(events: Iterable[dict[str, t.Any]]) -> dict[str, str]:
+    """Return the node on which each container was last seen, by container id."""
+    found: dict[str, str] = {}
+    for event in events:
+        if event.get("event") == EVENT:
+            found |= {one: node for node, ids in (event.get("on") or {}).items() for one in ids}
+        elif event.get("event") == MOVED:
+            found |= event.get("to") or {}
+    return found
 
 
 def ids_by_run(runs_dir: str) -> dict[str, list[str]]:

@@ -6,11 +6,14 @@
 
 An action excuses only its own direct effects:
 
-- A fault on a worker: the containers on that node may end, and each may be replaced once.
+- A fault: the containers on the worker that it hit may end, and each may be replaced once. A fault on a manager hits
+  no container, and it makes no difference which nodes Warren marks as down.
 - The removal of a node: the containers of global services on it may end.
 - A delete, a rollout or a user's task: the containers of the services that it changed may change. A rollout that
   finished excuses only the stops that it asked for.
 - A capacity search that overloads or removes workers: any container may change until the cluster has settled.
+
+A container that moves to another node counts as one that ended and one that replaced it.
 """
 
 from __future__ import annotations
@@ -23,14 +26,12 @@ from collections import defaultdict
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of_failing
 
 from .container_ids import EVENT as CAME
-from .container_ids import RECORDS
-from .expected_services import EXCUSED, HIT, LOST, UNDELETED, USER_TASKS_PHASE
+from .container_ids import MOVED, RECORDS
+from .expected_services import EDITED, EXCUSED, HIT, LOST, UNDELETED
 from .workload import GLOBAL
 
 if t.TYPE_CHECKING:
     from collections.abc import Collection, Iterable, Mapping
-
-EDITED = "edited"  # the journal event that lists the services updated since their creation
 
 Period = tuple[float, float]
 """A start and an end in Unix time. The end is infinite if it has not come."""
@@ -47,6 +48,7 @@ class Service:
     failing: bool
     scaled_to: int | None = None
     deleted: float = math.inf
+    edited: float = math.inf  # when the first user's task that changed it began
     rollouts: list[Period] = dataclasses.field(default_factory=list)
     containers: list[Container] = dataclasses.field(default_factory=list)
     running: list[tuple[float, int]] = dataclasses.field(default_factory=list)
@@ -61,6 +63,7 @@ class Container:
     node: str
     came: float
     ended: float | None = None
+    moved: bool = False  # whether it ended by moving to another node
 
 
 class History:
@@ -75,11 +78,9 @@ class History:
         self.writes: dict[str, dict[str, str]] = {LOST: {}, UNDELETED: {}}  # lost creates and deletes: id to name
         self._nodes = nodes
         self._creates: dict[str, Mapping[str, t.Any]] = {}
-        self._edited: set[str] = set()
-        self._own_tasks_began = math.inf
         self._retired: set[str] = set()
-        self._hits: dict[str, list[Period]] = defaultdict(list)
-        self._excused: dict[str | None, list[Period]] = defaultdict(list)
+        self._hits: dict[str, list[tuple[Period, float]]] = defaultdict(list)  # with the time when the node was back
+        self._overloads: list[Period] = []
         for event in events:
             try:
                 self._apply(event)
@@ -90,7 +91,7 @@ class History:
         """Return the period in which the container may end because of what happened to its node, if there is one."""
         if container.service.is_global and self._nodes is not None and container.node not in self._nodes:
             return container.came, math.inf
-        periods = (one for one in self._hits.get(container.node, ()) if container.came <= one[1])
+        periods = (one for one, back in self._hits.get(container.node, ()) if container.came <= min(back, one[1]))
         ended = container.ended
         return next((one for one in periods if ended is None or one[0] <= ended <= one[1]), None)
 
@@ -100,7 +101,7 @@ class History:
 
     def may_end(self, container: Container) -> bool:
         """Return whether the run's own actions explain why the container ended."""
-        if container.id in self._retired or self.may_be_replaced(container):
+        if (container.id in self._retired and not container.moved) or self.may_be_replaced(container):
             return True
         return container.ended is not None and self.may_change(container.service, container.ended, stop=True)
 
@@ -112,16 +113,26 @@ class History:
         poll.
         """
         rollouts = [period for period in service.rollouts if not stop or period[1] == math.inf]
-        periods = (*rollouts, *self._excused[None], *self._excused.get(service.id, ()))
-        if service.id in self._edited and at >= self._own_tasks_began:
-            return True
-        return at >= service.deleted or any(since <= at <= until for since, until in periods)
+        periods = (*rollouts, *self._overloads)
+        return at >= min(service.deleted, service.edited) or any(since <= at <= until for since, until in periods)
+
+    def excused_periods(self) -> dict[str, tuple[float, float | None]]:
+        """Return the period in which a container may be missing, for those that a fault or a user's task can end.
+
+        The end is None if nothing need take the container's place.
+        """
+        found: dict[str, tuple[float, float | None]] = {}
+        for one in self.containers.values():
+            if one.service.edited < math.inf:
+                found[one.id] = one.service.edited, None
+            elif period := self.fault_period(one):
+                for_good = period[1] == math.inf or (one.service.is_global and one.ended is not None)
+                found[one.id] = period[0], None if for_good else period[1]
+        return found
 
     def _apply(self, event: Mapping[str, t.Any]) -> None:
         kind, when = event["event"], float(event["t"])
-        if event.get("phase") == USER_TASKS_PHASE:
-            self._own_tasks_began = min(self._own_tasks_began, when)
-        elif kind == "create":
+        if kind == "create":
             self._creates[event["service"]] = event
         elif kind in ("created", "found"):
             name, create = event["service"], self._creates[event["service"]]
@@ -134,15 +145,17 @@ class History:
             for service in filter(None, map(self.services.get, event["ids"])):
                 service.deleted = min(service.deleted, when)
         elif kind == EDITED:
-            self._edited.update(event["ids"])
+            for service in filter(None, map(self.services.get, event["ids"])):
+                service.edited = min(service.edited, float(event["since"]))
         elif kind == HIT:
-            self._hits[event["node"]].append((float(event["since"]), float(event["until"] or math.inf)))
-        elif kind == EXCUSED:
-            for service_id in [None] if event["services"] is None else event["services"]:
-                periods, since = self._excused[service_id], float(event["since"])
-                if periods and periods[-1][1] == math.inf:
-                    since = periods.pop()[0]
-                periods.append((since, float(event["until"] or math.inf)))
+            period = float(event["since"]), float(event["until"] or math.inf)
+            self._hits[event["node"]].append((period, float(event.get("back") or math.inf)))
+        elif kind == EXCUSED and event.get("phase") == "capacity":
+            open_ended = self._overloads and self._overloads[-1][1] == math.inf
+            since = self._overloads.pop()[0] if open_ended else float(event["since"])
+            self._overloads.append((since, float(event["until"] or math.inf)))
+        elif kind == MOVED:
+            self._apply_moves(event["to"], float(event["at"]))
         elif kind in (CAME, RECORDS):
             self._apply_poll(event)
         else:
@@ -161,7 +174,17 @@ class History:
                 self.containers[one] = Container(one, service, node_of.get(one, ""), at)
                 service.containers.append(self.containers[one])
         for container in filter(None, map(self.containers.get, event.get("ended", ()))):
-            container.ended = at if container.ended is None else container.ended
+            container.ended = at if container.ended is None else min(at, container.ended)
+
+    def _apply_moves(self, nodes: Mapping[str, str], at: float) -> None:
+        for old in filter(None, map(self.containers.get, nodes)):
+            if old.node in ("", nodes[old.id]):  # it had no node yet, or a concurrent step saw the move too
+                old.node = nodes[old.id]
+                continue
+            if old.ended is None:
+                old.ended, old.moved = at, True
+            self.containers[old.id] = Container(old.id, old.service, nodes[old.id], at)
+            old.service.containers.append(self.containers[old.id])
 
     def _apply_rollout(self, event: Mapping[str, t.Any]) -> None:
         kind, when = event["event"], float(event["t"])

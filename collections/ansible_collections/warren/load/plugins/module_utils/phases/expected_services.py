@@ -13,7 +13,7 @@ import math
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import BEGINS, ENDED
 
 from .workload import GLOBAL, Kind, Workload, workload
 
@@ -21,16 +21,19 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
 USER_TASKS_PHASE = "tasks"  # the phase name that the journal records for a step that runs the user's own Ansible tasks
-UPDATING_PHASES = ("scale", "rolling_update", USER_TASKS_PHASE)
+UPDATING_PHASES = ("scale", "rolling_update")
+EDITABLE = ("replicas", "image", "env")
 FAULT_PHASES = ("fault_target", "recovery")
 # Journal events for a create (LOST) or delete (UNDELETED) that Warren acknowledged but did not apply.
 LOST, UNDELETED = "lost", "undeleted"
-# The journal event that marks an excused period: a time range in which containers are allowed to change.
-# An excused period with no end time lasts until the next excused period ends, or else until the run ends.
-# If an "excused" event lists service ids in ``services``, only the containers of those services may change.
+# The journal event with which a capacity search marks a period in which any container may change. A period with no end
+# lasts until the next one ends, or else until the run ends.
 EXCUSED = "excused"
-# The journal event for a fault on a worker. From ``since`` to ``until``, the containers on ``node`` may end.
+# The journal event for a fault on a worker. The containers that came to ``node`` before it was ``back`` may end between
+# ``since`` and ``until``.
 HIT = "hit"
+# The journal event at the end of a user's step, which began at ``since`` and changed the services in ``ids``.
+EDITED = "edited"
 
 
 @dataclasses.dataclass
@@ -65,7 +68,7 @@ class ExpectedServices:
         self.services: dict[str, Service] = {}
         self.updates_began = math.inf
         self.faults = False
-        self.recovered = math.inf  # when the cluster recovered from the latest fault
+        self._running_tasks: dict[str, float] = {}  # when each unfinished step of the user's began, by step
         self._requested_fields: dict[str, dict[str, object]] = {}
         self._workloads: dict[str, list[tuple[range | None, Workload]]] = {}
         for event in events:
@@ -73,6 +76,8 @@ class ExpectedServices:
                 self._apply_event(event)
             except (KeyError, TypeError, ValueError):
                 continue  # skip a damaged event
+        # Until a user's step has ended, it is unknown which services it changes.
+        self.updates_began = min([self.updates_began, *self._running_tasks.values()])
         self.by_name = {service.name: service for service in self.services.values()}
 
     def _apply_event(self, event: Mapping[str, t.Any]) -> None:
@@ -87,8 +92,13 @@ class ExpectedServices:
         elif kind in ("created", "found", "probed") and event["id"]:
             name, resent = event["service"], event.get("attempts") != 1
             self.services[event["id"]] = Service(name, event["id"], self._requested_fields.pop(name, {}), when, resent)
-        elif kind == EXCUSED and phase in FAULT_PHASES:
-            self.recovered = float(event["until"] or math.inf)
+        elif kind == BEGINS and phase == USER_TASKS_PHASE:
+            self._running_tasks[event.get("step", "")] = when
+        elif kind == ENDED and phase == USER_TASKS_PHASE:
+            self._running_tasks.pop(event.get("step", ""), None)
+        elif kind == EDITED:
+            for service in filter(None, map(self.services.get, event["ids"])):
+                service.fields = {key: one for key, one in service.fields.items() if key not in EDITABLE}
         elif kind in (LOST, UNDELETED):
             for service_id in event["services"]:
                 self.services.pop(service_id, None)

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds imp
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 
 from . import cluster_info
+from .fault_marks import WATCHING, modified
 from .recovery import LOAD_OVER
 
 if t.TYPE_CHECKING:
@@ -111,12 +112,12 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
     targets = [leader] if options.role == "leader" else followers[: options.count]
     refusals, notes = [], []
     fatal, silent = options.kind in FATAL, options.kind in UNRESPONSIVE_KINDS
-    if alone and silent:
+    if alone and fatal:
         # Warren v1.1 and later support only one manager.
         of = " with a Warren older than v1.1" if found["dialect"] == Dialect.CONTAINERS.value else ""
         refusals.append(
             f"The cluster has one manager, {leader}: no other manager can take over, so nothing is written or read "
-            f"{'ever again' if fatal else 'until the fault is undone'}; start 3 managers{of}, or {ANYWAY}."
+            f"ever again; set warren_load_fault to `cut`, start 3 managers{of}, or {ANYWAY}."
         )
     left = len([name for name in answering if name in voters and name not in targets])
     majority = len(voters) // 2 + 1
@@ -143,7 +144,7 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
             f"{all_of(targets)} cannot start again on its data: it must rejoin the cluster with an empty data "
             "directory. If it rejoins under another name, Raft still counts the old name as a voter."
         )
-    if options.role == "leader" and silent and found["workers_ready"]:
+    if options.role == "leader" and silent and found["workers_ready"] and not alone:
         notes.append(
             f"Each worker knows only one manager: the workers of {leader} never connect to the new leader, so Warren "
             "starts to mark them down after 30 s."
@@ -198,12 +199,14 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
 
 
 async def _wait_until_due(folder: Path, after: float) -> None:
-    """Wait until ``after`` seconds after the first create. Raise ValueError if the load never starts or ends first."""
+    """Wait until ``after`` seconds after the first create, or under a steady load after the recovery step's first poll.
+
+    Raise ValueError if the load never starts or ends first.
+    """
     end, begun = time.monotonic() + LOAD_PATIENCE, None
     while begun is None:
-        begun = next(
-            (event["t"] for event in journal.read(folder / "journal.jsonl") if event["event"] == "create"), None
-        )
+        creates = (event["t"] for event in journal.read(folder / "journal.jsonl") if event["event"] == "create")
+        begun = next(creates, modified(folder / WATCHING) if (folder / WATCHING).exists() else None)
         _check_load_running(folder)
         if begun is None and time.monotonic() > end:
             raise ValueError(

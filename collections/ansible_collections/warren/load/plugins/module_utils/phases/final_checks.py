@@ -70,8 +70,6 @@ class FinalChecks:
         records = [one for one in self._records if run_id_of(one.service_name)]
         self._wanted = Counter(one.service_id for one in records if one.desired_state == "running")
         listed, unedited = {one.id for one in services}, {one.id: one for one in services if not _is_edited(one)}
-        if edited := listed - unedited.keys():
-            self._reporter.event(invariants.EDITED, ids=sorted(edited))
         _check_container_specs(records, unedited)
         await lost_writes.record_lost_writes(self._cluster, self._reporter, listed, listed_at)
         try:

@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cl
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
+from .fault_marks import read_episodes
 from .observing import Observer, check_positive, check_run_id, is_running, ready_workers
 from .placement import Sizes, size_of
 from .record_watch import Changes, watched_records
@@ -30,6 +31,8 @@ from .retries import Retries
 from .workload import GLOBAL, Workload, workload
 
 if t.TYPE_CHECKING:
+    from collections.abc import Iterable
+
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
@@ -40,6 +43,7 @@ ROWS = 120
 MAX_SAMPLES = 20_000  # number of recent samples kept for percentiles
 GRACE_PERIOD = 60.0  # seconds allowed for replacing a deleted service, and for a new service's containers to start
 PURGE_GRACE = 120.0  # extra grace period in seconds for a service whose replacement waits for a purge
+RECONNECT_PATIENCE = 5.0  # seconds to try new connections for, after a poll that a fault made fail
 WRITE_DEADLINE = 10.0
 CREATE_DEADLINE = 30.0
 
@@ -110,6 +114,7 @@ class _Hold:
         self._next_number = 1
         self.live: Sizes = {}  # the services that should exist, oldest first, except those that are expected to fail
         self._ready_since: dict[str, float] = {}  # by node; kept only if the load has global services
+        self._ran: dict[str, tuple[str, str]] = {}  # the service and node of each container seen running, by id
         self.young: dict[str, float] = {}  # creation time of each new service that is not yet fully running
         # A deleted service counts as missing until its replacement is created.
         self.leaving: dict[str, float] = {}  # when the deletion of each outgoing service began
@@ -176,15 +181,17 @@ class _Hold:
     async def look(self) -> None:
         """Poll once, and record how much of the load is running."""
         sizes = dict(self.live)  # copy the dict, because churn may change it during the poll
-        orphans = set(self.orphans)
+        orphans, asked = set(self.orphans), time.time()
         try:
             listed = {one.name for one in await self._observer.services()}
             records = await self._observer.containers()
             await self._poll_nodes()
         except WarrenError as error:
+            self.say(f"no manager answers: {error}")
+            if await self._wait_out_fault(asked):
+                return
             self.failed_looks += 1
             self._retries.failed(error)
-            self.say(f"no manager answers: {error}")
             return
         self.looks += 1
         ours = watched_records(records, self._options.run_id)
@@ -193,10 +200,12 @@ class _Hold:
         # A node that has just joined gets as long to start its containers as a new service.
         nodes = {node for node, since in self._ready_since.items() if now - since >= GRACE_PERIOD}
         live = {name: len(nodes) if size is None else size for name, size in sizes.items()}
-        up = [one for one in ours if is_running(one)]
-        running = collections.Counter(one.service_name for one in up if sizes.get(one.service_name) is not None)
-        covered = {(one.service_name, one.node_id) for one in up if sizes.get(one.service_name, 0) is None}
-        running.update(name for name, node in covered if node in nodes)
+        up = {one.id: (one.service_name, one.node_id) for one in ours if is_running(one)}
+        running = _count_running(up.values(), sizes, nodes)
+        # Until the cluster has recovered from a fault, the containers that ran on the worker it hit are not missed.
+        hit = {node for one in read_episodes(self._reporter.run_dir) if asked <= one.recovered for node in one.nodes}
+        self._ran = up | {one: place for one, place in self._ran.items() if place[1] in hit}
+        counted = _count_running(self._ran.values(), sizes, nodes)
         for gone in orphans - {one.id for one in ours}:
             self.removal = max(self.removal, now - self.orphans.pop(gone))
         short = wanted = ran = 0
@@ -206,7 +215,7 @@ class _Hold:
             left = self.leaving.get(name)
             if left is not None and now - left < GRACE_PERIOD:
                 continue
-            fully_running = name in listed and running[name] >= replicas
+            fully_running = name in listed and counted[name] >= replicas
             since = self.young.get(name)
             if since is not None:
                 if not fully_running and now - since < GRACE_PERIOD:
@@ -216,7 +225,7 @@ class _Hold:
                     self.to_running.append(now - since)
                 del self.young[name]
             wanted += replicas
-            ran += min(running[name], replicas) if name in listed else 0
+            ran += min(counted[name], replicas) if name in listed else 0
             short += not fully_running
         self.short_looks += short > 0
         self.least = min(self.least, 100.0 * ran / wanted if wanted else 100.0)
@@ -225,6 +234,19 @@ class _Hold:
         kept = listed & live.keys()  # exclude deleted services, whose containers may still be running
         self._update_timeline(len(kept), sum(running[name] for name in kept), len(ours))
         self.say(f"{sum(running[name] for name in kept)} of {sum(live.values())} containers running")
+
+    async def _wait_out_fault(self, asked: float) -> bool:
+        """Return whether a fault on a manager explains a failed poll. If so, wait until a manager answers again."""
+
+        def fault_end() -> float:
+            episodes = read_episodes(self._reporter.run_dir)
+            return max((one.ended for one in episodes if one.nodes & self._cluster.managers.keys()), default=-math.inf)
+
+        if asked > fault_end():
+            return False
+        while not (self.over() or await self._cluster.reconnect(RECONNECT_PATIENCE)) and time.time() <= fault_end():
+            self.say("waiting for the fault to end")
+        return True
 
     def _update_timeline(self, services: int, running: int, records: int) -> None:
         """Merge a poll into the timeline row of the current time slice.
@@ -387,6 +409,14 @@ class _Hold:
             "create_time": summary(self.create_time, "ms"),
             "to_running": summary(self.to_running, "s"),
         }
+
+
+def _count_running(places: Iterable[tuple[str, str]], sizes: Sizes, nodes: set[str]) -> collections.Counter[str]:
+    """Count containers, given as (service, node), by service. A global service counts once on each of ``nodes``."""
+    places = list(places)
+    found = collections.Counter(name for name, _node in places if sizes.get(name) is not None)
+    found.update(name for name, node in set(places) if sizes.get(name, 0) is None and node in nodes)
+    return found
 
 
 def _orphans(purge: Cleanup) -> list[ContainerRecord]:

@@ -19,7 +19,7 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
 from .await_report import MAX_NODES, describe_skipped_nodes
-from .excuses import EDITED, History, Service
+from .excuses import History, Service
 from .expected_services import LOST, UNDELETED
 from .placement import Slot
 
@@ -27,8 +27,6 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterable, Mapping
 
     from .placement import Spread
-
-__all__ = ["EDITED", "Invariants", "check"]
 
 MOST_EXAMPLES = 3
 
@@ -40,6 +38,7 @@ class Invariants(t.TypedDict):
     containers_changed: int | None
     containers_ended: int
     containers_extra: int
+    containers_moved: int
     containers_missing: int
     containers_skipped: int
     creates_lost: int
@@ -66,18 +65,20 @@ def check(
             continue
         own = _downtime_changes(history, service)
         drops += own
-        stops = sum(one.ended is not None and not history.may_end(one) for one in service.containers)
-        ended = max(stops, sum(change for _at, change in own if change > 0))
+        stops = [one for one in service.containers if one.ended is not None and not history.may_end(one)]
+        moved = sum(one.moved for one in stops)
+        ended = max(len(stops) - moved, sum(change for _at, change in own if change > 0))
         extra = _extra_containers(history, service)
+        extra -= Counter() if service.is_global else Counter({"": moved})
         if not history.may_change(service, at):
             if not service.is_global:
                 extra |= Counter({"": desired_counts.get(service_id, 0) - (service.scaled_to or service.replicas)})
             elif spread and service_id in spread.containers:
                 extra |= spread.surplus(service_id)
-                skipped += [Slot(service.name, node) for node in spread.skipped(service_id)]
-        totals.update(changed=max(ended, extra.total()), ended=ended, extra=extra.total())
-        if ended or extra:
-            examples["containers"].append(_describe(service, ended, extra, spread))
+                skipped += [Slot(service.name, node) for node in spread.skipped(service_id) if service.containers]
+        totals.update(changed=max(ended + moved, extra.total()), ended=ended, extra=extra.total(), moved=moved)
+        if ended or extra or moved:
+            examples["containers"].append(_describe(service, ended, moved, extra, spread))
     if skipped:
         examples["skipped"] = describe_skipped_nodes(skipped)
     seen = any(service.containers for service in history.services.values() if not service.failing)
@@ -86,6 +87,7 @@ def check(
         "containers_changed": totals["changed"] if seen else None,
         "containers_ended": totals["ended"],
         "containers_extra": totals["extra"],
+        "containers_moved": totals["moved"],
         "containers_missing": max(_peak(drops), len(skipped)),
         "containers_skipped": len(skipped),
         "creates_lost": len(history.writes[LOST]),
@@ -105,21 +107,22 @@ def _extra_containers(history: History, service: Service) -> Counter[str]:
 
 def _downtime_changes(history: History, service: Service) -> list[tuple[float, int]]:
     """Return a (time, increment) pair for each change in the number of containers that are unexpectedly down."""
-    excused = Counter(one.ended for one in service.containers if history.may_be_replaced(one))
+    # While a fault's containers are being replaced, the count says nothing. The ids of those that ended still do.
+    faults = {history.fault_period(one) for one in service.containers if history.may_be_replaced(one)}
     most = math.inf if service.is_global else max(service.replicas, service.scaled_to or 0)
-    counts = dict(sorted(service.running))
-    found, expected, missing, running = [], 0, 0, 0
-    for at in sorted(counts.keys() | {when for when in excused if when is not None}):
-        running = counts.get(at, running)
-        expected = int(min(most, running if history.may_change(service, at) else max(expected - excused[at], running)))
+    found, expected, missing = [], 0, 0
+    for at, running in sorted(service.running):
+        settling = history.may_change(service, at) or any(one and one[0] <= at <= one[1] for one in faults)
+        expected = int(min(most, running if settling else max(expected, running)))
         change = max(0, expected - running) - missing
         missing += change
         found += [(at, change)] if change else []
     return found
 
 
-def _describe(service: Service, ended: int, extra: Counter[str], spread: Spread | None) -> str:
+def _describe(service: Service, ended: int, moved: int, extra: Counter[str], spread: Spread | None) -> str:
     changes = [f"{ended} stopped or failed"] if ended else []
+    changes += [f"{moved} moved to another node"] if moved else []
     if not service.is_global:
         changes += [f"{many(extra.total(), 'more was', 'more were')} created"] if extra else []
         return f"{service.name} has {many(service.replicas, 'replica')}, but {' and '.join(changes)}"

@@ -36,6 +36,8 @@ from .calling import (
     summarize_calls,
     summarize_open_loop,
 )
+from .calls_under_faults import around_faults, reconnecting, touched
+from .fault_marks import read_episodes
 from .methods import parse_mix
 from .observing import check_positive
 from .probe_results import add_scheduler_ticks
@@ -60,7 +62,7 @@ class Options(CallOptions):
 
     ``calls`` is the total number of calls. They are sent at ``rate`` per second, or in a closed loop if
     ``concurrency`` is set. For a rising load, ``rate`` is the peak. ``probes`` is the number of probe services to
-    create meanwhile.
+    create meanwhile. ``beside_faults`` says that the run injects faults while the calls are sent.
     """
 
     calls: int = 1000
@@ -71,6 +73,7 @@ class Options(CallOptions):
     # The names of the load generator hosts that share the calls.
     generators: list[str] = dataclasses.field(default_factory=list)
     check_mode: bool = False
+    beside_faults: bool = False
 
     def __post_init__(self) -> None:
         super().__post_init__()
@@ -113,8 +116,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 await sender.warm_up(warm_up, manager, rate, options.calls)
             else:
                 await warm_up.closed(options.concurrency)
+            following = reconnecting(reporter.run_dir, manager, calls.reconnect)
             with frozen_gc():
-                async with turns.during(offsets, rate) as offsets:
+                async with (
+                    turns.during(offsets, rate) as offsets,
+                    following if options.beside_faults else contextlib.nullcontext(),
+                ):
                     await sender.wait_for_start()
                     with Audit() as audit:
                         started = time.time()
@@ -148,15 +155,21 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     calls.tally(warmed)
     calls.tally(recording, judged=True)
     await calls.settle(reporter, warmed, recording)
+    episodes = read_episodes(reporter.run_dir) if options.beside_faults else []
+    around, excused = around_faults(recording, episodes), 0.0
+    if around:
+        calls.excused, excused = touched(recording, episodes, manager, cluster.managers)
+        recording = recording.only(lambda index: index not in calls.excused) if calls.excused else recording
+    count = options.calls - len(calls.excused)
     found = {
         **describe_mix(calls),
         "manager": manager,
         "started": started,
         "ended": ended,
         **(
-            summarize_calls(recording, options.calls, timeout=options.timeout, planned=False)
+            summarize_calls(recording, count, timeout=options.timeout, planned=False)
             if seconds is None
-            else summarize_open_loop(recording, options.calls, seconds, options, audit.stalls)
+            else summarize_open_loop(recording, count, seconds, options, audit.stalls, excused)
         ),
         "rate_planned": rate if planned else None,
         "arrivals": options.arrivals if planned else None,
@@ -165,11 +178,12 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "calibration": baseline,
         "warm_up": await warm_up.told(),
         "rates": calls.by_rate(recording, options, rate, offsets, audit.stalls) if planned else [],
-        "methods": calls.by_method(recording, options, seconds, audit.stalls),
+        "methods": calls.by_method(recording, options, seconds, audit.stalls, excused),
         "slowest": calls.slowest(recording),
         "answers": answers(recording),
         "probes": probed,
         "replies": checks.summary(),
+        **({"around_faults": around, "excused": len(calls.excused)} if around else {}),
         **sender.measurements,
         **turns.measurements(recording),
     }
@@ -240,7 +254,7 @@ async def _send(
         outstanding=options.outstanding,
         drain=options.timeout,
         ended=reporter.stopped,
-        hopeless=give_up_predicate(count) if options.give_up else None,
+        hopeless=give_up_predicate(count) if options.give_up and not options.beside_faults else None,
         progress=progress,
         keep=keep,
         describe=describe,

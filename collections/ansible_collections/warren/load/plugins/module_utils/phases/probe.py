@@ -41,6 +41,8 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from .calling import describe, tally
+from .calls_under_faults import around_faults
+from .fault_marks import read_episodes
 from .methods import requests
 from .observing import check_positive, check_run_id, most_frequent
 
@@ -230,7 +232,9 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if reporter.stopped():
         reporter.end_early()
     reporter.audit = {"generator": audit.report(recording.own_lag(), options.shares_host_with)}
-    return _measurements(recording, streams, views, options, began)
+    reads = recording.only(lambda index: streams[index % width][1] == READ)
+    around = around_faults(reads, read_episodes(reporter.run_dir))
+    return _measurements(recording, streams, views, options, began) | {"around_faults": around}
 
 
 async def _unreachable_managers(cluster: Cluster, reporter: Reporter) -> list[str]:

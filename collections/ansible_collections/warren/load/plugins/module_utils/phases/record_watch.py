@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import HEAR
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 from .container_ids import EVENT as CAME
-from .container_ids import RECORDS, ContainerRecorder, service_histories
+from .container_ids import MOVED, RECORDS, ContainerRecorder, nodes_of, service_histories
 from .observing import ENDED as ENDED  # noqa: PLC0414  # pylint: disable=useless-import-alias
 from .observing import Observer, is_active, is_running
 
@@ -62,6 +62,7 @@ class Changes:
         services = [row for row in rows if row["deleted"] is None]
         self._alive = {one for row in services for one in row["ids"]} - container_times(events)["ended"].keys()
         self._counts = Counter({row["id"]: row["running"][-1][1] for row in services if row["running"]})
+        self._nodes = nodes_of(events)
         self._ran: dict[str, float] = {}  # when each currently running container was last polled, by id
         self._failed: dict[str, float] = {}  # when each ended record of a failing service was last polled, by id
 
@@ -70,6 +71,10 @@ class Changes:
         records = list(records)
         at = math.floor(at * 1e3) / 1e3  # round down, so that the poll's timestamp never follows the next event's
         self.roll.take(records, at)
+        nodes = {one.id: one.node_id for one in records}
+        if moved := {one: node for one, node in nodes.items() if node and self._nodes.get(one, node) != node}:
+            self._journal.write(self._phase, {"event": MOVED, "at": at, "to": moved})
+        self._nodes |= nodes
         alive = {one.id for one in records if is_active(one)}
         running = [one for one in records if is_running(one)]
         counts = Counter(one.service_id for one in running)

@@ -4,10 +4,9 @@
 
 """Track workers and containers after a fault, until every replica is running again or recovery is ruled out.
 
-Other steps signal their progress with files next to the journal: ``load-over`` when no more services will be created,
-``hit-NAME`` when the fault is injected on node NAME, and ``fault-over`` when the last fault has ended. ``fault-over``
-contains ``{"lost": [workers that will not return], "silent": whether the fault silenced its targets}``. Event times
-come from the files' modification times, so that all times are on this host's clock.
+Other steps signal their progress with marker files (see fault_marks.py): ``load-over`` when no more services will be
+created, ``hit-NAME`` when the fault is injected on node NAME, and ``fault-over`` when the last fault has ended.
+``fault-over`` contains ``{"lost": [workers that will not return], "silent": whether the fault silenced its targets}``.
 """
 
 from __future__ import annotations
@@ -22,7 +21,7 @@ import typing as t
 from collections import Counter, defaultdict, deque
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     HEARTBEAT,
@@ -31,12 +30,11 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
 )
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .expected_services import EXCUSED
+from . import fault_marks
 from .expected_services import HIT as HIT_EVENT
-from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
-from .placement import Sizes, Slot, journaled_size, slot_of, slots
+from .observing import Observer, check_positive, check_run_id, is_active, is_running, nanoseconds, ready_workers
+from .placement import Sizes, Slot, journaled_size, size_of, slot_of, slots
 from .record_watch import Changes, watched_records
 from .retries import Retries
 
@@ -57,7 +55,9 @@ DETECTION_TIME = NODE_DOWN_AFTER + RECONCILER_TICK + SCHEDULER_TICK + HEARTBEAT
 NO_WORKER = RECONCILER_TICK + 2 * SCHEDULER_TICK
 DETECTION_TIMEOUT = 240.0  # maximum seconds to wait for Warren to mark an unresponsive worker as down
 STALL_TIMEOUT = 60.0  # give up if the containers and ready workers do not change for this many seconds
-MARKER_DELAY = 5.0  # maximum seconds between injecting a fault and writing its marker file
+RETURN_TIMEOUT = 90.0  # maximum seconds to wait for the workers' heartbeats after a fault has ended
+RECONNECT_PATIENCE = 5.0  # seconds to try new connections for, between two looks at the markers
+MARKER_DELAY = fault_marks.MARKER_DELAY
 MAX_STATUS_CHANGES = 200  # maximum number of node status changes in the results
 
 
@@ -78,6 +78,10 @@ class _Effects(t.TypedDict):
     ready_most: int
     ready_end: int
     changes: list[dict[str, float | str]]
+    bystanders: int
+    bystanders_starting: int
+    heartbeat: float
+    back: dict[str, float | None]
 
 
 class Measurements(_Effects):
@@ -97,13 +101,14 @@ class Options:
     """The options of the ``recovery`` module.
 
     ``beside`` is the folder that holds the create phase's journal. ``interval`` is the minimum time between polls,
-    in seconds.
+    in seconds. With ``steady``, the load is already complete, and the markers are in the phase's own work folder.
     """
 
     run_id: str
     beside: str
     interval: float = 1.0
     clock_factor: float = 1.0
+    steady: bool = False
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -121,12 +126,13 @@ class FaultProgress:
     hit: dict[str, float] = dataclasses.field(default_factory=dict)  # the Unix time of the fault on each node
     last_hit: float = 0.0
     first_hit: float = math.inf
+    ended: float = math.inf
 
     def look(self, folder: Path) -> None:
         self.load = self.load or (folder / LOAD_OVER).exists()
         if self.fault:
             return
-        self.hit = {mark.name.removeprefix(HIT): mark.stat().st_mtime for mark in folder.glob(f"{HIT}*")}
+        self.hit = fault_marks.marked_nodes(folder, HIT)
         self.first_hit = min([self.first_hit, *self.hit.values()])
         try:
             content = json.loads((folder / journal.FAULT_OVER).read_text(encoding="utf-8"))
@@ -134,6 +140,7 @@ class FaultProgress:
             return
         self.fault, self.silent = True, bool(content.get("silent"))
         self.lost = frozenset(map(str, content.get("lost") or []))
+        self.ended = fault_marks.modified(folder / journal.FAULT_OVER)
         self.last_hit = max(self.hit.values(), default=time.time())
 
 
@@ -149,7 +156,9 @@ class RecoveryTracker:
         self.first_seen: dict[str, float] = {}
         self.absent_at: dict[str, float] = {}  # the time of the last poll before each record appeared
         self.running_at: dict[str, float] = {}  # when each container was first seen running on a ready node
-        self.stopped: set[str] = set()  # containers that were deleted or marked for shutdown between two polls
+        self.stopped: set[str] = set()  # containers that ended, were deleted or were marked for shutdown
+        self.ran: set[str] = set()
+        self.ended_before: set[str] = set()  # containers that had ended by the first poll, which no fault touched
         self.status: dict[str, str] = {}
         self.changes: list[tuple[float, str, str]] = []  # (time, node, new status) for changes after the first poll
         self.ready: set[str] = set()
@@ -159,14 +168,18 @@ class RecoveryTracker:
         # Recent intervals between a node's heartbeats, in seconds.
         self._intervals: deque[float] = deque(maxlen=MAX_STATUS_CHANGES)
         self._heartbeats: dict[str, tuple[int, float]] = {}  # each node's last heartbeat, and when it was first seen
+        # For each node, the longest interval between two of its heartbeats, and when the second was first seen.
+        self._silences: dict[str, tuple[float, float]] = {}
         self.ready_at = self.changed_at = time.time()
         self._last_state: tuple[object, ...] = ()
         self._last_poll_start = 0.0
+        self._polls: list[float] = []
 
     def take(self, asked: float, nodes: list[NodeRecord], containers: list[ContainerRecord]) -> None:
         """Update the state with the results of a poll. ``asked`` is the Unix time at which the poll started."""
         now = time.time()
         first = not self.status
+        self._polls.append(now)
         for node in nodes:
             self._record_heartbeat(node, now)
             if self.status.get(node.id) != node.status:
@@ -178,10 +191,14 @@ class RecoveryTracker:
         self.ready_most = max(self.ready_most, len(self.ready))
         if self.ready:
             self.ready_at = now
-        wanted = {one.id for one in self.records.values() if one.desired_state == "running"}
-        self.stopped |= wanted - {one.id for one in containers if one.desired_state == "running"}
+        active = {one.id for one in self.records.values() if is_active(one)}
         self.records = {one.id: one for one in containers if run_id_of(one.service_name) == self._run_id}
         self.ever.update(self.records)
+        self.ran.update(one.id for one in self.records.values() if is_running(one))
+        if first:
+            self.ended_before = {one.id for one in self.records.values() if not is_active(one)}
+        new = set() if first else self.records.keys() - self.first_seen.keys()
+        self.stopped |= (active | new) - {one.id for one in self.records.values() if is_active(one)}
         for name in self.running_at.keys() - self.records.keys():
             del self.running_at[name]
         for one in self.records.values():
@@ -202,6 +219,19 @@ class RecoveryTracker:
             self._heartbeats[node.id] = stamp, now
             if before and stamp > before:
                 self._intervals.append((stamp - before) / 1e9)
+                self._silences[node.id] = max(self._silences.get(node.id, (0.0, now)), (self._intervals[-1], now))
+
+    def back(self, ended: float) -> dict[str, float | None]:
+        """Return when each worker was back after a fault that had ended by the Unix time ``ended``, or None.
+
+        That is the end of its longest silence, once it is ready and has sent a heartbeat since the fault.
+        """
+        # The first poll after an outage may show a heartbeat from before it, so only a later one is proof.
+        first = next((at for at in self._polls if at > ended), math.inf)
+        heard = {node for node in self.ready & self._silences.keys() if self._heartbeats[node][1] > first}
+        return {
+            node: self._silences[node][1] if node in heard else None for node in sorted(self.ever_ready & self.listed)
+        }
 
     @property
     def heartbeat(self) -> float:
@@ -236,24 +266,23 @@ class RecoveryTracker:
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measurements:
     """Poll until the cluster has recovered or cannot recover. Return the ``recovery`` module's measurements."""
     with contextlib.closing(journal.Journal(Path(options.beside) / "journal.jsonl")) as shared:
-        sightings, over = RecoveryTracker(options.run_id), FaultProgress()
+        sightings, over = RecoveryTracker(options.run_id), FaultProgress(load=options.steady)
         found = await _watch(cluster, options, reporter, Changes(reporter, shared), sightings, over)
-        if over.hit:
+        folder = _marker_folder(options, reporter)
+        if episode := fault_marks.read_episode(folder):
             until = time.time() if found["settled"] else None
-            since = over.first_hit - MARKER_DELAY
-            for node in over.hit.keys() & sightings.status.keys():
-                shared.write(reporter.phase, {"event": HIT_EVENT, "node": node, "since": since, "until": until})
-            # After a fault on a manager, a stopped container is reported as a problem but does not fail an objective.
-            if over.hit.keys() - sightings.status.keys():
-                down = sightings.down(over.lost)
-                stopped = (one for one in sightings.ever.values() if one.id in sightings.stopped)
-                if others := {one.service_id for one in stopped if one.node_id not in down}:
-                    reporter.problems.append(
-                        f"after the fault on a manager, Warren stopped containers of {many(len(others), 'service')} "
-                        "although none of their workers was seen down"
-                    )
-                shared.write(reporter.phase, {"event": EXCUSED, "since": since, "until": until, "services": None})
+            for node in sorted(episode.nodes & sightings.status.keys()):
+                # After a short fault, the longest silence may be an ordinary one from before it.
+                back = None if (heard := found["back"].get(node)) is None else max(heard, episode.ended)
+                period = {"since": episode.began, "back": back, "until": until}
+                shared.write(reporter.phase, {"event": HIT_EVENT, "node": node, **period})
+            if found["settled"]:
+                (folder / fault_marks.RECOVERED).touch()
         return found
+
+
+def _marker_folder(options: Options, reporter: Reporter) -> Path:
+    return reporter.work_dir if options.steady else Path(options.beside)
 
 
 async def _watch(
@@ -265,24 +294,32 @@ async def _watch(
     over: FaultProgress,
 ) -> Measurements:
     polls = Observer(cluster)
-    folder, factor = Path(options.beside), options.clock_factor
+    folder, factor = _marker_folder(options, reporter), options.clock_factor
     started = last = time.time()
     slowest, looks = 0.0, 0
     sizes: Sizes = {}
     retries = Retries(reporter)
-    settled, why = False, ""
+    settled, why, connected = False, "", True
     while True:
         poll_started = time.monotonic()
         over.look(folder)
+        connected = connected or await cluster.reconnect(RECONNECT_PATIENCE)
         try:
-            asked, nodes, records = time.time(), await polls.nodes(), await polls.containers()
-            sightings.take(asked, nodes, records)
-            now = time.time()
-            changes.take(watched_records(records, options.run_id), now)
-            slowest, last, looks = max(slowest, now - last), now, looks + 1
+            if connected:
+                if options.steady and not looks:
+                    ours = (one for one in await polls.services() if run_id_of(one.name) == options.run_id)
+                    sizes = {one.name: size_of(one) for one in ours}
+                asked, nodes, records = time.time(), await polls.nodes(), await polls.containers()
+                sightings.take(asked, nodes, records)
+                now = time.time()
+                changes.take(watched_records(records, options.run_id), now)
+                slowest, last, looks = max(slowest, now - last), now, looks + 1
+                if options.steady and looks == 1:
+                    (folder / fault_marks.WATCHING).touch()
         except WarrenError as error:
             retries.failed(error)
-        if over.load and not sizes:
+            connected = not is_transient(error)
+        if over.load and not (sizes or options.steady):
             sizes = _expected_sizes(folder, options.run_id)
         running, wanted = sightings.running_by_slot(over.lost, sizes), _needed(sizes, sightings, over)
         count, expected = sum(map(len, running.values())), sum(wanted.values())
@@ -290,13 +327,14 @@ async def _watch(
         text += f", {len(sightings.ready)} of {len(sightings.status)} workers ready"
         if over.load and over.fault:
             now = time.time()
-            detected = _detection_over(sightings, over, now, factor)
-            settled = detected and all(len(running.get(name, [])) >= count for name, count in wanted.items())
+            detected = _detection_over(sightings, over, now, factor) and not _may_return(sightings, over, now, factor)
+            running_again = all(len(running.get(name, [])) >= count for name, count in wanted.items())
+            settled = detected and connected and running_again
             no_worker = max(NO_WORKER / factor, 2 * sightings.heartbeat)
             if detected and not sightings.ready and now - sightings.ready_at >= no_worker:
                 why = "no worker is ready, and none came back"
             elif detected and now - sightings.changed_at >= STALL_TIMEOUT:
-                why = f"nothing has changed for {STALL_TIMEOUT:.0f} s"
+                why = f"nothing has changed for {STALL_TIMEOUT:.0f} s" if connected else "no manager answers"
         reporter.progress(count, expected, "containers", text, now=settled or bool(why))
         if settled or why:
             break
@@ -332,6 +370,13 @@ def _detection_over(sightings: RecoveryTracker, over: FaultProgress, now: float,
     return now >= over.last_hit + DETECTION_TIME / factor and not undecided
 
 
+def _may_return(sightings: RecoveryTracker, over: FaultProgress, now: float, factor: float) -> bool:
+    """Return whether a worker is still silent after a fault that ended, and has time left to come back."""
+    if over.lost or not over.silent or now >= over.ended + max(RETURN_TIMEOUT / factor, 3 * sightings.heartbeat):
+        return False
+    return None in sightings.back(over.ended).values()
+
+
 def _needed(sizes: Sizes, sightings: RecoveryTracker, over: FaultProgress) -> dict[Slot, int]:
     """Return the containers that should run after the faults. Global services need every worker that was not killed."""
     return slots(sizes, (sightings.ever_ready & sightings.listed) - over.lost)
@@ -356,7 +401,8 @@ def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress)
     down, wanted = sightings.down(over.lost), _needed(sizes, sightings, over)
     records: dict[Slot, list[ContainerRecord]] = defaultdict(list)
     for one in sightings.ever.values():
-        records[slot_of(one, sizes)].append(one)
+        if one.id not in sightings.ended_before:
+            records[slot_of(one, sizes)].append(one)
     touched, on_lost, replacements = set(), 0, []
     # Only replicas can run elsewhere. The container of a global service waits for its node.
     for name, replicas in slots(sizes, ()).items():
@@ -370,6 +416,7 @@ def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress)
         on_lost += sum(sightings.absent_at[one.id] >= over.hit.get(one.node_id, math.inf) for one in affected)
     running = sightings.running_by_slot(over.lost, sizes)
     all_restored = all(len(running.get(name, [])) >= wanted[name] for name in touched)
+    bystanders = {one for one in sightings.stopped if sightings.ever[one].node_id not in over.hit}
     restore_times = [running[name][wanted[name] - 1] for name in touched] if all_restored else []
     return {
         "expected": sum(wanted.values()),
@@ -389,6 +436,10 @@ def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress)
             {"time": round(moment, 3), "node": node, "status": status}
             for moment, node, status in sightings.changes[:MAX_STATUS_CHANGES]
         ],
+        "bystanders": len(bystanders & sightings.ran),
+        "bystanders_starting": len(bystanders - sightings.ran),
+        "heartbeat": round(sightings.heartbeat, 3),
+        "back": {node: None if node in over.lost else at for node, at in sightings.back(over.ended).items()},
     }
 
 

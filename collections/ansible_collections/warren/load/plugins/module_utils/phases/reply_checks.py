@@ -27,7 +27,8 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import WR
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
-from .expected_services import ExpectedServices, Service
+from .expected_services import EDITABLE, ExpectedServices, Service
+from .fault_marks import read_episodes
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -148,13 +149,12 @@ class ReplyChecks(ReplyTally):
         if any(reply.method == "ListServices" for reply in recording.replies.kept):
             await lost_writes.check_leader(self._cluster, self._reporter)
         expected = ExpectedServices(journal.read(self._reporter.journal.path))
-        marks = {
-            name: self._reporter.run_dir / f"{journal.FAULT_MARKER_PREFIX}{name}" for name in self._cluster.managers
-        }
-        hit = {name: mark.stat().st_mtime for name, mark in marks.items() if mark.exists()}
+        managers = self._cluster.managers.keys()
+        # The only manager has no other state to lag behind.
+        hit = [one for one in read_episodes(self._reporter.run_dir) if len(managers) > 1 and one.nodes & managers]
         # After a fault on a manager, any manager may be partitioned or replaying its log, so tolerate stale replies.
         # Once the cluster has recovered, require up-to-date replies from the leader, unless the fault targeted it.
-        if hit and (self._manager in hit or not max(hit.values()) <= expected.recovered <= recording.origin):
+        if any(self._manager in one.nodes or one.recovered > recording.origin for one in hit):
             lag = math.inf
         else:
             lag = await self._allowed_lag()
@@ -293,7 +293,7 @@ def _field_defects(what: str, item: t.Any, given: dict[str, object], expected: E
     for field, value in given.items():
         got = sorted(item.env) if field == "env" else getattr(item, field)
         if got != value:
-            before = expected.updates_began - CLOCK_SLACK if field in ("replicas", "image", "env") else math.inf
+            before = expected.updates_began - CLOCK_SLACK if field in EDITABLE else math.inf
             yield Defect(
                 f"has a wrong {field} field", f"returned {what} with {field} {got!r}, not {value!r}", before=before
             )

@@ -109,10 +109,6 @@ class Phase:
         """Return the batches of services that the step works on."""
         return load.batches if self.needs_services else []
 
-    def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        """Return the settings that must be overridden for this step because of its position in the scenario."""
-        return {}
-
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         """Update ``load`` and ``step`` with this step's effects, while the scenario's steps are being planned.
 
@@ -121,6 +117,14 @@ class Phase:
 
     def interference(self, measured: Phase, settings: Settings) -> str:
         """Return why this step cannot run in parallel with the phase ``measured``, or "" if it can."""
+        return ""
+
+    def rewrites_services(self, options: Options) -> bool:
+        """Return whether the step updates services without changing them."""
+        return False
+
+    def fault_conflict(self, settings: Settings) -> str:
+        """Return why this step cannot run at the same time as a fault, or "" if it can."""
         return ""
 
     def add_demand(self, demand: Demand, options: Options) -> None:

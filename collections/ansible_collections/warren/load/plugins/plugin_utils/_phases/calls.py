@@ -62,6 +62,9 @@ class Calls(Phase):
             return f"calls of {SCALE} would undo the {measured.name} step: take that method out of latency_methods."
         return ""
 
+    def rewrites_services(self, options: Options) -> bool:
+        return any(word.partition(":")[0] == SCALE for word in options["latency_methods"])
+
     def describe_calls(self, options: Options, what: str) -> Lines:
         """Yield the lines that describe the step's API calls in the run's plan. ``what`` names the calls."""
         generators, scheduled = options["generators"], self.is_shared(options)

@@ -83,10 +83,6 @@ class Create(Phase):
     def deadline(self, options: Options) -> float:
         return options["create_deadline"]
 
-    def forced_settings(self, load: Load, settings: Settings) -> dict[str, object]:
-        # Service creation is slowed down so that it overlaps with the fault, but only in the first create step.
-        return {"fault_target": ""} if settings["fault"] and load.next_number > 1 else {}
-
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         step["first"] = load.next_number
         load.add(settings)

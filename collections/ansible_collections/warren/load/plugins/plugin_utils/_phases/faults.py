@@ -5,28 +5,33 @@
 
 from __future__ import annotations
 
+import typing as t
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.units import number
-from ansible_collections.warren.load.plugins.plugin_utils.results import fault_figures
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
     fact,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     Measurement,
+    lookup,
     read,
     require,
     rows_at,
+    tail_of,
     tree_at,
     value_at,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-from .base import NOTE, Lines, Options, Phase, Remark
+from .base import NOTE, Lines, Options, Phase, Remark, Step
 from .folding import FoldInput
+from .load import Load, StepError
 
 _SETTINGS = ("after", "seconds", "count", "loss", "offset", "memory", "disk_rate", "disk_iops", "interface")
 
@@ -34,21 +39,26 @@ _SETTINGS = ("after", "seconds", "count", "loss", "offset", "memory", "disk_rate
 def _section(document: Results) -> Iterator[Entry]:
     """Yield the report section on the injected faults and how the cluster reacted to them."""
     measured = document["measurements"]
-    faults = rows_at(measured, "faults.faults")
-    if not faults:
+    if not rows_at(measured, "faults.faults"):
         return
     yield "Faults"
     first = value_at(measured, "create.first_sent")
-    for one in faults:
-        start, end = require(one, "start"), value_at(one, "end")
-        when = f"{start - first:.1f}s after the first create" if first is not None else "under load"
-        if end is not None:
-            lasted = f"for {end - start:.1f}s ({one['outcome']})"
-        else:
-            lasted = "for good" if one["kind"] in FATAL else "duration unknown"
-        yield fact(f"{one['target']}", f"{one['kind']}, {when}, {lasted}")
-    yield from _failover_entries(measured)
-    yield from _worker_loss_entries(measured)
+    episodes = list(fault_episodes.each(measured))
+    for place, episode in enumerate(episodes, 1):
+        for one in rows_at(episode, "faults.faults"):
+            start, end = require(one, "start"), value_at(one, "end")
+            when = f"{start - first:.1f}s after the first create" if first is not None else "under load"
+            if end is not None:
+                lasted = f"for {end - start:.1f}s ({one['outcome']})"
+            else:
+                lasted = "for good" if one["kind"] in FATAL else "duration unknown"
+            if len(episodes) > 1:
+                yield fact(f"Fault {place}", f"{one['kind']} of {one['target']}, {when}, {lasted}")
+            else:
+                yield fact(f"{one['target']}", f"{one['kind']}, {when}, {lasted}")
+        yield from _failover_entries(episode)
+        yield from _worker_loss_entries(episode)
+        yield from _latency_entries(episode)
     if check := tree_at(measured, "audit_writes"):
         counts = f"{check['acknowledged']} acknowledged, {check['refused']} refused, {check['ambiguous']} ambiguous"
         unexpected = require(check, "resurrected") + require(check, "unasked")
@@ -56,6 +66,32 @@ def _section(document: Results) -> Iterator[Entry]:
         if check.get("resent_doubled"):
             found += f", {check['resent_doubled']} duplicated by a retry"
         yield fact("Creates", f"{counts}: {found}")
+
+
+def _latency_entries(episode: Measurements) -> Iterator[Entry]:
+    """Yield the report's lines on the response times before, during and after a fault."""
+    around = tree_at(episode, "loss.latency")
+    periods = {
+        name: tree_at(around, name) for name in ("before", "during", "after") if value_at(around, f"{name}.calls")
+    }
+    if not periods:
+        return
+    tail = "max" if any(tail_of(one["response_time"]) == "max" for one in periods.values()) else "p99"
+    for statistic in ("p50", tail):
+        yield fact(
+            f"Latency {statistic}", ", ".join(f"{_time(one, statistic)} {name}" for name, one in periods.items())
+        )
+    counts = (
+        f"{one['calls']} {name}" + (f" ({one['failed']} failed)" if one["failed"] else "")
+        for name, one in periods.items()
+    )
+    yield fact(f"Calls of {around['method']}", ", ".join(counts))
+
+
+def _time(calls: Measurements, statistic: str) -> str:
+    """Format a statistic of some calls' response times. Failed calls count as the slowest."""
+    time, allowed = read(calls, f"response_time.{statistic}"), {"p50": 0.5, "p99": 0.01}.get(statistic, 0.0)
+    return f"{time}ms" if time and require(calls, "failed") <= allowed * require(calls, "calls") else "no reply"
 
 
 def _failover_entries(measured: Measurements) -> Iterator[Entry]:
@@ -66,7 +102,8 @@ def _failover_entries(measured: Measurements) -> Iterator[Entry]:
     if election := read(found, "election"):
         text, first = f"{found['leader']} after {election:.2f}s", read(found, "first_write")
         yield fact("New Leader", text + (f", its first write after {first:.2f}s" if first else ""))
-    yield fact("Write Outage", _outage_text(read(found, "write_outage"), recovered=bool(found["recovered"])))
+    name = "Write Outage After the Fault" if found.get("imposed") else "Write Outage"
+    yield fact(name, _outage_text(read(found, "write_outage"), recovered=bool(found["recovered"])))
     reads = {name: read(outage) for name, outage in tree_at(found, "reads").items()}
     texts = (f"{name} {outage:.2f}s" if outage else f"{name} not measured" for name, outage in reads.items())
     yield fact("Longest Read Outage", ", ".join(texts))
@@ -88,21 +125,28 @@ def _worker_loss_entries(measured: Measurements) -> Iterator[Entry]:
         return
     detection, every = value_at(found, "detection"), value_at(found, "all_down")
     text = f"{found['down']} of {found['workers']} went down"
-    if detection is not None:
+    # While the only manager is out, nobody sees when it marks a worker down.
+    if detection is not None and not lookup(measured, "failover.imposed"):
         text += f", after {detection:.1f}s" + (
             f" to {every:.1f}s" if every is not None and require(found, "down") > 1 else ""
         )
-    yield fact("Workers", f"{text}; {found['ready_end']} ready in the end")
+    back = f", {returned}s after the fault" if (returned := read(found, "returned")) and not returned.at_least else ""
+    yield fact("Workers", f"{text}; {found['ready_end']} ready in the end{back}")
     replacement, restored = value_at(found, "replacement"), value_at(found, "restored")
     text = f"{found['replaced']} replaced" + (f" within {replacement:.1f}s" if replacement is not None else "")
     text += f", all running again after {restored:.1f}s" if restored is not None else f", {found['missing']} missing"
     yield fact("Containers", text)
 
 
+def is_steady(options: Options) -> bool:
+    """Return whether the step's fault meets a complete load, rather than the first create."""
+    return "fault" in options["step"] and options["step"]["fault"]["steady"]
+
+
 class FaultPhase(Phase):
     """The base class of the phases `faults`, `probe` and `recovery`, which signal each other through files."""
 
-    beside = "must"
+    beside: t.Literal["may", "must", "never"] = "must"
     resume = "never"
     part_of_fault = True
 
@@ -114,20 +158,34 @@ class Faults(FaultPhase):
     name = host = "faults"
     title = "Inject the faults"
     tasks = "run/faults.yml"
-    run_settings = ("fault", "fault_anyway", "fault_together", *(f"fault_{name}" for name in _SETTINGS))
+    settings = ("fault", "fault_target", "fault_anyway", "fault_together", *(f"fault_{name}" for name in _SETTINGS))
+    beside = "may"
     injects_fault = True
+    yields = ("failover", "loss")
     sections = {"faults": _section}
-    main_facts = {"faults": ("New Leader", "Workers", "Containers", "Creates")}
+    main_facts = {"faults": ("Fault ", "New Leader", "Workers", "Containers", "Creates", "Latency p50")}
+
+    def apply(self, load: Load, step: Step, settings: Settings) -> None:
+        if not load.batches:
+            raise StepError(f"`{self.name}` needs services: add a `create` step before it.")
 
     def describe(self, options: Options) -> Lines:
-        rate = options["fault"]["probe_rate"]
-        yield "Fault", fault_plans.describe_fault(options["fault"])
-        yield (
-            "Measures",
-            f"writes, reads and the known leader on every manager, {number(rate)} times a second (resolution "
-            f"{1000 / rate:.0f} ms); node and container states; then {options['generator']} checks every acknowledged "
-            "create",
-        )
+        rate, step = options["fault"]["probe_rate"], options["step"]
+        start = "the first create"
+        if is_steady(options):
+            start = (
+                "the previous recovery" if step["fault"]["after"] else f"the start of {step['beside'] or 'the step'}"
+            )
+        times = f"; {step['rounds']} times, each after a recovery" if step["rounds"] > 1 else ""
+        yield "Fault", fault_plans.describe_fault(options["fault"], start) + times
+        if not ("fault" in step and step["fault"]["after"]):
+            writes = f"; then {options['generator']} checks every acknowledged create"
+            writes = writes if "audit_writes" in options["phases"] else ""
+            yield (
+                "Measures",
+                f"writes, reads and the known leader on every manager, {number(rate)} times a second (resolution "
+                f"{1000 / rate:.0f} ms); node and container states{writes}",
+            )
         yield from ((NOTE, Remark(sentence)) for sentence in fault_plans.explain_effects(options["fault"]))
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
@@ -136,9 +194,9 @@ class Faults(FaultPhase):
     def fold(self, run: FoldInput) -> Measurements:
         if not run.seen.fault_target:
             return {}
-        rows = [row for one in run.of_phase(self.name) for row in rows_at(one, "rows")]
-        polls, recovery, seen = tree_at(run.measurements, "probe"), tree_at(run.measurements, "recovery"), run.seen
-        found = fault_figures.fault_metrics(rows, polls, seen.hosts, seen.generator, recovery, seen.fault_target)
+        found = fault_episodes.measure(
+            run.steps, run.records, run.seen.hosts, run.seen.generator, run.seen.fault_target
+        )
         resources = tree_at(run.measurements, "resources")
         if ended := tree_at(resources, "ended"):
             killed = {one["target"] for one in rows_at(found, "faults.faults") if one["kind"] in FATAL}

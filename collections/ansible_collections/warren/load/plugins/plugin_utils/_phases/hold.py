@@ -108,6 +108,11 @@ class Hold(Phase):
             return f"{self.name} changes the services that {measured.name} measures: remove `beside`."
         return ""
 
+    def fault_conflict(self, settings: Settings) -> str:
+        if settings.get("churn"):
+            return "churn would change the services whose recovery a fault measures: add `with: {churn: 0}`."
+        return ""
+
     def add_demand(self, demand: Demand, options: Options) -> None:
         demand.hold += options["hold"]
         demand.profile_interval = max(demand.profile_interval, options["hold_profile_interval"])

@@ -110,13 +110,15 @@ class Latency(calls.Calls):
             "calls": options["latency_calls"],
             "rate": options["latency_rate"],
             "concurrency": options["latency_concurrency"],
+            "beside_faults": options["step"].get("beside_fault"),
         }
 
     def deadline(self, options: Options) -> float:
         return 120 + 2 * options["latency_seconds"] + options["latency_warm_up"]
 
     def is_shared(self, options: Options) -> bool:
-        return not options["latency_concurrency"]
+        # Only the first generator learns when a fault begins and ends.
+        return not (options["latency_concurrency"] or options["step"].get("beside_fault"))
 
     def add_demand(self, demand: Demand, options: Options) -> None:
         demand.calls += options["latency_calls"]

@@ -19,7 +19,6 @@ class OutagePolls(FaultPhase):
     host = "probes"
     until = (Recovery.name, "probe-end")
     on_timeline = ("started", "ended")
-    yields = ("failover",)
     comparable = (
         Measure("failover-election", "Election of a leader", "s", paths=("failover.election",), row=160),
         Measure("write-outage", "Write outage", "s", paths=("failover.write_outage",), row=170),

@@ -5,12 +5,14 @@
 
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import value_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
 
 from . import timing
 from .base import Arguments, Options, Span
-from .faults import FaultPhase
+from .faults import FaultPhase, is_steady
 
 
 class Recovery(FaultPhase):
@@ -19,7 +21,6 @@ class Recovery(FaultPhase):
     run_settings = ("await_deadline",)
     watches = "load-over"
     on_timeline = ("started", "ended")
-    yields = ("loss",)
     comparable = (
         Measure("worker-detection", "Loss detected", "s", paths=("loss.detection",), row=180),
         Measure("replicas-restored", "Replicas restored", "s", paths=("loss.restored",), row=190),
@@ -27,11 +28,18 @@ class Recovery(FaultPhase):
 
     def arguments(self, options: Options) -> Arguments:
         factor = options["clock_factor"]
-        return {"interval": min(1.0, 2 / factor), "clock_factor": factor, "beside": options["run_dir"]}
+        found = {"interval": min(1.0, 2 / factor), "clock_factor": factor, "beside": options["run_dir"]}
+        return {**found, "steady": is_steady(options) or None}
+
+    def steady_since(self, measurements: Measurements) -> float | None:
+        return value_at(measurements, "ended") if measurements.get("settled") else None
 
     def estimate(self, options: Options) -> Span:
-        """Estimate the time from the first create until the cluster has recovered."""
+        """Estimate the time from the step's start until the cluster has recovered."""
         scheduling = options["containers"] * timing.SCHEDULE
-        after = fault_plans.estimate_recovery(options["fault"], timing.speed_up(options), scheduling)
-        low, high = timing.estimate_creation(options)
+        fault = options["fault"]
+        if is_steady(options):
+            fault = fault | {"span": fault["last"]}
+        after = fault_plans.estimate_recovery(fault, timing.speed_up(options), scheduling)
+        low, high = (fault["last"], fault["last"]) if is_steady(options) else timing.estimate_creation(options)
         return low + after[0], high + after[1]

@@ -21,6 +21,15 @@ class StepOutline(t.TypedDict):
     separate: bool  # whether the results list this step's measurements separately, under measurements.steps
 
 
+class FaultSteps(t.TypedDict):
+    """What the three steps of one fault share: `probe`, `faults` and `recovery`."""
+
+    keys: dict[str, str]  # each step's key, by phase
+    steady: bool  # whether the load is complete. Otherwise the fault runs beside the first create
+    settings: dict[str, object]  # the settings that the fault's plan is derived with, once the cluster is up
+    after: list[str]  # the keys of the previous fault's steps, which must end first
+
+
 class Step(StepOutline):
     """One execution of a scenario step. A user's task file can read it as the variable load_step."""
 
@@ -37,6 +46,8 @@ class Step(StepOutline):
     touches: list[str]  # the files that the step creates in the run's folder to signal that it has ended
     after_failure: bool
     probes: bool  # whether the step may create extra one-replica services to time the scheduler
+    fault: t.NotRequired[FaultSteps]  # only in the steps of a fault
+    beside_fault: t.NotRequired[bool]  # whether a fault runs at the same time as this other step
 
 
 class WorkerMemory(t.TypedDict, total=False):

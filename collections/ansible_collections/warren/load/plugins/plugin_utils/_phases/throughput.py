@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import calls, timing
 from .base import Arguments, Lines, Options, Span
@@ -80,6 +81,9 @@ class Throughput(calls.Calls):
             row=50,
         ),
     )
+
+    def fault_conflict(self, settings: Settings) -> str:
+        return "a fault would distort the search for the highest rate: use a `latency` step beside it."
 
     def arguments(self, options: Options) -> Arguments:
         return super().arguments(options) | {"seconds": options["latency_seconds"]}

@@ -14,10 +14,13 @@ import time
 
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
+from ansible_collections.warren.load.plugins.module_utils.phases.fault_marks import HIT, HITTING
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._phases.recovery import Recovery
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
-from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultTarget
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, FaultTarget
 
-from .host import Host, require_success
+from .host import Host, StageError, require_success
 from .run import Run
 from .state import Fault, Result
 
@@ -25,21 +28,32 @@ MIN_SETUP_SECONDS = 1.0  # the minimum seconds needed to choose a target and inj
 SILENT_KINDS = ("kill", "pause", "cut")  # the kinds of fault during which the target sends nothing
 
 
+def _candidates(run: Run) -> dict[str, FaultTarget]:
+    """Return the possible targets of all faults. A node's name is followed by the step's id from the second step on."""
+    steps = [step for step in run.scenario["steps"] if phase_of(step).injects_fault and step["round"] == 1]
+    return {_support_key(run, step, one): one for step in steps for one in run.fault_of(step)["candidates"]}
+
+
+def _support_key(run: Run, step: Step, target: FaultTarget) -> str:
+    first = next(one for one in run.scenario["steps"] if phase_of(one).injects_fault)
+    return target["name"] if step["id"] == first["id"] else f"{target['name']} {step['id']}"
+
+
 def query_targets(run: Run, host: Host) -> None:
     """Check each of this host's possible fault targets with the `fault` module, and store the results.
 
     Each result says whether the fault can be injected into the target, and whether another fault is active.
     """
-    targets = [one for one in run.fault["candidates"] if one["host"] == run.host] if run.fault else []
+    targets = {key: one for key, one in _candidates(run).items() if one["host"] == run.host}
     if targets and not run.check_mode:
         run.state.fault_support[run.host] = {
-            one["name"]: host.call("fault", {**one["ask"], "state": "queried", "dir": one["dir"]}) for one in targets
+            key: host.call("fault", {**one["ask"], "state": "queried", "dir": one["dir"]})
+            for key, one in targets.items()
         }
 
 
 def refusals(run: Run) -> list[str]:
-    targets = run.fault["candidates"] if run.fault else []
-    answers = (run.state.fault_support.get(one["host"], {}).get(one["name"], {}) for one in targets)
+    answers = (run.state.fault_support.get(one["host"], {}).get(key, {}) for key, one in _candidates(run).items())
     return [answer["reason"] for answer in answers if answer.get("reason")]
 
 
@@ -48,94 +62,120 @@ def refusal_reason(run: Run) -> str:
     return next(iter(refusals(run)), "")
 
 
-def injected_faults(run: Run) -> list[Result]:
-    """Return the faults that were injected."""
-    return [row for fault in run.state.faults.values() for row in fault["rows"]]
+def injected_faults(run: Run, step: Step | None = None) -> list[Result]:
+    """Return the faults that were injected: all of them, or those of one step."""
+    faults = (one for one in run.state.faults.values() if step is None or one["step"] == step["key"])
+    return [row for fault in faults for row in fault["rows"]]
 
 
-def current_target(run: Run) -> FaultTarget:
-    name = _current(run)[1]["target"]
-    return next(one for one in run.settings["fault"]["candidates"] if one["name"] == name)
+def turns(run: Run) -> list[int]:
+    """Return the numbers of the faults that the current step injects."""
+    return list(range(run.fault_of(run.schedule.step(run.variables.get("load_step")["key"]))["count"]))
+
+
+def current_host(run: Run) -> str:
+    return _current(run)[1]["host"]
 
 
 def _current(run: Run) -> tuple[str, Fault]:
     return list(run.state.faults.items())[-1]
 
 
-def _seconds_left(run: Run) -> float:
-    return run.settings["fault"]["seconds"] - (time.monotonic() - _current(run)[1]["since"])
+def _target(run: Run, plan: FaultPlan) -> FaultTarget:
+    name = _current(run)[1]["target"]
+    return next(one for one in plan["candidates"] if one["name"] == name)
+
+
+def _seconds_left(run: Run, plan: FaultPlan) -> float:
+    return plan["seconds"] - (time.monotonic() - _current(run)[1]["since"])
+
+
+def _markers(run: Run, step: Step) -> str:
+    """Return the folder in which the other steps look for the markers of this step's fault."""
+    return f"{run.work_dir}/{step['fault']['keys'][Recovery.name]}" if step["fault"]["steady"] else run.work_dir
 
 
 def choose_target(run: Run, host: Host, step: Step) -> None:
     """Wait until the next fault is due, and choose its target."""
-    plan, first = run.settings["fault"], not run.state.faults
+    plan, first = run.fault_of(step), all(one["step"] != step["key"] for one in run.state.faults.values())
     if not first:
-        host.sleep(_seconds_left(run) - MIN_SETUP_SECONDS)
+        host.sleep(_seconds_left(run, plan) - MIN_SETUP_SECONDS)
     arguments = {
         **run.settings["connection"],
         "role": plan["role"],
         "kind": plan["kind"],
         # The first request asks for one target per planned fault, so that the run fails early if there are too few.
         "count": plan["count"] if first else 1,
-        "hit": [row["target"] for row in injected_faults(run)],
+        "hit": _spared(run, step, plan),
         "anyway": plan["anyway"],
-        "beside": run.work_dir if first else None,
+        "beside": _markers(run, step) if first else None,
         "after": plan["after"],
     }
     with run.phase(step["id"]):
         chosen = require_success(host.call("fault_target", arguments))
+        name = chosen["targets"][0]
+        where = next((one["host"] for one in plan["candidates"] if one["name"] == name), None)
+        if where is None:
+            raise StageError(f"The fault cannot hit {name}, whose process these playbooks did not start on its own.")
     run.state.faults.append(
-        Fault(target=chosen["targets"][0], notes=chosen["notes"], since=0.0, rows=[], announced=False)
+        Fault(step=step["key"], target=name, host=where, notes=chosen["notes"], since=0.0, rows=[], announced=False)
     )
+    host.files().write(f"{_markers(run, step)}/{HITTING}{name}", "")
 
 
-def inject(run: Run, host: Host) -> None:
-    target = current_target(run)
-    arguments = {
-        **target["ask"],
-        **_which(run, target),
-        "pid": run.state.fault_support.get(target["host"], {}).get(target["name"], {}).get("pid") or 0,
-        "seconds": run.settings["fault"]["seconds"],
-    }
+def _spared(run: Run, step: Step, plan: FaultPlan) -> list[str]:
+    """Return the nodes that this step must not hit. Those of earlier steps are spared while there are others."""
+    names = [one["name"] for one in plan["candidates"]]
+    earlier = list(dict.fromkeys(row["target"] for row in injected_faults(run) if row["target"] in names))
+    others = len(names) - len(earlier) - (plan["role"] == "follower")
+    if others > 0 and plan["kind"] not in FATAL:
+        return earlier
+    return list(dict.fromkeys([*killed(run), *(row["target"] for row in injected_faults(run, step))]))
+
+
+def inject(run: Run, host: Host, step: Step) -> None:
+    plan = run.fault_of(step)
+    target = _target(run, plan)
+    queried = run.state.fault_support.get(target["host"], {}).get(_support_key(run, step, target), {})
+    arguments = {**target["ask"], **_which(run, target), "pid": queried.get("pid") or 0, "seconds": plan["seconds"]}
     result = host.call("fault", arguments)
     if result.get("failed"):  # the fault may have taken effect anyway
-        _undo(run, host)
+        _undo(run, host, target)
     require_success(result)
     key, fault = _current(run)
     fault["since"], fault["rows"] = time.monotonic(), _located(result["faults"], target)
     run.state.faults[key] = fault
 
 
-def announce(run: Run, host: Host) -> None:
+def announce(run: Run, host: Host, step: Step) -> None:
     """Tell the user and the `recovery` phase which node the fault was injected into.
 
     The phase is notified through a marker file, and uses the file's timestamp as the time of the fault.
     """
     key, fault = _current(run)
-    host.files().write(f"{run.work_dir}/hit-{fault['target']}", "")
-    host.say(" ".join([f"Injected fault {run.settings['fault']['kind']} on {fault['target']}.", *fault["notes"]]))
+    host.files().write(f"{_markers(run, step)}/{HIT}{fault['target']}", "")
+    host.say(" ".join([f"Injected fault {run.fault_of(step)['kind']} on {fault['target']}.", *fault["notes"]]))
     run.state.faults[key] = fault | {"announced": True}
 
 
-def hold_fault(run: Run, host: Host) -> None:
+def hold_fault(run: Run, host: Host, step: Step) -> None:
     """Keep the fault active for its planned duration by renewing its lease, then undo it.
 
     A fault that kills a process has no lease to renew.
     """
-    target, interval = current_target(run), float(run.variables.get("load_fault_renewal"))
-    step_failed = not _current(run)[1]["announced"]
-    while not step_failed and run.settings["fault"]["kind"] not in FATAL and _seconds_left(run) > 0:
+    plan, interval = run.fault_of(step), float(run.variables.get("load_fault_renewal"))
+    target, step_failed = _target(run, plan), not _current(run)[1]["announced"]
+    while not step_failed and plan["kind"] not in FATAL and _seconds_left(run, plan) > 0:
         host.call("fault", {"state": "renewed", "dir": target["dir"], "run_id": run.id})
-        host.sleep(min(interval, _seconds_left(run)))
-    require_success(_undo(run, host))
+        host.sleep(min(interval, _seconds_left(run, plan)))
+    require_success(_undo(run, host, target))
 
 
-def _undo(run: Run, host: Host) -> Result:
+def _undo(run: Run, host: Host, target: FaultTarget) -> Result:
     """Undo the current fault, and record how it ended.
 
     Return the result of the undo call if that failed. Otherwise return the result of the follow-up status query.
     """
-    target = current_target(run)
     which = _which(run, target)
     undone = host.call("fault", {"state": "undone", **which})
     queried = host.call("fault", {"state": "queried", "dir": target["dir"]})
@@ -148,7 +188,9 @@ def _undo(run: Run, host: Host) -> Result:
 
 
 def _which(run: Run, target: FaultTarget) -> dict[str, str]:
-    return {"dir": target["dir"], "id": f"{run.settings['fault']['kind']}-{target['name']}", "run_id": run.id}
+    again = sum(one["target"] == target["name"] for one in run.state.faults.values())
+    fault_id = f"{target['ask']['kind']}-{target['name']}" + (f"-{again}" if again > 1 else "")
+    return {"dir": target["dir"], "id": fault_id, "run_id": run.id}
 
 
 def _located(found: list[Result], target: FaultTarget) -> list[Result]:
@@ -157,10 +199,13 @@ def _located(found: list[Result], target: FaultTarget) -> list[Result]:
 
 def finish(run: Run, host: Host, step: Step) -> None:
     """Record the faults, and tell the recovery step that no more faults follow and which nodes will stay down."""
-    injected = injected_faults(run)
-    run.state.records[step["key"]] = {"measurements": {"rows": injected}}
-    over = {"lost": killed(run), "silent": any(row["kind"] in SILENT_KINDS for row in injected)}
-    host.files().write(f"{run.work_dir}/{FAULT_OVER}", json.dumps(over))
+    injected = injected_faults(run, step)
+    run.state.records[step["key"]] = {"measurements": {"rows": injected, "role": run.fault_of(step)["role"]}}
+    lost = [row["target"] for row in injected if row["kind"] in FATAL]
+    over = {"lost": lost, "silent": any(row["kind"] in SILENT_KINDS for row in injected)}
+    if step["fault"]["steady"]:  # the folder is missing if the recovery step did not start
+        host.append(f"{_markers(run, step)}/{FAULT_OVER}", "")
+    host.files().write(f"{_markers(run, step)}/{FAULT_OVER}", json.dumps(over))
 
 
 def killed(run: Run) -> list[str]:

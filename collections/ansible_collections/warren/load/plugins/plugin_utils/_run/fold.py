@@ -96,7 +96,8 @@ def fold(
             observations.generator,
             observations.workers,
         ),
-        "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result},
+        "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result}
+        | tree_at(measurements, "steps"),
     }
     measurements |= {name: value for name, value in found.items() if value}
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}

@@ -113,7 +113,7 @@ def _plan(run: Run) -> None:
         "ready_workers": len(preflight.get("workers_ready", ())),
         "dialect": preflight.get("dialect", settings["dialect"]),
         "costs": run.costs,
-        "fault": run.fault or {},
+        **({} if run.fault else {"fault": {}}),
         "image_at_hand": all(pulled) if pulled else None,
         "image": plain(settings["image"]),  # masked, because the image reference may contain credentials
         "kinds_shown": plain(settings["kinds_shown"]),

@@ -208,12 +208,16 @@ class Run:
 
     @overridable("load_fault")
     def fault(self) -> FaultPlan | None:
-        """The fault plan, or None if no step injects a fault.
+        """The plan of the first fault, or None if no step injects a fault.
 
         If no step injects a fault, the setting warren_load_fault_target only affects how the sandbox is set up.
         """
-        injects = any(phase_of(step).injects_fault for step in self.scenario["steps"])
-        return self.settings["fault"] if injects else None
+        return next((self.fault_of(step) for step in self.scenario["steps"] if phase_of(step).injects_fault), None)
+
+    def fault_of(self, step: Step) -> FaultPlan:
+        """Return the plan of a step's fault. It is derived anew, as the ports are known only once the nodes run."""
+        changes = step["fault"]["settings"]
+        return cluster_lookup.derive(*self.variables.context, changes)["fault"] if changes else self.settings["fault"]
 
     @property
     def has_user_tasks(self) -> bool:

@@ -83,7 +83,9 @@ class CollectionResults(t.TypedDict):
 class Fault(t.TypedDict):
     """A fault whose target has been chosen."""
 
+    step: str  # the key of the `faults` step
     target: str
+    host: str
     notes: list[str]
     since: float  # when the fault was injected, by the controller's monotonic clock
     rows: list[Result]  # the fault's details, as returned by the `fault` module

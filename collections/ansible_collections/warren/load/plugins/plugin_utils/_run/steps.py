@@ -74,7 +74,7 @@ def arguments(run: Run, step: Step) -> dict[str, object]:
     found = {
         **run.settings["connection"],
         "run_id": run.id,
-        "work_dir": f"{run.work_dir}/{step['id']}" if step["beside"] else run.work_dir,
+        "work_dir": f"{run.work_dir}/{step['key' if 'fault' in step else 'id']}" if step["beside"] else run.work_dir,
         "run_dir": run.work_dir,
         "step": step["key"],
         "deadline": run.deadline(step),
@@ -97,6 +97,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
         return {"skipped": True}
     if step["tasks"]:
         _write_journal_event(run, host, step, event=BEGINS)
+        _look_for_edits(run, host, step, ended=False)
         return {"next": "run/task_file.yml"}
     with run.phase(step["id"]):
         result = _follow(run, host, step, {**arguments(run, step), **(job or {})})
@@ -128,6 +129,10 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
     lanes = lanes_of(run, host.sleep)
     if step["beside"] and not lanes.wait(f"{step['beside']}.begun", MAIN):
         return False
+    for key in step["fault"]["after"] if "fault" in step else ():
+        lanes.wait(f"{key}.ended", run.schedule.step(key)["host"] or MAIN)
+        if run.schedule.step(key)["id"] in run.broken:  # all three steps of this fault see that, and are skipped
+            return False
     lanes.busy_for(run.deadline(step))
     lanes.signal(f"{step['key']}.begun")
     run.state.began[step["key"]] = time.monotonic()
@@ -171,7 +176,25 @@ def finish_task_file(run: Run, host: Host, step: Step) -> None:
         record = run.state.records[step["key"]] = {"measurements": {"duration": duration, **_parse_measurements(given)}}
     except ValueError as error:
         raise StageError(f"{step['tasks']}: load_step_measurements {error}") from error
+    _look_for_edits(run, host, step, ended=True)
     _write_journal_event(run, host, step, event=ENDED, result=record)
+
+
+def _look_for_edits(run: Run, host: Host, step: Step, *, ended: bool) -> None:
+    """Have the services listed before and after a user's task file, since it excuses only those that it changed.
+
+    If that fails, it excuses none.
+    """
+    steps = run.schedule.steps
+    if step["phase"] != TASKS or not any(phase_of(one).creates_services for one in steps[: steps.index(step)]):
+        return
+    together = [one for one in steps if (one["beside"] or one["key"]) == (step["beside"] or step["key"])]
+    if any(phase_of(one).exclusive for one in together):  # the changes are those of that rollout
+        return
+    rewritten = any(phase_of(one).rewrites_services(run.schedule.options(one)) for one in together)
+    own = {"run_id": run.id, "run_dir": run.work_dir, "step": step["key"], "ended": ended, "rewritten": rewritten}
+    if host.call("_edits", {**run.settings["connection"], **own}).get("failed") and ended:
+        host.warn(f"The services could not be listed around step {step['id']}, so it excuses no change of containers.")
 
 
 def join(run: Run, host: Host, step: Step) -> None:

@@ -9,13 +9,20 @@ import typing as t
 from collections.abc import Iterator, Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_records import (
     NodeChange,
     OutagePolls,
     Period,
     Recovery,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, text_at, tree_at, value_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    require,
+    rows_at,
+    text_at,
+    tree_at,
+    value_at,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Interval, Timeline
 
 Row = Mapping[str, object]
@@ -34,6 +41,14 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
         if of_phase.get(start) is not None:
             row = {"start": of_phase[start], "end": of_phase.get(end)}
             intervals.append(_interval(zero, "phase", phase, None, row))
+    for episode in fault_episodes.each(dict(measured)):
+        intervals += _effects(zero, rows_at(episode, "faults.faults") or faults, episode)
+    return {"zero": round(zero, 4), "intervals": sorted(intervals, key=lambda one: (one["start"], one["kind"]))}
+
+
+def _effects(zero: float, faults: Sequence[Row], measured: Row) -> list[Interval]:
+    """Return the outages, leaders and lost nodes that the steps of one fault saw."""
+    intervals = []
     if polls := t.cast(OutagePolls | None, measured.get("probe")):
         intervals += [_interval(zero, "outage", "writes", None, one) for one in polls["writes"]["outages"]]
         intervals += [
@@ -47,7 +62,7 @@ def timeline(zero: float, faults: Sequence[Row], measured: Row) -> Timeline:
         if faults and recovery["touched"]:
             row = {"start": min(require(fault, "start") for fault in faults), "end": recovery["restored_at"]}
             intervals.append(_interval(zero, "replicas", "not all run", None, row))
-    return {"zero": round(zero, 4), "intervals": sorted(intervals, key=lambda one: (one["start"], one["kind"]))}
+    return intervals
 
 
 def _down_periods(changes: Sequence[NodeChange]) -> Iterator[tuple[str, Period]]:

@@ -131,7 +131,7 @@ def options(folder: Path) -> ReportOptions:
     steps, records, began = _replay(known, events)
     fault_over = _read_and_delete(folder / "samples" / FAULT_OVER)
     ended = {key for key, result in records.items() if not result.get("stopped")}
-    ended |= {one["key"] for one in steps if fault_over and phase_of(one).injects_fault}
+    ended |= {one["key"] for one in steps if fault_over and phase_of(one).injects_fault and one["key"] in began}
     step = _interrupted_step(steps, began, ended)
     for one in (one for one in steps if one["key"] in began and one["key"] not in records):
         if phase_of(one).merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps

@@ -134,8 +134,8 @@ def _remove_containers(run: Run, host: Host, name: str) -> Result:
 
 
 def steady_load_start(run: Run) -> float | None:
-    """Return the Unix time at which the load became steady, or None if it is unknown."""
-    changing = [step for step in run.schedule.steps if phase_of(step).changes_load]
+    """Return the Unix time at which the load became steady, or None if it is unknown. A fault ends a steady load."""
+    changing = [step for step in run.schedule.steps if phase_of(step).changes_load or "fault" in step]
     if not changing:
         return None
     return phase_of(changing[-1]).steady_since(run.state.records.get(changing[-1]["key"], {}).get("measurements", {}))

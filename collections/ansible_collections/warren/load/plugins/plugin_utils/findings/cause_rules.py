@@ -91,6 +91,9 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
     if another goroutine (such as a lock holder) was blocking them, the state of that goroutine.
     """
     missed = {causes.family({"id": name}) for name in evidence.missed}
+    # A scheduler that serves all nodes but some is not slow, so the place where it waits explains nothing.
+    if 0 < evidence.count("await.unscheduled") <= evidence.count("invariants.containers_skipped"):
+        return
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
     for site in evidence.table("sites"):
         weights = {family: _cause_score(site, family, evidence) for family in texts_at(site, "families")}

@@ -12,6 +12,7 @@ from collections.abc import Iterator
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
 )
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import UNRESPONSIVE_KINDS
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     lookup,
@@ -27,16 +28,18 @@ SLACK = 1.0  # unused; kept because earlier releases exported it
 def creations(evidence: Evidence) -> Iterator[Finding]:
     services = evidence.read("create.services")
     failed, ambiguous = evidence.count("create.failed"), evidence.count("create.ambiguous")
+    # Creates cannot succeed while the run keeps the only manager out. The write check judges what became of them.
+    severity = "note" if evidence.get("failover.imposed") and "failed-creations" not in evidence.missed else "problem"
     if failed:
         causes = format_counts(evidence.counts("create.causes"))
-        yield Finding("create-failed", "problem", f"{failed} of {services} creates failed{causes}")
+        yield Finding("create-failed", severity, f"{failed} of {services} creates failed{causes}")
     if probes := evidence.count("create.probes_failed"):
         causes = format_counts(evidence.counts("latency.probes.errors") or evidence.counts("await.probes.errors"))
         yield Finding("create-probes", "problem", f"{many(probes, 'probe service')} could not be created{causes}")
     if ambiguous:
         yield Finding(
             "create-ambiguous",
-            "problem",
+            severity,
             f"The outcome of {many(ambiguous, 'create')} is unknown: no answer came, and no service with that name "
             "was found",
         )
@@ -201,17 +204,18 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
     # Skip capacity searches: they overload the cluster on purpose, and have their own report of failed heartbeats.
     if evidence.get("capacity"):
         return
+    silenced = any(one["kind"] in UNRESPONSIVE_KINDS for one in evidence.table("faults.faults"))
     if missed := evidence.count("hollow.missed_deadlines"):
         yield Finding(
             "heartbeats-missed",
-            "problem" if evidence.missed else "warning",
+            "note" if silenced else "problem" if evidence.missed else "warning",
             f"Hollow workers missed {many(missed, 'heartbeat deadline')}",
             "A hollow worker's heartbeat times out after 5 s.",
         )
     if errors := evidence.counts("hollow.errors"):
         yield Finding(
             "worker-errors",
-            "warning",
+            "note" if silenced else "warning",
             f"Hollow workers reported {many(sum(errors.values()), 'error')}{format_counts(errors)}",
         )
 

@@ -6,14 +6,54 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import copy
+import functools
+from collections.abc import Callable, Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     require,
 )
 
 from .evidence import Evidence, Finding
+
+Rule = Callable[[Evidence], Iterator[Finding]]
+
+
+def _for_each_fault(rule: Rule) -> Rule:
+    """Make a rule that reads the measurements of one fault step apply to each of them."""
+
+    @functools.wraps(rule)
+    def apply(evidence: Evidence) -> Iterator[Finding]:
+        for measurements in fault_episodes.each(evidence.measurements):
+            own = copy.copy(evidence)
+            own.measurements = measurements
+            yield from rule(own)
+
+    return apply
+
+
+@_for_each_fault
+def bystanders(evidence: Evidence) -> Iterator[Finding]:
+    """Report the healthy containers that Warren stopped although the fault did not hit their workers."""
+    count = evidence.count("loss.bystanders")
+    if not count or not evidence.count("loss.ready_end"):  # if all workers were lost, lost_workers() says so
+        return
+    names, stopped = " and ".join(map(str, evidence.rows("loss.targets"))), many(count, "healthy container")
+    if starting := evidence.count("recovery.bystanders_starting"):
+        stopped += f" (and {starting} still starting)"
+    if not evidence.get("failover.imposed"):
+        sentence = f"Warren stopped {stopped} on workers that the fault on {names} did not hit"
+        yield Finding("containers-bystanders", "problem", sentence)
+        return
+    because = ""
+    if down := evidence.count("loss.down"):
+        because = (
+            f"It marked {down} of {evidence.format_count('loss.workers', 'worker')} down because of its own outage. "
+            "Known in v1.6.0: docs/known-defects.md#manager-outages."
+        )
+    yield Finding("containers-bystanders", "problem", f"After {names} came back, Warren stopped {stopped}", because)
 
 
 def writes_kept(evidence: Evidence) -> Iterator[Finding]:
@@ -34,12 +74,17 @@ def writes_kept(evidence: Evidence) -> Iterator[Finding]:
             )
 
 
+@_for_each_fault
 def outages(evidence: Evidence) -> Iterator[Finding]:
     if evidence.get("probe.writes.recovered") is False:
         yield Finding("writes-never-again", "problem", "No write was acknowledged after the fault")
     seconds = evidence.value("failover.write_outage")
     election = evidence.value("failover.election")
-    if seconds:
+    if evidence.get("failover.imposed"):
+        if seconds is not None and evidence.get("probe.writes.recovered"):
+            sentence = f"Writes were back {seconds:.2f} s after the end of the fault on {evidence.get('failover.was')}"
+            yield Finding("write-outage", "note", sentence)
+    elif seconds:
         elected = "" if election is None else f"; a new leader was elected after {election:.2f} s"
         sentence = f"After the loss of {evidence.get('failover.was')} nothing was written for {seconds:.2f} s{elected}"
         yield Finding("write-outage", "note", sentence)
@@ -56,6 +101,7 @@ def outages(evidence: Evidence) -> Iterator[Finding]:
         )
 
 
+@_for_each_fault
 def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
     """Warn about leader changes that the injected fault does not explain."""
     terms = evidence.table("probe.terms")
@@ -77,6 +123,7 @@ def unexpected_leader_changes(evidence: Evidence) -> Iterator[Finding]:
             )
 
 
+@_for_each_fault
 def lost_workers(evidence: Evidence) -> Iterator[Finding]:
     """Report the workers and containers that a fault took down."""
     down, workers = evidence.count("loss.down"), evidence.format_count("loss.workers", "worker")
@@ -94,7 +141,7 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
             f"not run again{again}",
             "Known in v1.6.0: docs/known-defects.md#leader-changes." if evidence.get("failover.was") else "",
         )
-    elif down:
+    elif down and not evidence.get("failover.imposed"):
         one = len(hit) < 2
         again = f", and all {'its' if one else 'their'} replicas ran elsewhere " if restored is not None else ""
         again += f"after {number(restored)} s" if restored is not None else ""
@@ -103,9 +150,9 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
             when = f"were hit, and Warren marked {many(down, 'worker')} down, each within {detection} s of its fault"
             again += ", counted from the first fault" if again else ""
         yield Finding("workers-down", "note", f"{names} {when}{again}")
-        if missing := evidence.count("loss.missing"):
-            sentence = f"{many(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
-            yield Finding("containers-missing", "problem", sentence)
+    if (missing := evidence.count("loss.missing")) and down and evidence.count("loss.ready_end"):
+        sentence = f"{many(missing, 'container')} did not run again ({evidence.get('loss.why') or 'in time'})"
+        yield Finding("containers-missing", "problem", sentence)
     if placed := evidence.count("loss.placed_on_lost"):
         yield Finding(
             "placed-on-lost",

@@ -9,6 +9,7 @@ from collections import Counter
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     count_at,
@@ -22,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 from ansible_collections.warren.load.plugins.plugin_utils.results.rpcs import GENERATOR
 
+from . import fault_rules
 from .evidence import Evidence, Finding, format_counts
 
 # The (median, tail) latencies in ms above which an RPC counts as slow. They match the latency objectives' limits.
@@ -34,10 +36,15 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
     if evidence.get("await.settled") is not False:
         for sentence in texts_at(evidence.measurements, "invariants.examples.skipped"):
             yield Finding("nodes-skipped", "problem", sentence.removesuffix("."))
-    if not evidence.count("invariants.containers_changed"):
+    yield from fault_rules.bystanders(evidence)
+    faults = (one for one in fault_episodes.each(evidence.measurements) if count_at(one, "loss.bystanders"))
+    explained = sum(count_at(one, "loss.bystanders", "recovery.bystanders_starting") or 0 for one in faults)
+    if evidence.count("invariants.containers_changed") <= explained:
         return
-    ended, extra = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra"))
+    ended, extra, moved = (evidence.count(f"invariants.containers_{name}") for name in ("ended", "extra", "moved"))
     parts = [f"{many(ended, 'container')} stopped or failed before the service was deleted"] if ended else []
+    if moved:
+        parts.append(f"Warren moved {many(moved, 'container')} to another node")
     if extra:
         parts.append(f"Warren created {many(extra, 'container')} beyond the services' replicas")
     examples = texts_at(evidence.measurements, "invariants.examples.containers")

@@ -33,6 +33,7 @@ _EVIDENCE = {
     "containers": (
         "containerd-",
         "containers-",
+        "nodes-skipped",
         "not-running",
         "load-short",
         "heartbeats-missed",
@@ -42,7 +43,7 @@ _EVIDENCE = {
     ),
     "rollout": ("unconverged-", "downtime-", "not-stopped-"),
     "memory": ("memory-mapped", "memory-grows", "rising-memory", "fills-up"),
-    "leaks": ("leak",),
+    "leaks": ("leak", "failed-records"),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
 }
 # Maps an objective to the id of the finding for the phase that usually fails along with it.

@@ -5,8 +5,8 @@
 """Build ``measurements.containers`` by comparing the containers observed on the hosts with Warren's records.
 
 If no host was monitored, only Warren's records are used, and each number is labelled accordingly.
-A container has died if it ended before its service was deleted, for a reason other than an injected fault, a resize or
-a rolling update.
+A container has died if it ended before its service was deleted, and the run itself did not cause that (see
+module_utils/phases/excuses.py).
 The containers of probe services (extra services that time the scheduler) and of services that are expected to fail are
 ignored, unless the cleanup leaves them behind.
 """
@@ -17,7 +17,7 @@ import dataclasses
 import math
 import typing as t
 from collections import defaultdict
-from itertools import accumulate, pairwise, product
+from itertools import accumulate, pairwise
 from statistics import median
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
@@ -106,18 +106,17 @@ def container_metrics(
     services = known["services"]
     service_of = {container: index for index, row in enumerate(services) for container in row["ids"]}
     duties = _expected_uptimes(known, measurements)
-    recorded = _unexpected_changes("ended", service_of, duties, known, measurements)
+    recorded = _unexpected_changes("ended", service_of, duties, known)
     journal = [{**row, "host": generator} for row in known.get("unreadable") or []]
     damaged = ["unreadable records in the run's journal"] if journal else []
     if not hosts:
         found = {
             "running": _min_running(None, duties, known, measurements),
             "died": len(recorded) if duties else None,
-            "came": len(_unexpected_changes("came", service_of, duties, known, measurements)) if duties else None,
+            "came": len(_unexpected_changes("came", service_of, duties, known)) if duties else None,
         }
-        gaps = {"running": _no_recovery_caveat(measurements)}
         counts: Measurements = {
-            name: _annotated_count(value, gaps.get(name, []) + damaged, source=REPORTED)
+            name: _annotated_count(value, damaged, source=REPORTED)
             for name, value in found.items()
             if value is not None
         }
@@ -131,14 +130,14 @@ def container_metrics(
         for one, start, end, code, out_of_memory in watch["lives"]
         if one in service_of
     ]
-    ended, lost = known["records"]["ended"], set(known.get("lost_with_node", ()))
+    ended = known["records"]["ended"]
     deaths = [
         life
         for life in lives
-        if _is_unexplained(life.end, services[life.service]["deleted"], measurements)
-        and not _marked_ended_during_fault(life, ended, measurements)
-        and life.id not in services[life.service].get("retired", ())
-        and life.id not in lost
+        if life.end is not None and life.end < (services[life.service]["deleted"] or math.inf)
+        # Warren may give up a container during a fault, and the worker stop it only afterwards.
+        if not _is_excused(life.id, min(life.end, ended.get(life.id, math.inf)), known)
+        if life.id not in services[life.service].get("retired", ())
     ]
     workers = {*workers, *hosts}
     first = min((duty.since for duty in duties.values()), default=math.inf)
@@ -165,7 +164,7 @@ def container_metrics(
     used = {life.host: hosts[life.host]["image_at_hand"] for life in lives}
     report: Measurements = {
         "hosts": sorted(hosts),
-        "running": _annotated_count(running, missed + _no_recovery_caveat(measurements)),
+        "running": _annotated_count(running, missed),
         "died": _annotated_count(len(deaths) + len(recorded & unseen), missed),
         "deaths": _deaths(deaths, _replacement_delays(lives, services), ended),
         "unnoticed": _count_unnoticed_deaths(lives, deaths, known),
@@ -239,37 +238,14 @@ def _host(result: Told) -> str:
     return text_at(result, "item.host")
 
 
-def _fault_period(measurements: Told) -> tuple[float, float]:
-    """Return (start of the first fault, time of recovery). Either is infinity if that event never happened."""
-    faults = rows_at(measurements, "faults.faults")
-    recovery = tree_at(measurements, "recovery")
-    began = min((require(fault, "start") for fault in faults), default=math.inf)
-    return began, require(recovery, "ended") if faults and recovery.get("settled") else math.inf
+def _excused_period(container: str, run: RunContainers) -> tuple[float, float]:
+    since, until = run.get("excused", {}).get(container, (math.inf, None))
+    return since, math.inf if until is None else until
 
 
-def _no_recovery_caveat(measurements: Told) -> list[str]:
-    """Return ["only before the fault"] if the cluster never recovered from a fault, or else [].
-
-    This caveat says that the container counts cover only the time up to the fault. The failure to recover is judged
-    separately, by the objective replicas-missing.
-    """
-    recovery = tree_at(measurements, "recovery")
-    return ["only before the fault"] if recovery and not recovery.get("settled") else []
-
-
-def _is_unexplained(when: float | None, deleted: float | None, measurements: Told) -> bool:
-    """Return whether a container event happened before its service was deleted and outside any fault period."""
-    began, over = _fault_period(measurements)
-    return when is not None and (deleted is None or when < deleted) and not began <= when <= over
-
-
-def _marked_ended_during_fault(life: Life, ended: t.Mapping[str, float], measurements: Told) -> bool:
-    """Return whether Warren marked a still-running container as ended during a fault.
-
-    The worker later stops such a container, so the container's exit is attributed to the fault.
-    """
-    began, over = _fault_period(measurements)
-    return life.id in ended and began <= ended[life.id] <= min(over, life.end or math.inf)
+def _is_excused(container: str, when: float, run: RunContainers) -> bool:
+    since, until = _excused_period(container, run)
+    return since <= when <= until
 
 
 def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, ExpectedUptime]:
@@ -278,11 +254,11 @@ def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, Expec
     The period lasts from the end of the await step until the service is deleted.
     """
     awaited = value_at(measurements, "await.last_running") or 0.0
-    found, lost = {}, set(run.get("lost_with_node", ()))
+    found = {}
     for index, row in enumerate(run["services"]):
         until = min(math.nextafter(run["time"], math.inf), row["deleted"] or math.inf)  # include the last poll
         most = max((count for at, count in row["running"] if at <= until), default=0)
-        if (wanted := min(most, row["replicas"] or most) - len(lost.intersection(row["ids"]))) > 0:
+        if wanted := min(most, row["replicas"] or most):
             since = next(at for at, count in row["running"] if count >= wanted)
             rollouts = tuple((began, end or math.inf, replicas) for began, end, replicas in row.get("rollouts", ()))
             found[index] = ExpectedUptime(wanted, max(since, awaited), until, rollouts)
@@ -290,7 +266,7 @@ def _expected_uptimes(run: RunContainers, measurements: Told) -> dict[int, Expec
 
 
 def _unexpected_changes(
-    what: str, service_of: dict[str, int], uptimes: dict[int, ExpectedUptime], run: RunContainers, measurements: Told
+    what: str, service_of: dict[str, int], uptimes: dict[int, ExpectedUptime], run: RunContainers
 ) -> set[str]:
     """Return the ids of the containers that unexpectedly appeared or ended after their service was fully running.
 
@@ -303,9 +279,10 @@ def _unexpected_changes(
         if (index := service_of.get(one, -1)) in uptimes
         and at > uptimes[index].since
         and one not in run["services"][index].get("retired", ())
-        and one not in run.get("lost_with_node", ())
         and not (what == "came" and any(began <= at <= end for began, end, _replicas in uptimes[index].rollouts))
-        and _is_unexplained(at, run["services"][index]["deleted"], measurements)
+        and at < (run["services"][index]["deleted"] or math.inf)
+        # A new container may be the replacement of any other of its service.
+        and not any(_is_excused(each, at, run) for each in (run["services"][index]["ids"] if what == "came" else [one]))
     }
 
 
@@ -325,8 +302,11 @@ def _min_running(
     expected = count_at(measurements, "await.expected" if "expected" in waited else "recovery.expected")
     if expected is None:
         return None
-    fault = _fault_period(measurements)
-    missing = _max_missing({index: run["services"][index]["running"] for index in uptimes}, uptimes, fault)
+    # An excused container counts as running for as long as it may be missing.
+    excused = {index: _excused_steps(run["services"][index], run) for index in uptimes}
+    missing = _max_missing(
+        {index: _changes(run["services"][index]["running"]) + excused[index] for index in uptimes}, uptimes
+    )
     if lives is not None:
         steps: dict[int, list[Step]] = defaultdict(list)
         for life in lives:
@@ -334,14 +314,13 @@ def _min_running(
             # Correct for clock skew: a container that Warren recorded before a period began counts as started by then.
             # Do not adjust the start time of a replacement container, which Warren recorded later.
             duty = uptimes.get(life.service)
-            for begin in (*(since for _wanted, since, _until in duty.periods()), fault[1]) if duty else ():
+            recovered = (when for when, change in excused.get(life.service, ()) if change < 0)
+            for begin in (*(since for _wanted, since, _until in duty.periods()), *recovered) if duty else ():
                 if run["records"]["came"].get(life.id, math.inf) <= begin < start <= begin + slack:
                     start = begin
             steps[life.service].append((start, 1))
             steps[life.service].append((math.inf if life.end is None else life.end, -1))
-        missing = max(
-            missing, _max_missing({index: _running_totals(steps[index]) for index in uptimes}, uptimes, fault)
-        )
+        missing = max(missing, _max_missing({index: steps[index] + excused[index] for index in uptimes}, uptimes))
     if not waited:
         return int(expected - missing)
     came_up = min(expected, sum(duty.wanted for duty in uptimes.values()))
@@ -351,18 +330,24 @@ def _min_running(
     return max(0, min(running, came_up - missing)) if missing else running
 
 
-def _max_missing(counts: dict[int, list[Step]], uptimes: dict[int, ExpectedUptime], fault: tuple[float, float]) -> int:
-    """Return the maximum number of containers missing at once. The time between a fault and the recovery is ignored.
+def _excused_steps(service: Service, run: RunContainers) -> list[Step]:
+    periods = (_excused_period(one, run) for one in service["ids"])
+    return [step for since, until in periods if since < math.inf for step in ((since, 1), (until, -1))]
 
-    ``counts`` has each service's number of running containers over time.
-    """
+
+def _changes(totals: list[Step]) -> list[Step]:
+    """Convert running totals into timed changes."""
+    return [(at, count - before) for (_at, before), (at, count) in pairwise([(0.0, 0), *sorted(totals)])]
+
+
+def _max_missing(changes: dict[int, list[Step]], uptimes: dict[int, ExpectedUptime]) -> int:
+    """Return the maximum number of containers missing at once, from the changes in each service's running count."""
     steps: list[Step] = []
     for index, duty in uptimes.items():
-        for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts[index], (math.inf, 0)]):
-            for (wanted, first, last), (low, high) in product(
-                duty.periods(), ((-math.inf, fault[0]), (fault[1], math.inf))
-            ):
-                since, until = max(start, first, low), min(end, last, high)
+        counts = _running_totals(changes[index])
+        for (start, count), (end, _next_count) in pairwise([(-math.inf, 0), *counts, (math.inf, 0)]):
+            for wanted, first, last in duty.periods():
+                since, until = max(start, first), min(end, last)
                 if since < until and count < wanted:
                     steps += [(since, wanted - count), (until, count - wanted)]
     return max((count for _at, count in _running_totals(steps)), default=0)

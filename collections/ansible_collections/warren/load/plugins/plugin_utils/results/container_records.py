@@ -37,7 +37,8 @@ class RunContainers(t.TypedDict):
     services: list[Service]
     running: list[str]  # the ids of the containers that were running at the last poll
     records: dict[str, dict[str, float]]  # times by event, then by container id
-    lost_with_node: t.NotRequired[list[str]]  # the containers of global services whose node was hit or removed
+    # The period in which a container may end and be missing, by id. Its end is None if the container may stay missing.
+    excused: t.NotRequired[dict[str, tuple[float, float | None]]]
     unreadable: t.NotRequired[list[Measurements]]
 
 

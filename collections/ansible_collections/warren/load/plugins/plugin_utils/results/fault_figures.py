@@ -35,6 +35,7 @@ if t.TYPE_CHECKING:
 
 # An outage that ends up to this many seconds before a fault may still be due to it, if the clock offset is unknown.
 UNKNOWN_OFFSET_TOLERANCE = 0.5
+RETURN_RESOLUTION = 1.5  # seconds: one poll of the recovery step, and one attempt of it to reconnect
 MAX_OUTAGE_DELAY = 2.0  # an outage is attributed to the loss of a manager only if it starts within this many seconds
 
 
@@ -75,7 +76,8 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
 
     ``election``: the time until another manager reported a new leader.
     ``first_write``: the time until the new leader acknowledged a write.
-    ``write_outage``: the longest outage that the fault caused.
+    ``write_outage``: the longest outage that the fault caused. If no manager could take over, ``imposed`` is true, and
+    only the time after the end of the fault counts.
     ``later_outage``: the longest unrelated outage after the fault.
     ``wrong_target``: 1 if the fault was meant for the leader but missed it, because the leadership had just moved.
     """
@@ -90,13 +92,23 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
     first = min((max(term["start"], since) - since for term in after), default=None)
     election = None if seen is None else seen[0] - since
     outage = longest["seconds"] if longest else 0.0
+    write_outage = number(outage, "s", len(caused), max(0.0, outage - 2 * finest), outage)
+    imposed = fault["end"] is not None and not _can_take_over(probe, fault)
+    if imposed:
+        over = max((one["start"] + one["seconds"] - (fault["end"] or 0.0) for one in caused), default=None)
+        # If the manager answered throughout a fault that should have silenced it, the fault proves nothing.
+        missed = over is None and fault["kind"] in UNRESPONSIVE_KINDS
+        write_outage = _duration_with_bounds(
+            None if missed else max(0.0, over or 0.0), finest, fault.get("uncertainty")
+        )
     return {
+        "imposed": imposed,
         "was": was,
         "wrong_target": int(_leader_at(probe, since) not in ("", was)) if role == "leader" else None,
         "leader": seen[1] if seen else None,
         "election": _duration_with_bounds(election, finest, fault.get("uncertainty")),
         "first_write": _duration_with_bounds(first, finest, fault.get("uncertainty")),
-        "write_outage": number(outage, "s", len(caused), max(0.0, outage - 2 * finest), outage),
+        "write_outage": write_outage,
         "later_outage": number(max((one["seconds"] for one in later), default=None), "s", len(later)),
         "recovered": all(one["end"] is not None for one in probe["writes"]["outages"]),
         "read_outage": number(
@@ -109,6 +121,18 @@ def failover(fault: Fault, probe: OutagePolls, role: str = "") -> Measurements:
             for manager in probe["managers"]
         },
     }
+
+
+def _can_take_over(probe: OutagePolls, fault: Fault) -> bool:
+    """Return whether the managers that answered when the fault began are a majority without its target."""
+    since = fault["start"]
+    others = [
+        one
+        for one in probe["managers"]
+        if one["name"] != fault["target"]
+        and not any(outage["start"] < since and outage["end"] is None for outage in one["outages"])
+    ]
+    return len(others) > len(probe["managers"]) // 2
 
 
 def _split_outages(fault: Fault, outages: Sequence[Outage], finest: float) -> tuple[list[Outage], list[Outage]]:
@@ -180,6 +204,8 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
 
     ``undetected`` counts the workers that Warren never marked down, although they were unresponsive for at least
     NODE_DOWN_WITHIN seconds. It is None if no worker was unresponsive for that long.
+
+    ``returned`` is the time from the end of a pause or cut until the workers that it silenced were back.
     """
     began = min(float(fault["start"]) for fault in faults)
     down: dict[str, float] = {}
@@ -219,7 +245,33 @@ def loss(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str] = 
         "missing": recovery["expected"] - recovery["running"],
         "placed_on_lost": recovery["placed_on_lost"],
         "why": recovery["why"],
+        "bystanders": recovery.get("bystanders"),
+        "latency": None,
+        "returned": _time_to_return(faults, recovery, managers),
     }
+
+
+def _time_to_return(faults: Sequence[Fault], recovery: Recovery, managers: Sequence[str]) -> Number:
+    back, times, waited = recovery.get("back", {}), [], []
+    for fault in faults:
+        end = fault["end"]
+        # A shorter silence cannot be told from the interval between two heartbeats.
+        if (
+            end is None
+            or fault["kind"] not in UNRESPONSIVE_KINDS
+            or end - fault["start"] < 2 * recovery.get("heartbeat", 0)
+        ):
+            continue
+        for node in back if list(managers) == [fault["target"]] else back.keys() & {fault["target"]}:
+            at = back[node]
+            times.append(max(0.0, (recovery["ended"] if at is None else at) - end))
+            waited += times[-1:] if at is None else []
+    if not times:
+        return number(None, "s", 0)
+    longest = max(times)
+    if waited:
+        return number(longest, "s", len(times), longest, None) | {"at_least": True}
+    return number(longest, "s", len(times), max(0.0, longest - RETURN_RESOLUTION), longest)
 
 
 def _refined_start(fault: Fault, probe: OutagePolls) -> tuple[float, float] | None:

@@ -91,3 +91,7 @@ class Recovery(t.TypedDict):
     last_replaced: float | None
     restored_at: float | None
     why: str
+    ended: float
+    bystanders: t.NotRequired[int]
+    heartbeat: t.NotRequired[float]  # in seconds
+    back: t.NotRequired[dict[str, float | None]]

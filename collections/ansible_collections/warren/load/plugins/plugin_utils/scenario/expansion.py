@@ -6,19 +6,25 @@
 from __future__ import annotations
 
 import itertools
+import re
 import typing as t
 from collections import Counter, defaultdict
 from collections.abc import Callable, Iterator, Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options as Search
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, USER_TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import Phase, Step
 from ansible_collections.warren.load.plugins.plugin_utils._phases.load import Load, SettingsError, StepError
+from ansible_collections.warren.load.plugins.plugin_utils._phases.step import FaultSteps
+from ansible_collections.warren.load.plugins.plugin_utils.settings import fault_plans
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
+from . import fault_steps
+from .fault_steps import Planned
 from .files import MOST_STEPS, ROUNDS, Entry, Scenario, ScenarioError, built_in, suggest
 
 TIMEOUT = 600.0  # default timeout in seconds for a step that runs the user's own tasks
@@ -35,31 +41,65 @@ def expand(scenario: Scenario, settings: Settings, derive: Derive | None = None)
     If ``derive`` is None, the settings under each step's `with` key are ignored.
     """
     _check_beside(scenario)
-    order: list[tuple[Entry, Entry | None]] = []
-    companions = [one for one in scenario.each_step() if one.beside]
+    fault_steps.check(scenario)
+    expander = _StepSettings(scenario, settings, derive)
+    order: list[Planned] = []
     for entry in _unrolled(scenario, scenario.steps, settings["rounds"] or 1):
-        order += [(entry, None), *((one, entry) for one in companions if one.beside == entry.id)]
+        order += _with_companions(scenario, entry, expander)
         if len(order) > MOST_STEPS:
             raise scenario.error(
                 entry.source, None, f"the scenario expands to more than {MOST_STEPS} steps: repeat less often."
             )
-    rounds, seen = Counter(entry.id for entry, _anchor in order), Counter[str]()
+    rounds, seen = Counter(one.entry.id for one in order), Counter[str]()
     steps: dict[str, Step] = {}
-    expander = _StepSettings(scenario, settings, derive)
-    for entry, anchor in order:
+    own: dict[str, Settings] = {}
+    for entry, anchor, fault in order:
         seen[entry.id] += 1
         step = _step(scenario, entry, seen[entry.id], rounds[entry.id])
+        if fault:
+            step["fault"] = expander.fault_steps(fault)
         if anchor:
             _attach(step, steps[_key(anchor.id, seen[anchor.id])])
-        own = expander.apply(entry, step)
+        own[step["key"]] = expander.apply(entry, step, fault)
         measured = _phase(anchor) if anchor else None
-        if measured and measured.exclusive and (reason := _phase(entry).interference(measured, own)):
+        if measured and measured.exclusive and (reason := _phase(entry).interference(measured, own[step["key"]])):
             raise scenario.error(entry.source, "beside", reason)
         steps[step["key"]] = step
+    _link_faults(scenario, list(zip(order, steps.values(), strict=True)), own)
     _set_cross_step_fields(list(steps.values()))
     for step in _steps_with_probes(list(steps.values())):
         step["probes"] = True
     return list(steps.values())
+
+
+def _with_companions(scenario: Scenario, main: Entry, expander: _StepSettings) -> Iterator[Planned]:
+    """Yield one execution of a main step, followed by the steps that run beside it."""
+    companions = (one for one in scenario.each_step() if one.beside == main.id)
+    for entry, anchor in ((main, None), *((one, main) for one in companions)):
+        if _phase(entry).injects_fault:
+            yield from fault_steps.planned(scenario, entry, anchor, min(expander.fault_count(entry), MOST_STEPS))
+        elif not _phase(entry).part_of_fault:
+            yield Planned(entry, anchor)
+
+
+def _link_faults(scenario: Scenario, steps: list[tuple[Planned, Step]], own: Mapping[str, Settings]) -> None:
+    """Tell the steps of each fault about each other, and the steps that run at the same time about the fault."""
+    parts = [(planned, step) for planned, step in steps if planned.fault]
+    previous: list[str] = []
+    for start in range(0, len(parts), len(FAULT_PHASES)):
+        three = [step for _planned, step in parts[start : start + len(FAULT_PHASES)]]
+        if previous and not three[0]["fault"]["steady"]:
+            problem = "a fault beside the first create can run only once: take that step out of the repeat."
+            raise scenario.error((parts[start][0].fault or Entry({})).source, None, problem)
+        for step in three:
+            step["fault"] |= {"keys": {one["phase"]: one["key"] for one in three}, "after": previous}
+        previous = [step["key"] for step in three]
+    groups = {step["beside"] or step["key"] for _planned, step in parts}
+    for planned, step in steps:
+        if not planned.fault and (step["beside"] or step["key"]) in groups:
+            step["beside_fault"] = True
+            if reason := phase_of(step).fault_conflict(own[step["key"]]):
+                raise scenario.error(planned.entry.source, None, reason)
 
 
 def built_in_steps(name: str, settings: Mapping[str, object] | None = None) -> list[Step]:
@@ -96,8 +136,6 @@ def _step(scenario: Scenario, entry: Entry, number: int, rounds: int) -> Step:
         raise scenario.error(
             entry.source, "timeout", "give a timeout from 1 second to 7 days, such as 90, 15m or 1h30m."
         )
-    if phase.beside == "must" and rounds > 1:
-        raise scenario.error(entry.source, None, f"phase {entry.phase} can run only once: take it out of the repeat.")
     return Step(
         key=_key(entry.id, number),
         id=entry.id,
@@ -125,7 +163,7 @@ def _attach(step: Step, anchor: Step) -> None:
     phase = phase_of(step)
     step["beside"], step["host"] = anchor["key"], phase.host or f"step-{step['id']}"
     anchor["companions"].append(step["key"])
-    if phase.watches:
+    if phase.watches and not step["fault"]["steady"]:
         anchor["touches"].append(phase.watches)
 
 
@@ -146,17 +184,18 @@ def _set_cross_step_fields(steps: list[Step]) -> None:
         step["separate"] = phase.reported and (own_numbers or step["phase"] not in PHASES)
         if phase.until:
             other, file = phase.until
-            next(one for one in steps if one["phase"] == other)["touches"].append(f"{step['id']}/{file}")
+            next(one for one in steps if one["key"] == step["fault"]["keys"][other])["touches"].append(
+                f"{step['key']}/{file}"
+            )
 
 
 def _steps_with_probes(steps: list[Step]) -> list[Step]:
     """Return the steps that create probe services: extra one-replica services that time the scheduler.
 
     A scenario that creates no services gets no probes, so that it stays read-only.
-    A scenario with a fault gets none either, because the probes would measure the fault.
+    From the first fault on, no step gets any, because the probes would measure the fault.
     """
-    if any(phase_of(step).part_of_fault for step in steps):
-        return []
+    steps = list(itertools.takewhile(lambda step: not ("fault" in step or step.get("beside_fault")), steps))
     loaded = list(itertools.dropwhile(lambda step: not phase_of(step).creates_services, steps))
     # Choose only one step from each group of concurrent steps, because their probe services' names would collide.
     chosen: dict[str, Step] = {}
@@ -168,8 +207,6 @@ def _steps_with_probes(steps: list[Step]) -> list[Step]:
 def _check_beside(scenario: Scenario) -> None:
     entries = list(scenario.each_step())
     anchors = [one.id for one in entries if not one.beside and not _phase(one).after_failure]
-    first_create = next((one.id for one in entries if _phase(one).creates_services), None)
-    together = sorted(one.phase for one in entries if one.phase in FAULT_PHASES) == sorted(FAULT_PHASES)
     for entry in entries:
         may, item = _phase(entry).beside, entry.source
         if entry.beside and may == "never":
@@ -183,9 +220,6 @@ def _check_beside(scenario: Scenario) -> None:
             raise scenario.error(
                 item, "repeat", f"this step runs whenever {entry.beside} runs: put `repeat` on that step instead."
             )
-        if entry.phase in FAULT_PHASES and not (together and entry.beside == first_create):
-            where = f"with `beside: {first_create}`" if first_create else "beside a step that creates services"
-            raise scenario.error(item, None, f"a fault needs one step each of {', '.join(FAULT_PHASES)}, all {where}.")
 
 
 class _StepSettings:
@@ -195,13 +229,38 @@ class _StepSettings:
         self._scenario, self._settings, self._derive = scenario, settings, derive
         self._load = Load()
         self._cache: dict[str, Settings] = {}
+        self._killed = Counter[str]()  # the nodes that the faults so far kill, by role
 
-    def apply(self, entry: Entry, step: Step) -> Settings:
+    def fault_count(self, fault: Entry) -> int:
+        """Return how often the steps of a `faults` entry run. Raises ScenarioError if its settings are invalid."""
+        if not fault_steps.is_steady(self._scenario, fault):
+            return 1
+        plan = self._derived(fault, {**fault.given, "fault_count": 1})["fault"]
+        if not plan:
+            return 1
+        public = Public({f"{PREFIX}fault_count": fault.given.get("fault_count", self._settings["fault_count"])})
+        count = public.get("fault_count")
+        for error in public.errors:
+            raise self._scenario.error(fault.given, "fault_count", error.replace(PREFIX, ""))
+        # A node is back before the next fault, unless it was killed.
+        silenced = self._killed[plan["role"]] + (count if plan["kind"] in FATAL else 1)
+        self._killed[plan["role"]] += count if plan["kind"] in FATAL else 0
+        self._derived(fault, {**fault.given, "fault_count": silenced})
+        return int(count)
+
+    def fault_steps(self, fault: Entry) -> FaultSteps:
+        settings = fault_steps.settings_of(self._scenario, fault, self._settings)
+        return FaultSteps(keys={}, steady=fault_steps.is_steady(self._scenario, fault), settings=settings, after=[])
+
+    def apply(self, entry: Entry, step: Step, fault: Entry | None = None) -> Settings:
         """Update the tracked load with the step's effect, and return the step's settings."""
         phase = _phase(entry)
         try:
             self._check_place(entry, step)
-            own = self._settings if entry.tasks else self._own(entry)
+            if fault:
+                own = self._derived(fault, self._paced_services(fault) | step["fault"]["settings"])
+            else:
+                own = self._settings if entry.tasks else self._own(entry)
             step["settings"] = {name: value for name, value in own.items() if value != self._settings.get(name)}
             phase.apply(self._load, step, own)
         except SettingsError as error:
@@ -230,17 +289,37 @@ class _StepSettings:
         if covered and covered != [self._settings]:
             changes |= {"services": sum(one["services"] for one in covered)}
             changes |= {} if self._settings["kinds"] else {"replicas": covered[-1]["replicas"]}
-        changes |= _phase(entry).forced_settings(self._load, self._settings)
-        if not changes:
+        # Creates are slowed down only if they have to outlast a fault.
+        fault = next((one for one in fault_steps.faults_of(self._scenario) if one.beside == entry.id), None)
+        if _phase(entry).creates_services and self._settings["fault"]:
+            changes |= fault.given if fault else {"fault_target": ""}
+        if not changes and not fault:
+            return self._settings
+        own = self._derived(entry, changes).copy()
+        paced = fault and _phase(entry).creates_services and own["fault"]
+        if paced and (problem := fault_plans.pacing_error(paced, own["services"])):
+            raise SettingsError(problem)
+        if covered:
+            own["containers"] = sum(one["containers"] for one in covered)
+            own["per_node"] = sum(one["per_node"] for one in covered)
+        return own
+
+    def _paced_services(self, fault: Entry) -> dict[str, object]:
+        """Return the settings of the create step beside which a fault runs, since they decide how long it lasts."""
+        paced = (one for one in self._scenario.each_step() if one.id == fault.beside and _phase(one).creates_services)
+        return dict(next((one.given for one in paced), {}))
+
+    def _derived(self, entry: Entry, changes: Mapping[str, object]) -> Settings:
+        """Return the run's settings with ``changes``. Raises ScenarioError if the entry's `with` makes them invalid."""
+        if self._derive is None or not changes:
             return self._settings
         if repr(changes) not in self._cache:
             self._cache[repr(changes)] = self._derive(changes)
         own = self._cache[repr(changes)].copy()
         for error in (one for one in own["errors"] if one not in self._settings["errors"]):
-            for name in (one for one in entry.given if f"{PREFIX}{one}" in error):
+            for name in (one for one in entry.given if re.search(rf"{PREFIX}{one}\b", error)):
                 raise self._scenario.error(entry.given, name, error.replace(PREFIX, ""))
+            if _phase(entry).injects_fault:
+                raise self._scenario.error(entry.source, None, error)
         own["errors"] = self._settings["errors"]
-        if covered:
-            own["containers"] = sum(one["containers"] for one in covered)
-            own["per_node"] = sum(one["per_node"] for one in covered)
         return own

@@ -151,6 +151,7 @@ def parse(text: str, path: str) -> Scenario:
             scenario.settings[name] = scenario.resolve_path(str(value))
     scenario.steps = _entries(scenario, top, 1)
     _assign_ids(scenario)
+    _set_up_for_faults(scenario)
     rows = _list(scenario, top, "objectives", "- {id: ..., path: ..., unit: ..., limits: {target: ...}}")
     scenario.objectives = [objectives_file.normalize_row(row, path) for row in rows]
     implied = next(filter(None, (PHASES[one.phase].judge_as for one in scenario.each_step() if not one.tasks)), DEFAULT)
@@ -160,6 +161,22 @@ def parse(text: str, path: str) -> Scenario:
             top, "judge_as", f"judge_as is {scenario.judge_as!r}: {suggest(scenario.judge_as, SCENARIOS)}"
         )
     return scenario
+
+
+def _set_up_for_faults(scenario: Scenario) -> None:
+    """Give the whole run the steps' fault target, since a sandbox is started in a way that suits it.
+
+    A sandbox for faults on workers suits faults on managers too.
+    """
+    faults = [one for one in scenario.each_step() if not one.tasks and PHASES[one.phase].injects_fault]
+    default = scenario.settings.get("fault_target")
+    targets = [one.given.get("fault_target", default) for one in faults]
+    target = next((one for one in ("worker", "leader", "follower") if one in targets), default)
+    if target != default:
+        scenario.settings["fault_target"] = target
+        for fault in faults if default else ():
+            fault.source["with"] = fault.given
+            fault.source["with"].setdefault("fault_target", default)
 
 
 def suggest(word: object, known: Collection[str]) -> str:

@@ -105,6 +105,7 @@ class Plan:
         """
         own: dict[str, Span] = {}
         spans: dict[str, Span] = {}
+        left: dict[tuple[str, str], Span] = {}
         for step in self.schedule.steps:
             options = self.schedule.options(step)
             if estimate := phase_of(step).estimate(options):
@@ -113,6 +114,10 @@ class Plan:
                     low, high = low + COORDINATION_SECONDS[0], high + COORDINATION_SECONDS[1]
                 own[step["key"]] = low, high
                 covered, before = own.get(step["beside"], (0.0, 0.0)), spans.get(step["id"], (0.0, 0.0))
+                # The steps of one companion run one after another, so the later ones have less of the main step left.
+                lane = step["beside"], step["host"]
+                covered = left.get(lane, covered)
+                left[lane] = max(0.0, covered[0] - low), max(0.0, covered[1] - high)
                 low, high = sorted((max(0.0, low - covered[0]), max(0.0, high - covered[1])))
                 spans[step["id"]] = (before[0] + low, before[1] + high)
         if not self._run["keep"]:
@@ -260,7 +265,7 @@ def _format_step_order(schedule: Schedule) -> str:
         + (f" x {step['rounds']}" if step["rounds"] > 1 else "")
         + (f" (beside {step['beside']})" if step["beside"] else "")
         for step in schedule.steps
-        if step["round"] == 1
+        if step["round"] == 1 and (phase_of(step).injects_fault or not phase_of(step).part_of_fault)
     ]
     return ", ".join(names) if any(step["separate"] for step in schedule.steps) else ""
 

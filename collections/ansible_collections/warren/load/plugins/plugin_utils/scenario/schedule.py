@@ -9,6 +9,7 @@ import dataclasses
 import functools
 import itertools
 import typing as t
+from collections import defaultdict
 from collections.abc import Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
@@ -95,9 +96,11 @@ class Schedule:
     @property
     def max_seconds(self) -> float:
         """The longest possible duration of the steps in seconds, reached if each one runs until its deadline."""
-        seconds = {step["key"]: self.deadline(step) for step in self.steps}
-        main = (step for step in self.steps if not step["beside"])
-        return sum(max(seconds[key] for key in (step["key"], *step["companions"])) for step in main)
+        # The seconds of each host's steps, by the main step that they run with.
+        lanes: dict[str, dict[str, float]] = defaultdict(lambda: defaultdict(float))
+        for step in self.steps:
+            lanes[step["beside"] or step["key"]][step["host"]] += self.deadline(step)
+        return sum(max(one.values()) for one in lanes.values())
 
     @property
     def separately_judged_steps(self) -> list[dict[str, object]]:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
 import typing as t
 from collections.abc import Iterator
@@ -16,7 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES,
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-from . import files
+from . import fault_steps, files
 from .expansion import Derive, expand
 from .files import Scenario
 
@@ -39,19 +40,26 @@ def prepare(
 ) -> PreparedScenario:
     """Expand the scenario and check its objectives. Raises ScenarioError."""
     steps = expand(scenario, settings, derive)
-    faults = next((one for one in scenario.each_step() if not one.tasks and PHASES[one.phase].injects_fault), None)
-    if faults and not (settings["fault"] and scenario.judge_as in _scenarios_with_write_audit(built_in_objectives)):
-        remedy = (
-            "add `settings: {fault_target: leader}` and `judge_as: leader-loss`; for a worker fault, use the values "
-            "`worker` and `worker-loss`."
-        )
-        raise scenario.error(faults.source, None, f"a fault needs a target and objectives: {remedy}")
+    judge_as, roles = scenario.judge_as, set()
+    for fault in fault_steps.faults_of(scenario):
+        if not (role := fault.given.get("fault_target") or settings["fault_target"]):
+            raise scenario.error(
+                fault.source, None, "a fault needs a target: add `with: {fault_target: worker}`, or `leader`."
+            )
+        roles.add(role)
+        # The objectives for creates and scheduling cannot apply to creates that are paced and meet a fault.
+        if not fault_steps.is_steady(scenario, fault) and judge_as not in fault_steps.JUDGE_AS.values():
+            judge_as = fault_steps.JUDGE_AS[role]
+    scenario = dataclasses.replace(scenario, judge_as=judge_as)
+    phases = {step["phase"] for step in steps}
+    own = _objectives(scenario, built_in_objectives)
+    enabled = fault_steps.objectives(built_in_objectives, judge_as, roles, phases) if roles else ()
     prepared = {
         "name": scenario.name,
         "judge_as": scenario.judge_as,
         "file": scenario.path,
         "steps": steps,
-        "objectives": _objectives(scenario, built_in_objectives),
+        "objectives": [*(row for row in enabled if row["id"] not in {one.get("id") for one in own}), *own],
     }
     return json.loads(json.dumps(prepared, default=str))  # the round trip strips Ansible's data tags
 
@@ -95,11 +103,6 @@ def _ignored_repeats(scenario: Scenario, entries: list[files.Entry]) -> Iterator
 
 def _repeats(entries: list[files.Entry]) -> bool:
     return any(one.source.get("repeat") == files.ROUNDS or _repeats(one.steps) for one in entries)
-
-
-def _scenarios_with_write_audit(rows: list[t.Any]) -> set[str]:
-    """Return the names of the scenarios that have an objective for writes lost during a fault."""
-    return {name for row in rows if row["path"].startswith("audit_writes.") for name in row.get("scenarios", ())}
 
 
 def _objectives(scenario: Scenario, built_in: list[t.Any]) -> list[dict[str, t.Any]]:

@@ -27,6 +27,7 @@ from .values import Public
 
 # Default delay in seconds from the first create to the fault, by target. Taken from Warren's load testing guide.
 DEFAULT_DELAYS = {"leader": 30.0, "follower": 30.0, "worker": 60.0}
+STEADY_DELAY = 15.0  # default seconds from the start of a fault step under a steady load to the fault
 MARGIN = 20.0  # seconds for which creates continue after the fault
 DEFAULT_OUTAGE = 90.0  # default seconds for which a worker is paused or isolated; enough to be marked down
 DETECTION_SECONDS = NODE_DOWN_WITHIN + SCHEDULER_TICK  # seconds until Warren detects a lost node
@@ -55,11 +56,13 @@ def fault_plan(
         create_rate: Creates per second. If 0, a rate is chosen so that the creates outlast the fault.
         single_manager: Whether the Warren version under test supports only one manager.
     """
-    kind = public.get("fault")
+    # No Warren can restart its only manager, so that one is cut off until all workers are overdue, and then comes back.
+    alone = role == "leader" and node_count == 1
+    kind = "cut" if alone and public.given("fault") is None else public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
     factor = public.get("clock_factor")
-    if role == "worker" and kind in UNRESPONSIVE_KINDS and kind not in FATAL and public.given("fault_seconds") is None:
-        seconds = DEFAULT_OUTAGE / factor
+    if kind in UNRESPONSIVE_KINDS and kind not in FATAL and public.given("fault_seconds") is None:
+        seconds = DEFAULT_OUTAGE / factor if role == "worker" else NODE_DOWN_WITHIN / factor if alone else seconds
     after = public.get("fault_after") or DEFAULT_DELAYS[role]
     anyway = public.get("fault_anyway")
     # Repeated faults start `seconds` apart. Each lasts that long, except for a kill, which is instantaneous.
@@ -82,18 +85,13 @@ def fault_plan(
             f"warren_load_fault_count is {count}, but a cluster has only one leader: set it to 1, or set "
             "warren_load_fault_target to follower or worker."
         )
-    if span <= last:
-        public.errors.append(
-            f"warren_load_create_rate of {create_rate:g} creates {services} services within {span:.0f} s, but the "
-            f"fault ends only after {last:.0f} s, so no write would follow the fault: set a rate below "
-            f"{services / last:.2g}, or leave it out."
-        )
     return {
         "role": role,
         "kind": kind,
         "after": after,
         "seconds": seconds,
         "count": count,
+        "alone": alone,
         "noticed": kind in FATAL or seconds * factor >= NODE_DOWN_WITHIN,
         "together": public.get("fault_together"),
         "anyway": anyway,
@@ -113,6 +111,17 @@ def fault_plan(
     }
 
 
+def pacing_error(fault: FaultPlan, services: int) -> str:
+    """Return an error if the creates beside a fault would be over before the fault is, or else ""."""
+    if fault["span"] > fault["last"]:
+        return ""
+    return (
+        f"warren_load_create_rate of {fault['create_rate']:g} creates {services} services within {fault['span']:.0f} "
+        f"s, but the fault ends only after {fault['last']:.0f} s, so no write would follow the fault: set a rate below "
+        f"{services / fault['last']:.2g}, or leave it out."
+    )
+
+
 def estimate_recovery(fault: FaultPlan, factor: float, scheduling: float) -> tuple[float, float]:
     """Estimate the (minimum, maximum) seconds from the last create until the recovery succeeds or fails."""
     silent = fault["kind"] in UNRESPONSIVE_KINDS
@@ -121,20 +130,28 @@ def estimate_recovery(fault: FaultPlan, factor: float, scheduling: float) -> tup
     return max(0.0, known), max(0.0, known) + REPLACEMENT_SECONDS / factor + scheduling
 
 
-def describe_fault(fault: FaultPlan) -> str:
+def describe_fault(fault: FaultPlan, start: str = "the first create") -> str:
     """Describe the fault's kind, target, start and duration, for the plan."""
     targets = {"leader": "the leader", "follower": "a follower", "worker": "the worker with the most containers"}
-    one = targets[fault["role"]]
+    one = "the only manager" if fault.get("alone") else targets[fault["role"]]
     if fault["count"] > 1:
         one = f"{fault['count']} {fault['role']}s, one after another"
     lasts = "for good" if fault["kind"] in FATAL else f"for {fault['seconds']:g} s"
-    return f"{fault['kind']} of {one}, {fault['after']:g} s after the first create, {lasts}"
+    why = ", which outlasts Warren's timeout for nodes" if fault.get("alone") and fault["noticed"] else ""
+    return (
+        f"{fault['kind']} of {one}, {fault['after']:g} s after {start}, {lasts}{'' if fault['kind'] in FATAL else why}"
+    )
 
 
 def explain_effects(fault: FaultPlan) -> list[str]:
     """Return notes for the user on how the fault affects the cluster and how it is reverted."""
     found = []
-    if fault["role"] == "leader" and fault["kind"] in UNRESPONSIVE_KINDS:
+    if fault.get("alone") and fault["kind"] in UNRESPONSIVE_KINDS:
+        found.append(
+            "No other manager can take over, so the outage itself is not judged. Containers must keep running through "
+            "it, and writes and workers must be back soon after it."
+        )
+    elif fault["role"] == "leader" and fault["kind"] in UNRESPONSIVE_KINDS:
         found.append(
             "The cluster refuses writes until another manager leads. In Warren up to v1.6.0 the election takes 1 to 3 "
             "s, and workers stay connected to the old leader: 30 to 40 s later all workers are marked down, their "
@@ -201,7 +218,8 @@ def candidates(
 def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:
     """Yield an error if the fault would also hit the generator's host, which would distort the measurements."""
     names = [one["name"] for one in fault["candidates"] if one["host"] == generator]
-    if names and fault["kind"] in HOST_WIDE_FAULTS and not fault["anyway"]:
+    only_process = fault["kind"] == "cut" and fault.get("alone")
+    if names and fault["kind"] in HOST_WIDE_FAULTS and not only_process and not fault["anyway"]:
         yield (
             f"The load is sent from the host of {' and '.join(names)}, which the fault `{fault['kind']}` would hit as "
             f"well: put another host into the group `generators`, or {ANYWAY}."
@@ -216,10 +234,12 @@ def _refusals(role: str, kind: str, there: int, count: int, single_manager: bool
                 f"{there - count}, so the containers cannot be rescheduled; start more workers (-e workers=N), or "
                 f"{ANYWAY}."
             )
-    elif there == 1:
+    elif there == 1 and (kind in FATAL or role != "leader"):
         remedy = "start 3 managers (-e managers=3, or warren_load_managers in the sandbox)"
         if single_manager:
             remedy = "use a Warren before v1.1 (dialect `tasks`), which can have several managers"
+        if role == "leader":
+            remedy = f"leave warren_load_fault out for an outage that ends, {remedy}"
         yield (
             f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: {remedy}, or "
             f"{ANYWAY}."

@@ -92,6 +92,7 @@ class FaultPlan(t.TypedDict):
     after: float
     seconds: float
     count: int
+    alone: t.NotRequired[bool]  # whether the target is the only manager
     noticed: bool  # whether the fault lasts long enough for Warren to mark the worker down
     together: bool
     anyway: bool

@@ -471,8 +471,8 @@ argument_specs:
       # Faults
       warren_load_fault:
         description: >-
-          The fault to inject; see C(docs/faults.md). One of V(kill), V(pause), V(cut), V(packet_loss), V(slow_disk),
-          V(clock_step), V(memory_pressure).
+          The fault to inject; see C(docs/faults.md). For the only manager the default is V(cut). One of V(kill), V(pause),
+          V(cut), V(packet_loss), V(slow_disk), V(clock_step), V(memory_pressure).
         type: str
         default: kill
       warren_load_fault_target:
@@ -482,12 +482,14 @@ argument_specs:
           V(worker) a process for each worker. One of V(leader), V(follower), V(worker).
         type: str
       warren_load_fault_after:
-        description: Time from the first create to the fault. By default 30 s for a manager and 60 s for a worker. Duration in seconds, 0 or more.
+        description: >-
+          Time from the first create to the fault, by default 30 s for a manager and 60 s for a worker. Under a steady
+          load it counts from the start of the step, and is 15 s. Duration in seconds, 0 or more.
         type: raw
       warren_load_fault_seconds:
         description: >-
-          How long a fault lasts on each target. For a paused or cut-off worker the default is 90 s, because Warren
-          notices its loss only after 30 to 40 s. Duration in seconds, 0.1 or more.
+          How long a fault lasts on each target. A pause or cut lasts 90 s for a worker and 45 s for the only manager,
+          because Warren marks a node down only after 30 to 40 s. Duration in seconds, 0.1 or more.
         type: raw
         default: 20
       warren_load_fault_count:

@@ -525,7 +525,7 @@
 
 - id: containers-running
   label: Containers running
-  sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, except during a fault.
+  sentence: Every requested container starts before the deadline, and keeps running until its service is deleted, unless a fault hits its node.
   junit_name: Every container that was asked for runs before the deadline, and goes on running until its service is deleted, except during a fault.
   source: "load testing guide, Overview: Cluster stability; Troubleshooting: Services created but tasks not scheduled"
   statistic: count
@@ -560,7 +560,7 @@
 
 - id: containers-died
   label: Containers that died
-  sentence: No container ends before its service is deleted, unless an injected fault ends it.
+  sentence: No container ends before its service is deleted, unless a fault hits its node.
   junit_name: No container ends before its service is deleted, other than by a fault of the run.
   source: "load testing guide, Overview: Cluster stability; what containerd on the workers' hosts saw, or Warren's records"
   statistic: count
@@ -1029,7 +1029,7 @@
 
 - id: write-outage
   label: Write outage
-  sentence: The write outage after the loss of the leader is short.
+  sentence: The write outage after the loss of the leader is short. If no manager can take over, it counts from the end of the fault.
   junit_name: Without the leader nothing can be written for a short time only.
   source: "Warren's docs/raft-tuning.md and docs/e2e-validation.md: failover below 10 s, 2-3 s claimed; measured 1.0 s"
   statistic: max
@@ -1042,7 +1042,8 @@
   exact: true
   timed: false
   scenarios: [leader-loss]
-  if_missing: no manager was hit and polled
+  promised: failover.imposed
+  if_missing: no manager was hit and polled, or the only one answered throughout
   advice: *polls
 
 - id: writes-recovered
@@ -1114,6 +1115,25 @@
   marks: [hollow]
   scenarios: [worker-loss]
   if_missing: no worker was seen to go down
+  advice: *loss
+
+- id: workers-back
+  label: Workers back
+  sentence: After a worker or the only manager was paused or cut off, the workers are ready again soon.
+  junit_name: After a pause or a cut the workers are ready again soon.
+  source: "Warren's specs/prd.md: nodes reconcile after a partition; a worker sends a heartbeat every 5 s"
+  statistic: max
+  path: loss.returned
+  samples: workers
+  unit: s
+  direction: below
+  inclusive: true
+  limits: {target: 15, acceptable: 60}
+  exact: true
+  timed: false
+  marks: [hollow]
+  scenarios: *faults
+  if_missing: no worker was silenced by a fault that ended
   advice: *loss
 
 - id: replicas-restored

@@ -3,7 +3,7 @@
   block:
     - name: Inject one fault after another
       ansible.builtin.include_tasks: run/fault.yml
-      loop: "{{ range(load_cluster.fault.count) | list }}"
+      loop: "{{ lookup('warren.load._run', 'fault_turns') }}"
       loop_control: {loop_var: load_turn}
   always:
     - name: Record that the faults are over

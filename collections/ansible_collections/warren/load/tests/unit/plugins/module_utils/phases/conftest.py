@@ -44,6 +44,9 @@ class DoubleLeanClient:
     async def __aexit__(self, *_exc: object) -> None:
         return None
 
+    def reconnect(self) -> None:
+        self.cluster.connections += 1
+
     def raw(self, method: str, timeout: float) -> t.Any:
         async def call(request: bytes) -> bytes:
             await asyncio.sleep(0)  # as any call does
@@ -105,6 +108,9 @@ class DoubleCluster:
         if self.leader_name is None:
             raise NoLeader("no leader elected yet")
         return self.leader_name, self.clients[self.leader_name]
+
+    async def reconnect(self, seconds: float) -> bool:
+        return True
 
     async def info(self, manager: str | None = None) -> t.Any:
         return self.answer("GetClusterInfo")

@@ -55,16 +55,14 @@ def test_a_follower_is_one_that_answers():
         choose(found(managers=1), Options("follower", "pause", anyway=True))
 
 
-@pytest.mark.parametrize(("kind", "until"), [("kill", "ever again"), ("pause", "until the fault is undone")])
-def test_one_manager_is_refused(kind, until):
-    refused = choose(found(managers=1), Options("leader", kind)).refusals[0]
-    assert refused == (
-        "The cluster has one manager, manager-1: no other manager can take over, so nothing is written or read "
-        f"{until}; start 3 managers, or set warren_load_fault_anyway to true to inject the fault anyway."
-    )
-    assert choose(found(managers=1), Options("leader", "slow_disk")).refusals == []
-    newer = choose(found(managers=1, dialect="containers"), Options("leader", kind)).refusals[0]
-    assert "; start 3 managers with a Warren older than v1.1, or set " in newer
+def test_the_only_manager_may_be_silenced_but_not_killed():
+    refused = choose(found(managers=1), Options("leader", "kill")).refusals[0]
+    assert refused.startswith("The cluster has one manager, manager-1: no other manager can take over")
+    for kind in ("slow_disk", "pause", "cut"):
+        choice = choose(found(managers=1), Options("leader", kind))
+        assert (choice.refusals, choice.notes) == ([], [])
+    newer = choose(found(managers=1, dialect="containers"), Options("leader", "kill")).refusals[0]
+    assert ", start 3 managers with a Warren older than v1.1, or set " in newer
 
 
 def test_a_quorum_that_would_be_lost_for_good_is_refused():
@@ -97,7 +95,7 @@ def test_where_no_manager_can_join_again_none_is_killed():
 def test_told_to_all_the_same_a_refusal_is_a_note():
     choice = choose(found(managers=1, dialect="containers"), Options("leader", "kill", anyway=True))
     assert (choice.targets, choice.refusals) == (["manager-1"], [])
-    assert len(choice.notes) == 3
+    assert len(choice.notes) == 2
 
 
 def test_no_leader_no_fault():

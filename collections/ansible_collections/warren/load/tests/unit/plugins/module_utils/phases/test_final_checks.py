@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
+import asyncio
+
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, settle
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, edits, settle
 
 from .conftest import RUN_ID
 
@@ -24,15 +25,28 @@ def service(cluster, run_phase):
     return service
 
 
-def test_an_update_by_a_users_step_is_remembered_after_the_service_is_deleted(service, cluster, run_phase, tmp_path):
-    journal = Journal(tmp_path / "journal.jsonl")
-    journal.write("tasks", {"event": "phase-begins"})
-    journal.close()
-    service.updated_at.seconds = service.created_at.seconds + 5
+@pytest.mark.parametrize(
+    ("change", "rewritten", "changed"),
+    [("replicas", False, 0), ("replicas", True, 0), ("timestamp", False, 0), ("timestamp", True, 1), ("", False, 1)],
+)
+def test_a_users_step_excuses_only_a_service_that_it_changed(
+    service, cluster, run_phase, tmp_path, change, rewritten, changed
+):
+    async def connect():
+        return cluster
+
+    def look(ended):
+        asyncio.run(edits.run(connect, edits.Options(RUN_ID, str(tmp_path), "mine", ended, rewritten)))
+
+    look(ended=False)
+    service.replicas += change == "replicas"
+    service.updated_at.seconds += 5 * bool(change)
+    look(ended=True)
+    service.updated_at.seconds += 5  # a later step of the run updates it
     cluster.add_container(service)
-    assert run_phase(settle, SETTLE).measurements["invariants"]["containers_changed"] == 0
+    assert run_phase(settle, SETTLE).measurements["invariants"]["containers_changed"] == changed
     last = run_phase(cleanup, cleanup.Options(RUN_ID, claim_only=True))
-    assert last.measurements["invariants"]["containers_changed"] == 0
+    assert last.measurements["invariants"]["containers_changed"] == changed
 
 
 @pytest.mark.parametrize(("field", "value"), [("image", "other"), ("env", {"KEY": "private"})])

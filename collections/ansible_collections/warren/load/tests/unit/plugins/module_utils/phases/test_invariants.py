@@ -25,8 +25,8 @@ def polled(at, running, *ended, service="a"):
     return {"t": at, "at": at, "event": "records", "of": {service: running}, "ended": list(ended)}
 
 
-def excused(since, until, services=None):
-    return {"t": 99, "event": "excused", "since": since, "until": until, "services": services}
+def excused(since, until):
+    return {"t": 99, "phase": "capacity", "event": "excused", "since": since, "until": until}
 
 
 RUNNING = [*created(), came(2, "1", "2"), polled(3, 2)]
@@ -60,14 +60,12 @@ def test_containers_must_stay_the_same(events, expected):
     [
         ([excused(5, 20)], 0),
         ([excused(5, None)], 0),
-        ([excused(5, 20, ["a"])], 0),
-        ([excused(5, 20, ["b"])], 1),
         ([excused(20, None)], 1),
         ([excused(5, None), excused(15, 20)], 0),
         ([excused(4, None), excused(5, 6)], 1),
     ],
 )
-def test_only_the_period_and_the_services_of_a_fault_are_excused(excuses, changed):
+def test_an_overload_by_a_capacity_search_excuses_only_its_period(excuses, changed):
     assert changes([*REPLACED, *excuses])[0] == changed
 
 
@@ -85,11 +83,11 @@ def test_a_rollout_must_end_with_exactly_its_replicas():
 
 
 def test_a_users_step_is_excused_only_for_the_services_that_it_updated():
-    events = [*RUNNING, {"t": 5, "phase": "tasks", "event": "phase-begins"}, came(11, "3"), polled(12, 3)]
-    edited = {"t": 50, "event": "edited", "ids": ["a"]}
+    events = [*RUNNING, came(11, "3"), polled(12, 3)]
+    edited = {"t": 6, "phase": "tasks", "event": "edited", "since": 5, "ids": ["a"]}
     assert check([*events, edited], {"a": 3}, 50)["containers_changed"] == 0
-    assert check(events, {"a": 3}, 50)["containers_changed"] == 1
-    assert check([*REPLACED, edited], {"a": 2}, 50)["containers_changed"] == 1
+    assert check([*events, edited | {"ids": ["b"]}], {"a": 3}, 50)["containers_changed"] == 1
+    assert check([*REPLACED, edited | {"since": 20}], {"a": 2}, 50)["containers_changed"] == 1
 
 
 def test_lost_writes_are_counted_once_and_named():

@@ -13,7 +13,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER, read
-from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, create, recovery
+from ansible_collections.warren.load.plugins.module_utils.phases import container_ids, create, invariants, recovery
 
 from .conftest import RUN_ID
 
@@ -284,11 +284,10 @@ def test_workers_that_send_heartbeats_are_not_waited_for(look, cluster, monkeypa
     assert look(lambda _looks: beating(cluster, "worker-1", "worker-2")).measurements["settled"]
 
 
-@pytest.mark.parametrize(("status", "findings"), [("ready", 1), ("down", 0)])
-def test_containers_replaced_on_healthy_workers_after_a_fault_on_a_manager_are_a_finding(
-    look, cluster, status, findings
-):
-    look.hit("manager-1", time.time() - 60)
+@pytest.mark.parametrize("status", ["ready", "down"])
+@pytest.mark.parametrize(("target", "changed"), [("manager-1", 1), ("worker-2", 1), ("worker-1", 0)])
+def test_a_fault_excuses_only_the_containers_on_its_own_worker(look, cluster, tmp_path, status, target, changed):
+    look.hit(target)
 
     def story(looks):
         if looks == 2:
@@ -299,4 +298,38 @@ def test_containers_replaced_on_healthy_workers_after_a_fault_on_a_manager_are_a
             cluster.add_container(next(iter(cluster.services.values())))
             look.over(lost=[], silent=False)
 
-    assert sum("containers of 1 service" in text for text in look(story).reporter.problems) == findings
+    assert look(story).measurements["bystanders"] == changed
+    assert invariants.check(read(tmp_path / "journal.jsonl"), {}, time.time())["containers_changed"] == changed
+
+
+def test_a_worker_is_back_when_its_longest_silence_ends(look, cluster, monkeypatch):
+    monkeypatch.setattr(recovery, "RETURN_TIMEOUT", 60 * FAST)
+    look.hit("manager-1")
+    resumed = []
+
+    def story(looks):
+        if looks == 8:
+            look.over(lost=[], silent=True)
+        if looks == 20:
+            resumed.append(time.time())
+        beating(cluster, "worker-1", *(["worker-2"] if looks < 4 or resumed else []))
+
+    measured = look(story).measurements
+    assert measured["settled"]
+    assert resumed[0] <= measured["back"]["worker-2"] <= measured["ended"]
+
+
+def test_a_steady_load_needs_no_create_step_to_end(look, cluster, tmp_path):
+    look.hit("worker-2")
+    look.over(load=False, lost=[], silent=False)
+    assert look(steady=True).measurements["expected"] == 4
+    assert {"watching", "recovered"} <= {one.name for one in tmp_path.iterdir()}
+
+
+def test_records_that_an_earlier_fault_left_are_not_replacements(look, cluster):
+    for service in cluster.services.values():
+        cluster.add_container(service, 0.0).desired_state = "shutdown"
+    look.hit("worker-2")
+    look.over(load=False, lost=[], silent=False)
+    measured = look(steady=True).measurements
+    assert (measured["records"], measured["replaced"], measured["bystanders"]) == (6, 0, 0)

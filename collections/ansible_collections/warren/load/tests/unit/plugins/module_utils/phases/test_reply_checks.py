@@ -169,7 +169,6 @@ def test_a_users_step_may_update_a_service():
         ("manager-2", 10, 20, "manager-1", 0.0),
         ("manager-2", 10, None, "manager-1", None),
         ("manager-2", 10, 40, "manager-1", None),
-        ("manager-2", 25, 20, "manager-1", None),
         ("manager-2", 10, 20, "manager-2", None),
         ("manager-1", 10, 20, "manager-1", None),
     ],
@@ -179,12 +178,15 @@ def test_after_recovery_a_leader_that_was_not_hit_may_not_lag(cluster, tmp_path,
     cluster.leader_name = leader
     (tmp_path / f"hit-{hit}").touch()
     os.utime(tmp_path / f"hit-{hit}", (at, at))
+    (tmp_path / "fault-over").write_text("{}")
+    if until:
+        (tmp_path / "recovered").touch()
+        os.utime(tmp_path / "recovered", (until, until))
     recording = Recording()
     recording.origin = 30
 
     async def main(stop):
         with Reporter(tmp_path, "recovery", 10, stop) as reporter:
-            reporter.event("excused", since=5, until=until, services=None)
             checks = ReplyChecks(cluster, "manager-1", reporter)
             await checks.apply(recording)
         return checks.summary()

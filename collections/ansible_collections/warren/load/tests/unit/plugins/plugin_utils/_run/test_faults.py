@@ -107,7 +107,7 @@ def test_a_failed_injection_is_undone_and_nobody_waits_for_its_effects(inject):
     tasks = inject({"fault": UNREACHABLE}, kind="kill")
     assert (faults.injected_faults(tasks.run()), tasks.run().first_error) == ([], UNREACHABLE["msg"])
     assert len(tasks.host.called("fault", "undone")) == 1
-    assert list(tasks.host.written) == ["/work/fault-over"]
+    assert list(tasks.host.written) == ["/work/hitting-worker-1", "/work/fault-over"]
     assert over(tasks) == {"lost": [], "silent": False}
 
 

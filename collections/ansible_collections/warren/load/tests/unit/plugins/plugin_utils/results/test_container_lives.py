@@ -113,16 +113,18 @@ def test_a_service_counts_from_when_it_ran_until_it_is_deleted(scenario, phases,
         (30.0, True, ("fail", "fail")),
         (70.0, True, ("fail", "fail")),
         (30.0, False, ("fail", "fail")),
-        (70.0, False, ("not judged", "pass")),  # so that an election can be judged alone
+        (50.0, True, ("fail", "fail")),
     ],
 )
-def test_a_run_with_a_fault_is_judged_before_it_and_after_the_recovery(death, settled, expected, watched):
-    phases = {"faults": {"faults": [{"start": 40.0}]}, "recovery": {"expected": 3, "ended": 60.0, "settled": settled}}
-    counts = sorted([(20.0, 3), (50.0, 1), (60.0, 3), *([(death, 2)] if death else [])])
+def test_a_fault_excuses_only_the_containers_that_it_hit(death, settled, expected, watched):
+    phases = {"recovery": {"expected": 3, "ended": 60.0, "settled": settled}}
+    drops = [(20.0, 3), (50.0, -2), (60.0, 2), *([(death, -1)] if death else [])]
+    counts = sorted({at: sum(change for when, change in drops if when <= at) for at, _change in drops}.items())
     ended = dict.fromkeys("ab", 50.0) | ({"c": death} if death else {})
     # The worker comes back, and stops the two that Warren has replaced.
-    seen = host("w1", *living("ab", end=65.0), *living("c", end=death), *living("de", 55.0))
-    found = container_metrics([seen] * watched, run(*"abcde", counts=counts, records={"ended": ended}), phases)
+    seen = [host("w1", *living("ab", end=65.0)), host("w2", *living("c", end=death), *living("de", 55.0))]
+    excused = {"excused": dict.fromkeys("ab", (40.0, 60.0 if settled else None))}
+    found = container_metrics(seen * watched, run(*"abcde", counts=counts, records={"ended": ended}) | excused, phases)
     assert verdicts(phases, found, "worker-loss") == expected
 
 
@@ -157,13 +159,12 @@ def test_a_death_that_warren_noticed_late(ran, late):
 
 def test_deaths_by_a_fault_are_not_warrens():
     lives = [("a", 11.0, 39.0, 1), ("b", 11.0, 41.0, 137), ("c", 11.0, 61.0, 1)]
-    faults = {"faults": {"faults": [{"start": 40.0}]}}
-    assert container_metrics([host("w1", *lives)], run("a", "b", "c"), faults)["died"] == 1
+    for until, died in ((None, 1), (60.0, 2)):
+        excused = {"excused": dict.fromkeys("abc", (40.0, until))}
+        assert container_metrics([host("w1", *lives)], run("a", "b", "c") | excused, {})["died"] == died
     assert (
-        container_metrics(
-            [host("w1", *lives)], run("a", "b", "c"), faults | {"recovery": {"ended": 60.0, "settled": True}}
-        )["died"]
-        == 2
+        container_metrics([host("w1", *lives)], run("a", "b", "c"), {"faults": {"faults": [{"start": 40}]}})["died"]
+        == 3
     )
 
 

@@ -272,3 +272,22 @@ def test_a_loss_that_nobody_notices(change, undetected):
     assert found["loss"]["undetected"] == undetected
     noticed = fault_figures.fault_metrics(rows, probe(), HOSTS, "gen", recovered())
     assert noticed["loss"]["undetected"] == (undetected and 0)
+
+
+@pytest.mark.parametrize(
+    ("writes", "value"), [([outage(1030.0, 1052.5)], 2.5), ([outage(1030.0, None)], 10), ([], None)]
+)
+def test_an_outage_of_the_only_manager_counts_from_the_end_of_the_fault(writes, value):
+    seen = probe(writes=writes)
+    seen["managers"][0]["name"] = "manager-1"
+    found = fault_figures.failover(one_clock()[0], seen, "leader")
+    assert (found["imposed"], found["write_outage"]["value"]) == (True, value)
+
+
+@pytest.mark.parametrize(("second", "expected"), [(1058.0, (8, False)), (None, (90, True))])
+def test_all_workers_must_be_back_after_a_fault_on_the_only_manager(second, expected):
+    recovery = dict.fromkeys(("expected", "running", "touched", "replaced", "ready_most", "ready_end"), 0)
+    recovery |= {"changes": [], "last_replaced": None, "restored_at": None, "placed_on_lost": 0, "why": ""}
+    recovery |= {"back": {"worker-1": 1051.0, "worker-2": second}, "ended": 1140.0, "resolution": 1.0}
+    found = fault_figures.loss(one_clock(), recovery, ["manager-1"])["returned"]
+    assert (found["value"], found.get("at_least", False)) == expected

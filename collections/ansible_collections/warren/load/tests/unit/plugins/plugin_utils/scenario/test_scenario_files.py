@@ -75,7 +75,7 @@ def test_the_documented_scenarios_are_valid_and_the_example_is_short(run, tmp_pa
         (f"{CREATE}- {{phase: latency, beside: craete}}\n", 3, "did you mean create?"),
         (f"{CREATE}- {{phase: await, beside: create}}\n", 3, "cannot run beside"),
         (f"{CREATE}- {{phase: latency, beside: create, repeat: 2}}\n", 3, "put `repeat` on that step instead"),
-        (f"{CREATE}- {{phase: probe, beside: create}}\n", 3, "one step each of probe, faults, recovery"),
+        (f"{CREATE}- {{phase: probe, beside: create}}\n", 3, "has no `faults` step of its own"),
         (
             CREATE + "".join(f"- {{phase: {one}, beside: create}}\n" for one in ("faults", "probe", "recovery")),
             3,

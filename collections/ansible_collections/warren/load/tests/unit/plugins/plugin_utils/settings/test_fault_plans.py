@@ -44,8 +44,8 @@ def test_creates_surround_the_fault():
     ("given", "sentence"),
     [
         (
-            {"there": 1},
-            "The cluster has one manager, so no other manager can take over after the fault `kill`: start 3 managers",
+            {"there": 1, "": "kill"},
+            "The cluster has one manager, so no other manager can take over after the fault `kill`: leave",
         ),
         (
             {"role": "follower", "there": 3, "count": 2},
@@ -65,10 +65,6 @@ def test_creates_surround_the_fault():
             {"seconds": 3601},
             "warren_load_fault_seconds is 3601, but a fault can last at most 3600 s: use a shorter time",
         ),
-        (
-            {"rate": 10.0},
-            "warren_load_create_rate of 10 creates 50 services within 5 s, but the fault ends only after",
-        ),
     ],
 )
 def test_what_is_refused_at_once(given, sentence):
@@ -78,8 +74,15 @@ def test_what_is_refused_at_once(given, sentence):
     assert errors[0].endswith(".")
 
 
+def test_the_only_manager_is_cut_off_for_longer_than_the_timeout_for_nodes():
+    plan, errors = planned(there=1)
+    assert (errors, plan["kind"], plan["seconds"]) == ([], "cut", 45)
+    assert describe_fault(plan).endswith("for 45 s, which outlasts Warren's timeout for nodes")
+    assert list(generator_host_errors(plan | {"candidates": [{"name": "m1", "host": "m1"}]}, "m1")) == []
+
+
 def test_what_is_done_all_the_same():
-    assert planned(there=1, anyway=True)[1] == []
+    assert planned(there=1, anyway=True, **{"": "kill"})[1] == []
     assert planned(there=1, **{"": "slow_disk"})[1] == []
 
 

@@ -1,0 +1,132 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Timed calls beside faults: which calls a fault can have touched, and the latency before, during and after it."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, summary
+
+from .fault_marks import read_episodes
+
+if t.TYPE_CHECKING:
+    from collections.abc import AsyncIterator, Callable, Collection, Sequence
+    from pathlib import Path
+
+    from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
+
+    from .fault_marks import Episode
+
+POLL_INTERVAL = 0.1  # seconds between looks at the markers
+RECONNECT_TIME = 0.5  # seconds that the generator gets after a fault to see its end and open a new connection
+NOT_LEADER = "leader"  # every refusal of a follower has this word
+
+
+class Calls(t.TypedDict):
+    """The calls that were due in one period, and the response time of those that were answered."""
+
+    calls: int
+    failed: int
+    response_time: dict[str, Number]
+
+
+class AroundFault(t.TypedDict):
+    """The calls before, during and after one fault. ``began`` is the Unix time just before the fault."""
+
+    began: float
+    before: Calls
+    during: Calls
+    after: Calls
+
+
+@contextlib.asynccontextmanager
+async def reconnecting(run_dir: Path, manager: str, reconnect: Callable[[], None]) -> AsyncIterator[None]:
+    """Call ``reconnect`` whenever a fault on ``manager`` ends during the block.
+
+    After a cut, TCP would leave the old connection silent for about as long again as the cut lasted.
+    """
+
+    def ended() -> int:
+        return sum(manager in one.nodes and one.end_on(manager) < math.inf for one in read_episodes(run_dir))
+
+    async def watch() -> None:
+        seen = ended()
+        while True:
+            await asyncio.sleep(POLL_INTERVAL)
+            if (now := ended()) > seen:
+                seen = now
+                reconnect()
+
+    watching = asyncio.create_task(watch())
+    try:
+        yield
+    finally:
+        watching.cancel()
+        await asyncio.gather(watching, return_exceptions=True)
+
+
+def touched(
+    recording: Recording, episodes: Sequence[Episode], manager: str, managers: Collection[str]
+) -> tuple[set[int], float]:
+    """Return the numbers of the calls to ``manager`` that a fault can have touched, and for how many seconds.
+
+    These are the calls that were under way while that manager was hit, and those that it refused because a fault on a
+    manager had moved the leadership. A fault on another node touches no call.
+    """
+    periods = [
+        (one.began - recording.origin, one.end_on(manager) + RECONNECT_TIME - recording.origin)
+        for one in episodes
+        if manager in one.nodes
+    ]
+    moved = min((one.began for one in episodes if one.nodes & set(managers)), default=math.inf) - recording.origin
+    calls = [(index, due, due, "") for index, due in recording.unanswered]
+    calls += [
+        (index, due, done, error)
+        for index, (due, _sent, done, error) in zip(recording.index, recording.rows(), strict=True)
+    ]
+    found = {
+        index
+        for index, due, done, error in calls
+        if any(since <= done and due <= until for since, until in periods)
+        or (len(managers) > 1 and done >= moved and NOT_LEADER in error)
+    }
+    return found, sum(max(0.0, min(until, recording.sending) - max(since, 0.0)) for since, until in periods)
+
+
+def around_faults(recording: Recording, episodes: Sequence[Episode]) -> list[AroundFault]:
+    """Summarize the calls before, during and after each fault that overlaps the recording.
+
+    A killed node does not come back, so that fault counts as lasting until the cluster has recovered.
+    """
+    ends = [one.recovered if one.lost else one.ended + RECONNECT_TIME for one in episodes]
+    earlier, later = [-math.inf, *ends], [*(one.began for one in episodes[1:]), math.inf]
+    return [
+        {
+            "began": round(one.began, 3),
+            "before": _calls(recording, since, one.began),
+            "during": _calls(recording, one.began, end),
+            "after": _calls(recording, end, until),
+        }
+        for one, since, end, until in zip(episodes, earlier, ends, later, strict=False)
+        if one.began <= recording.origin + recording.sending and end >= recording.origin
+    ]
+
+
+def _calls(recording: Recording, since: float, until: float) -> Calls:
+    """Summarize the calls that were due between two Unix times."""
+    since, until = since - recording.origin, until - recording.origin
+    rows = [(due, done, error) for due, _sent, done, error in recording.rows() if since <= due < until]
+    times = [1e3 * (done - due) for due, done, error in rows if not error]
+    calls = len(rows) + sum(since <= due < until for _index, due in recording.unanswered)
+    spread = summary(times, "ms")
+    return {
+        "calls": calls,
+        "failed": calls - len(times),
+        "response_time": {name: spread[name] for name in ("p50", "p99", "max")},
+    }

@@ -1,0 +1,72 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find out which of a run's services a user's task file changed, by listing them before and after it."""
+
+from __future__ import annotations
+
+import contextlib
+import dataclasses
+import json
+import time
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal
+
+from .expected_services import EDITED, USER_TASKS_PHASE
+from .observing import Observer, nanoseconds
+from .retries import Query, Retries
+
+if t.TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+
+    from .messages import ServiceRecord
+
+PATIENCE = 15.0  # seconds to wait for a manager to answer
+
+
+@dataclasses.dataclass(frozen=True)
+class Options:
+    """The options of the ``_edits`` module, whose documentation describes each one."""
+
+    run_id: str
+    run_dir: str
+    step: str
+    ended: bool = False
+    rewritten: bool = False
+
+
+async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, object]:
+    """Note the state of the services, or journal those that have changed since then."""
+    retries, asked = Retries(Query(PATIENCE)), time.time()
+    async with await retries(open_cluster) as cluster:
+        listed = await retries(Observer(cluster).services)
+    return _compare(listed, asked, options)
+
+
+def _compare(listed: list[ServiceRecord], asked: float, options: Options) -> dict[str, object]:
+    file = Path(options.run_dir, f"{options.step}.services")
+    now = {
+        # An update to the same image changes nothing but the timestamp, and yet replaces the containers.
+        one.id: [one.replicas, one.image, 0 if options.rewritten else nanoseconds(one.updated_at)]
+        for one in listed
+        if run_id_of(one.name) == options.run_id
+    }
+    if not options.ended:
+        file.write_text(json.dumps({"since": asked, "services": now}), encoding="utf-8")
+        return {"edited": 0}
+    if not file.exists():
+        raise ValueError("the services were not listed before the step")
+    before = json.loads(file.read_text(encoding="utf-8"))
+    file.unlink()
+    edited = sorted(one for one, state in before["services"].items() if now.get(one, state) != state)
+    with contextlib.closing(Journal(Path(options.run_dir, "journal.jsonl"))) as journal:
+        journal.write(
+            USER_TASKS_PHASE, {"event": EDITED, "step": options.step, "since": before["since"], "ids": edited}
+        )
+    return {"edited": len(edited)}

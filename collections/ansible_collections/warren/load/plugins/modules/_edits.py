@@ -1,0 +1,79 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Find out which services a user's task file changed."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _edits
+short_description: Find out which services a task file changed
+version_added: 0.4.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+extends_documentation_fragment:
+  - warren.load.attributes
+  - warren.load.attributes.read_only
+  - warren.load.connection
+options:
+  run_id:
+    description: The run whose services are listed.
+    type: str
+    required: true
+  run_dir:
+    description: The folder of the run's journal.
+    type: path
+    required: true
+  step:
+    description: The key of the step that runs the task file.
+    type: str
+    required: true
+  ended:
+    description: Whether the task file has run. The changes since the call before it are then written to the journal.
+    type: bool
+    default: false
+  rewritten:
+    description: Whether another step rewrites the services meanwhile, so that their update times say nothing.
+    type: bool
+    default: false
+"""
+
+EXAMPLES = r"""
+- name: Note the services before the task file
+  warren.load._edits:
+    managers:
+      - {name: manager-1, api_address: 10.0.0.1:8080}
+    run_id: 20261123-120102-4f1a
+    run_dir: /var/lib/warren-load/runs/20261123-120102-4f1a
+    step: backup
+"""
+
+RETURN = r"""
+edited:
+  description: The number of services that the task file changed.
+  returned: success
+  type: int
+  sample: 2
+"""
+
+from ansible_collections.warren.load.plugins.module_utils.phases import edits
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_query
+
+ARGUMENTS: Arguments = {
+    "run_id": {"type": "str", "required": True},
+    "run_dir": {"type": "path", "required": True},
+    "step": {"type": "str", "required": True},
+    "ended": {"type": "bool", "default": False},
+    "rewritten": {"type": "bool", "default": False},
+}
+
+
+def main() -> None:
+    run_query(edits.run, edits.Options, ARGUMENTS)
+
+
+if __name__ == "__main__":
+    main()

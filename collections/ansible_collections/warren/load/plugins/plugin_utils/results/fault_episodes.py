@@ -1,0 +1,74 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Measure each fault step of a run together with its own `probe` and `recovery` steps, and read them back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+
+from . import fault_figures
+from .measurement import require, rows_at, text_at, tree_at
+from .model import Measurements, Record
+
+Row = Mapping[str, object]
+PHASES = ("faults", "probe", "recovery")
+POLLED = "ListNodes"  # the read that the probe step polls
+
+
+def measure(
+    steps: Sequence[Row], records: Mapping[str, Record], hosts: Sequence[Row], generator: str, role: str
+) -> Measurements:
+    """Return the run's measurements of its faults.
+
+    `faults` lists all of them, and `failover` and `loss` are those of the last fault that has them. A fault step that
+    is reported separately also has its own under `steps`.
+    """
+
+    def measured(step: Row) -> Measurements:
+        return tree_at(records.get(str(step["key"]), {}), "measurements")
+
+    rows: list[Measurements] = []
+    found: Measurements = {}
+    separate: Measurements = {}
+    timed = [measured(step) for step in steps if step["phase"] == "latency"]
+    for fault, probe, recovery in zip(
+        *([one for one in steps if one["phase"] == name] for name in PHASES), strict=False
+    ):
+        own, polls = measured(fault), measured(probe)
+        target = text_at(own, "role") or role
+        one = fault_figures.fault_metrics(rows_at(own, "rows"), polls, hosts, generator, measured(recovery), target)
+        faults = rows_at(one, "faults.faults")
+        if "loss" in one and (latency := _latency_around(require(faults[0], "start"), [*timed, polls])):
+            one["loss"] = tree_at(one, "loss") | {"latency": latency}
+        rows += faults
+        found |= one
+        if fault["separate"] and own:
+            separate[str(fault["key"])] = own | one | {"probe_step": probe["key"], "recovery_step": recovery["key"]}
+    return found | {"faults": {"count": len(rows), "faults": rows}} | ({"steps": separate} if separate else {})
+
+
+def _latency_around(start: float, steps: Sequence[Measurements]) -> Measurements:
+    """Return the calls around the fault that began at ``start``, from the first of the steps that has calls in it."""
+    began = max(
+        (at for step in steps for one in rows_at(step, "around_faults") if (at := require(one, "began")) <= start + 1),
+        default=None,
+    )
+    for step in steps:
+        for one in rows_at(step, "around_faults"):
+            if one["began"] == began and require(one, "during.calls"):
+                return one | {"method": text_at(step, "method") or POLLED}
+    return {}
+
+
+def each(measurements: Measurements) -> Iterator[Measurements]:
+    """Yield the run's measurements once for each fault step, with that step's in place of the last one's."""
+    steps = tree_at(measurements, "steps")
+    own = [tree_at(one) for one in steps.values() if "recovery_step" in tree_at(one)]
+    shared = {name: one for name, one in measurements.items() if name not in ("failover", "loss")}
+    for one in own:
+        watchers = {name: steps.get(text_at(one, f"{name}_step"), measurements.get(name)) for name in PHASES[1:]}
+        yield shared | {name: one[name] for name in ("faults", "failover", "loss") if name in one} | watchers
+    if not own:
+        yield measurements

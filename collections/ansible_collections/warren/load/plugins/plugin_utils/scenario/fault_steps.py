@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Turn a scenario's `faults` step into the three steps that inject a fault and measure its effects."""
+
+from __future__ import annotations
+
+import typing as t
+from collections.abc import Iterator, Mapping
+
+from ansible_collections.warren.load.plugins.plugin_utils._phases.create import Create
+from ansible_collections.warren.load.plugins.plugin_utils._phases.faults import Faults
+from ansible_collections.warren.load.plugins.plugin_utils._phases.hold import Hold
+from ansible_collections.warren.load.plugins.plugin_utils._phases.latency import Latency
+from ansible_collections.warren.load.plugins.plugin_utils._phases.probe import OutagePolls
+from ansible_collections.warren.load.plugins.plugin_utils._phases.recovery import Recovery
+from ansible_collections.warren.load.plugins.plugin_utils.settings.fault_plans import STEADY_DELAY
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+from .files import Entry, Scenario
+
+WATCHERS = (OutagePolls.name, Recovery.name)
+JUDGE_AS = {"leader": "leader-loss", "follower": "leader-loss", "worker": "worker-loss"}
+
+
+class Planned(t.NamedTuple):
+    """One execution of a step. ``fault`` is the `faults` entry, if the step is one of its three."""
+
+    entry: Entry
+    beside: Entry | None
+    fault: Entry | None = None
+
+
+def faults_of(scenario: Scenario) -> list[Entry]:
+    return [one for one in scenario.each_step() if one.phase == Faults.name]
+
+
+def is_steady(scenario: Scenario, fault: Entry) -> bool:
+    """Return whether a fault meets a complete load, rather than the first create."""
+    return not any(one.id == fault.beside and one.phase == Create.name for one in scenario.each_step())
+
+
+def check(scenario: Scenario) -> None:
+    """Raise ScenarioError if a step of a fault stands where it cannot work."""
+    entries, faults = {one.id: one for one in scenario.each_step()}, faults_of(scenario)
+    first_create = next((one for one in entries.values() if one.phase == Create.name), None)
+    for fault in faults:
+        anchor = entries.get(fault.beside)
+        if anchor and anchor is not first_create and anchor.phase not in (Latency.name, Hold.name):
+            problem = f"a fault cannot run beside {anchor.id}: name the first `create`, or a `latency` or `hold` step."
+            raise scenario.error(fault.source, "beside", problem)
+        if anchor and anchor is first_create and fault is not next(one for one in faults if one.beside == anchor.id):
+            problem = (
+                f"only one fault step can run beside {anchor.id}: set fault_count, or move this one after `await`."
+            )
+            raise scenario.error(fault.source, "beside", problem)
+    for entry in (one for one in entries.values() if one.phase in WATCHERS):
+        if not any(_explicit(scenario, fault, entry.phase) is entry for fault in faults):
+            problem = f"phase {entry.phase} has no `faults` step of its own: remove it, since each fault brings one."
+            raise scenario.error(entry.source, None, problem)
+
+
+def _explicit(scenario: Scenario, fault: Entry, phase: str) -> Entry | None:
+    beside = fault.beside or fault.id
+    return next((one for one in scenario.each_step() if one.phase == phase and one.beside == beside), None)
+
+
+def planned(scenario: Scenario, fault: Entry, anchor: Entry | None, count: int) -> Iterator[Planned]:
+    """Yield the steps of a `faults` entry. They run ``count`` times."""
+    prefix = "" if fault.id == fault.phase else f"{fault.id}-"
+    probe, recovery = (_explicit(scenario, fault, name) or Entry({}, prefix + name, name) for name in WATCHERS)
+    for _turn in range(count):
+        order = (probe, fault, recovery) if anchor else (fault, probe, recovery)
+        yield from (Planned(one, anchor or (None if one is fault else fault), fault) for one in order)
+
+
+def settings_of(scenario: Scenario, fault: Entry, settings: Settings) -> dict[str, object]:
+    """Return the settings that one execution of a `faults` entry changes."""
+    if not is_steady(scenario, fault):
+        return dict(fault.given)
+    default = {"fault_after": STEADY_DELAY} if settings["fault_after"] is None else {}
+    return {**default, **fault.given, "fault_count": 1, "create_rate": 0}
+
+
+def objectives(rows: list[t.Any], judge_as: str, roles: set[str], phases: set[str]) -> Iterator[Mapping[str, object]]:
+    """Yield the changes that make the objectives of these faults, and of the other steps' calls, apply together."""
+    own = {JUDGE_AS[role] for role in roles}
+    steady = tuple(f"{name}." for name in (Latency.name, Hold.name) if name in phases)
+    for row in rows:
+        scenarios = row.get("scenarios") or [judge_as]
+        wanted = own.intersection(scenarios) or (Hold.judge_as in scenarios and row["path"].startswith(steady))
+        if wanted and judge_as not in scenarios:
+            yield {"id": row["id"], "scenarios": [*scenarios, judge_as]}
