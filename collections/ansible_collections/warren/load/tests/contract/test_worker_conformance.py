@@ -40,7 +40,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     WORKER_POLL,
 )
 from ansible_collections.warren.load.tests.support import container_worlds, netns
-from ansible_collections.warren.load.tests.support.container_worlds import CTR, PATIENCE, Plays, write_image
+from ansible_collections.warren.load.tests.support.container_worlds import PATIENCE, Plays, write_image
 from ansible_collections.warren.load.tests.support.plays import eventually
 from ansible_collections.warren.load.tests.support.worlds import Api, real
 
@@ -78,7 +78,7 @@ class Seen:
 
     rollouts: dict[str, t.Any]
     left: dict[str, int]
-    cut: dict[str, int]
+    cut: dict[str, t.Any]
     oversized: dict[str, t.Any]
 
 
@@ -135,8 +135,10 @@ class Side:
                 finish = self.start_run(kinds, steps)
                 left = self.spread_stops()
                 rollouts = finish()
-                cut = self.cut_off()
-                self.delete_services(GOOD, NEXT)  # the scheduler decodes all records once for each service
+                self.delete_services(GOOD, NEXT, BAD)  # the scheduler decodes all records once for each service
+                outage = {"phase": "faults", "with": {"fault_target": "leader", "fault_after": 1}}
+                cut = self.start_run([{"replicas": 2}], [outage])()
+                self.delete_services(GOOD)
                 # 20 records of 250 KB. The wait ends early, because the containers will never run.
                 kinds = [{"replicas": 10, "env": {"PADDING": "x" * 250_000}}]
                 return Seen(rollouts, left, cut, self.start_run(kinds, [], warren_load_await_deadline=30)())
@@ -189,47 +191,10 @@ class Side:
         by_scale = sum(one.service_id == scaled for one in left)
         return {"update": len(left) - by_scale, "scale": by_scale}
 
-    def containers(self) -> int:
-        """How many containers the worker runs, by containerd's word or the hollow worker's."""
-        if self.kind == "real":
-            return self.hosts.run("worker-1", f"{CTR} --namespace warren tasks list").count("RUNNING")
-        stats = self.hosts.run("worker-1", f"cat {self.hosts.folder}/state/*/*/worker-1/stats.json")
-        return int(json.loads(stats)["states"].get("running", 0))
-
     def delete_services(self, *images: str) -> None:
         for service in self.api.read("ListServices").services:
             if service.image in images:
                 self.api.write("DeleteService", id=service.id)
-
-    def cut_off(self) -> dict[str, int]:
-        """Cut the manager off from the worker until it gives the worker up, and count what became of the containers."""
-        self.delete_services(BAD)
-        before = {key for key, one in self.running().items() if one.image != BAD}
-
-        def status() -> str:
-            return str(self.api.read("GetNode", id="worker-1").node.status)
-
-        worker = self.hosts.there().hosts["worker-1"].address
-        rules = (
-            f"table ip cut {{ chain in {{ type filter hook input priority 0; ip saddr {worker} drop; }}; "
-            f"chain out {{ type filter hook output priority 0; ip daddr {worker} drop; }}; }}"
-        )
-        assert self.hosts.run("manager-1", f"echo '{rules}' | nft -f -") == ""
-        self.until(lambda: status() == "down")
-        during = self.containers()
-        assert self.hosts.run("manager-1", "nft delete table ip cut") == ""
-        self.until(lambda: status() == "ready")
-
-        def replacements() -> int:
-            return len(self.running().keys() - before)
-
-        self.until(lambda: replacements() == self.containers() == len(before))
-        return {
-            "before": len(before),
-            "running during the cut": during,
-            "retired": len(before - self.running().keys()),
-            "replacements": replacements(),
-        }
 
 
 @pytest.fixture(scope="module")
@@ -279,8 +244,10 @@ def test_a_failing_image_is_replaced_about_as_often(seen: tuple[Seen, Seen]) -> 
 
 def test_a_manager_that_was_cut_off_replaces_every_container(seen: tuple[Seen, Seen]) -> None:
     """One poll shows the worker all these stops, so the number of records that they leave says nothing."""
-    on_real, on_hollow = (one.cut for one in seen)
-    assert on_hollow == on_real == dict.fromkeys(on_real, UPDATES + 2)
+    on_real, on_hollow = (verdicts(one.cut, *JUDGED, "workers-back", "replicas-missing") for one in seen)
+    assert (on_real["containers-stable"], on_real["replicas-missing"]) == ("fail", "pass")
+    assert on_hollow == on_real
+    assert [one.cut["measurements"]["loss"]["bystanders"] for one in seen] == [4, 4]
 
 
 def test_an_oversized_reply_stops_the_worker(seen: tuple[Seen, Seen]) -> None:
