@@ -136,10 +136,11 @@ def slowest_text(document: Results) -> str:
         return f"{some(idle, 3)}, on which no container ran"
     if waiting := count_at(awaited, "not_running"):
         return f"unknown, because {many(waiting, 'container')} never ran"
-    times = f"{number(max(found.seconds.values()))}s, median {number(found.median)}s"
+    longest = number(max(found.seconds.values()))
     if not (slow := found.slow):
-        return f"none stands out ({times})"
-    return f"{slow[0]} ({times})" + (f"; {len(slow) - 1} more stand out" if slow[1:] else "")
+        return f"none stands out (up to {longest}s)"
+    others = f", and {len(slow) - 1} more" if slow[1:] else ""
+    return f"{slow[0]} ({longest}s, median {number(found.median)}s){others}"
 
 
 def _missed_deadlines(hollow: Measurements) -> Iterator[Entry]:

@@ -142,10 +142,10 @@ def test_every_format_has_the_spread_and_the_slowest_node(spread, tmp_path):
 @pytest.mark.parametrize(
     ("seconds", "awaited", "text"),
     [
-        (19.0, {}, "none stands out (19s, median 10s)"),
+        (19.0, {}, "none stands out (up to 19s)"),
         (19.5, {}, "worker-42 (19.5s, median 10s)"),
-        (19.5, {"create_to_running_resolution_max": 2.0}, "none stands out (19.5s, median 10s)"),
-        (24.0, {"scheduling_latency": {"min": 1.0, "max": 6.0}}, "none stands out (24s, median 10s)"),
+        (19.5, {"create_to_running_resolution_max": 2.0}, "none stands out (up to 19.5s)"),
+        (24.0, {"scheduling_latency": {"min": 1.0, "max": 6.0}}, "none stands out (up to 24s)"),
         (None, {"not_running": 3}, "worker-42, on which no container ran"),
         (31.0, {"not_running": 1}, "unknown, because 1 container never ran"),
         (31.0, {"impossible": 1}, None),
