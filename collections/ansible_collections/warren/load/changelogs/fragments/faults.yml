@@ -1,5 +1,6 @@
 ---
 minor_changes:
+  - The measuring method is now 4, so repeat the baselines that you compare with.
   - >-
     scenarios - one ``faults`` step is enough. It can also stand after ``await`` or beside ``latency`` or ``hold``, more than once,
     with a verdict for each fault and the latency before, during and after it.

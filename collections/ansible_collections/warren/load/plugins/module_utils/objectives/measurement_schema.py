@@ -738,6 +738,7 @@ MEASUREMENTS = Fields(
                 "containers": Leaf("containers"),
                 "heartbeats": _COUNTS,
                 "polls": _COUNTS,
+                "limits": _COUNTS,
                 "missed_deadlines": Leaf("calls"),
                 "errors": _COUNTS,
                 "rss_bytes": Leaf("B"),

@@ -43,7 +43,7 @@ from .timeline import timeline
 
 # The version of the measurement method. Results that record no version are treated as version 1.
 # Raise the version whenever a value in the results changes its meaning.
-METHOD = 3
+METHOD = 4
 
 
 class JudgeResult(t.TypedDict, total=False):

@@ -34,7 +34,9 @@ _REPLY_SIZE = _Limit(
 )
 _STOP_REPORTS = _Limit(STOP_REPORTS, ("failed-records", "leaked-records", "leaked-database"), "leaks")
 _RECONNECT = _Limit(
-    RECONNECT, ("containers-running", "containers-stable", "load-held", "replicas-"), "containers+workers"
+    RECONNECT,
+    ("containers-running", "containers-stable", "load-held", "replicas-", "workers-back"),
+    "containers+workers",
 )
 
 
