@@ -131,7 +131,8 @@ def options(folder: Path) -> ReportOptions:
     steps, records, began = _replay(known, events)
     fault_over = _read_and_delete(folder / "samples" / FAULT_OVER)
     ended = {key for key, result in records.items() if not result.get("stopped")}
-    ended |= {one["key"] for one in steps if fault_over and phase_of(one).injects_fault and one["key"] in began}
+    if fault_over:  # the marker is that of a fault beside the first create, which precedes all other faults
+        ended.update([one["key"] for one in steps if phase_of(one).injects_fault][:1])
     step = _interrupted_step(steps, began, ended)
     for one in (one for one in steps if one["key"] in began and one["key"] not in records):
         if phase_of(one).merged:  # an interrupted step's partial counts cannot be merged with those of earlier steps

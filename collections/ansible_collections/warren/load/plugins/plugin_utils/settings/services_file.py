@@ -71,7 +71,7 @@ def parse(text: str, path: str, image: str, replicas: int, *, whole_names: bool 
     If ``whole_names`` is true, image names must be fully qualified, as Warren's workers require.
     """
     kinds = []
-    for line, given in _load(text, path)[0]:
+    for line, given in _read_entries(text, path)[0]:
         arguments: _KindArguments = {"image": image, "replicas": replicas, **given}
         kinds.append(Kind(**arguments))
         if whole_names and (wrong := image_name_error(kinds[-1].image, "image")):
@@ -84,7 +84,7 @@ def unused_entry_warnings(text: str, path: str, services: int, typed: t.Collecti
 
     Also warn about command-line settings (``typed``) that the file overrides.
     """
-    entries, warnings = _load(text, path)
+    entries, warnings = _read_entries(text, path)
     shares = Workload(parse(text, path, IMAGE, 1, whole_names=False)).shares(services)
     if idle := [line for (line, _given), count in zip(entries, shares, strict=True) if not count]:
         needed = sum(given.get("weight", 1) for _line, given in entries)
@@ -113,7 +113,7 @@ def _line_list(lines: Sequence[int]) -> str:
 
 
 @functools.lru_cache(maxsize=4)  # one task parses the same file several times
-def _load(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[str]]:
+def _read_entries(text: str, path: str) -> tuple[list[tuple[int, _KindArguments]], list[str]]:
     """Parse a services file into ([(line number, validated entry), ...], warnings about ignored manifest parts)."""
     entries, dropped = [], dict[str, list[int]]()
     try:

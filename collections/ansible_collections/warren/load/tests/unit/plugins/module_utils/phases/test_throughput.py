@@ -68,6 +68,7 @@ class Slow:
     """A connection to a server that answers so many calls at a time, each after 20 ms."""
 
     streams = 2**31 - 1
+    reconnect = None  # only calls beside a fault need it
 
     def __init__(self, at_a_time, streams=streams):
         self._free, self._slots, self.streams = asyncio.Semaphore(at_a_time), asyncio.Semaphore(streams), streams
