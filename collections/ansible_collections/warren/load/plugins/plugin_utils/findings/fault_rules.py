@@ -77,7 +77,7 @@ def writes_kept(evidence: Evidence) -> Iterator[Finding]:
 @_for_each_fault
 def outages(evidence: Evidence) -> Iterator[Finding]:
     if evidence.get("probe.writes.recovered") is False:
-        yield Finding("writes-never-again", "problem", "No write was acknowledged after the fault")
+        yield Finding("writes-never-again", "problem", "Writes still failed when the polls ended")
     seconds = evidence.value("failover.write_outage")
     election = evidence.value("failover.election")
     if evidence.get("failover.imposed"):

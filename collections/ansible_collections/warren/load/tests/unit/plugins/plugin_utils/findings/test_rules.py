@@ -177,7 +177,7 @@ def test_what_a_lost_leader_cost():
     assert sentences({"failover": failover}) == [
         "After the loss of manager-2 nothing was written for 1.02 s; a new leader was elected after 0.93 s."
     ]
-    assert sentences({"probe": {"writes": {"recovered": False}}}) == ["No write was acknowledged after the fault."]
+    assert sentences({"probe": {"writes": {"recovered": False}}}) == ["Writes still failed when the polls ended."]
     assert sentences({"probe": {"writes": {"recovered": True}}, "failover": {"write_outage": {"value": 0.0}}}) == []
 
 
