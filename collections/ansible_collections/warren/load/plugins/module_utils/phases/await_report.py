@@ -224,8 +224,9 @@ def describe_skipped_nodes(skipped: Iterable[Slot]) -> list[str]:
     nodes, services = sorted({one.node for one in skipped}), {one.service for one in skipped}
     if not skipped:
         return []
+    verb = "skipped" if len(nodes) <= MAX_NODES else "skipped, or has not yet reached,"  # a backlog affects many nodes
     return [
-        f"The scheduler skipped {some(nodes, MAX_NODES)}, which {'is' if len(nodes) == 1 else 'are'} ready: "
+        f"The scheduler {verb} {some(nodes, MAX_NODES)}, which {'is' if len(nodes) == 1 else 'are'} ready: "
         f"{many(len(services), 'global service')} got no container there."
     ]
 

@@ -29,6 +29,7 @@ from .folding import FoldInput
 from .load import Load, SettingsError
 from .settle import Settle
 
+MAX_PROCESSES = 8  # in the report
 _HELD_NAMES = {
     "heap": "heap",
     "private": "private memory",
@@ -59,7 +60,12 @@ def _section(document: Results) -> Iterator[Entry]:
     def process(row: Measurements) -> str:
         return pad(clean(text_at(row, "process")), width)
 
-    for row in rows_at(found, "held"):
+    held = rows_at(found, "held")
+    growing_first = dict.fromkeys(text_at(row, "process") for row in sorted(held, key=lambda row: not row["grew"]))
+    shown, hidden = list(growing_first)[:MAX_PROCESSES], list(growing_first)[MAX_PROCESSES:]
+    if hidden:
+        yield fact("Not Shown", f"{len(hidden)} of {len(growing_first)} processes, see results.json")
+    for row in (one for one in held if text_at(one, "process") in shown):
         text = f"{read(row, 'per_service')} {row['unit']}{_format_interval(row)}"
         lead = f"{process(row)}  {_HELD_NAMES[text_at(row, 'what')]:<24}"
         change = f"{read(row, 'before')} → {read(row, 'after')}"
