@@ -12,8 +12,9 @@ from typing import Any
 
 from ansible_collections.warren.load.tests.support.ssh_hosts import PASSWORD, SUDOERS, USER, Login, SshHosts, made
 
+OBJECTIVES = Path(__file__).with_name("counts.yml").read_text()
 # Workers of Warren never turn to a new leader, and that is not what is looked at here.
-OBJECTIVES = f"{Path(__file__).with_name('counts.yml').read_text()}- {{id: replicas-missing, disabled: true}}\n"
+ELECTION_ONLY = "".join(f"- {{id: {name}, disabled: true}}\n" for name in ("replicas-missing", "containers-stable"))
 # Each host wants something else of who logs in.
 LOGINS = {
     "manager-1": Login(umask="077"),
@@ -56,6 +57,7 @@ def test_from_cluster_up_to_cluster_down(tmp_path: Path) -> None:
         assert "latency-samples.csv.gz" in samples
 
         few = {"services": 16, "replicas": 1, "warren_load_create_rate": 8, "warren_load_fault_after": 1}
+        (tmp_path / "objectives.yml").write_text(OBJECTIVES + ELECTION_ONLY)
         hosts.play("leader-loss", **settings, **few, profile=True, warren_load_profile_seconds=1)
         assert results(hosts)["measurements"]["failover"]["recovered"] is True
         assert list((tmp_path / "results/latest/profiles").glob("manager-*-heap.pb.gz"))
