@@ -185,9 +185,9 @@ class Side:
             self.api.write("UpdateServiceImage", id=service, image=NEXT, strategy="rolling")
             if second % SCHEDULER_TICK == 0:
                 self.api.write("UpdateService", id=scaled, replicas=SCALE_DOWNS - int(second / SCHEDULER_TICK))
+        self.until(lambda: len(old.keys() & ours().keys()) == 1)  # all others were told to stop
         time.sleep(SETTLED)
         left = [one for key, one in self.records().items() if key in old and one.desired_state == "shutdown"]
-        assert len(old.keys() & ours().keys()) == 1  # all others were told to stop
         by_scale = sum(one.service_id == scaled for one in left)
         return {"update": len(left) - by_scale, "scale": by_scale}
 
