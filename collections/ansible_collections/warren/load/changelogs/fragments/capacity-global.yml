@@ -1,3 +1,4 @@
+---
 minor_changes:
   - >-
     capacity - accepts global services, so ``dimension=nodes`` finds how many nodes a manager holds with a given number
