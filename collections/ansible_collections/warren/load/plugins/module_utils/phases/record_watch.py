@@ -22,9 +22,9 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import r
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
+from . import observing
 from .container_ids import EVENT as CAME
 from .container_ids import MOVED, RECORDS, ContainerRecorder, nodes_of, service_histories
-from .observing import ENDED as ENDED  # noqa: PLC0414  # pylint: disable=useless-import-alias
 from .observing import Observer, is_active, is_running
 
 if t.TYPE_CHECKING:
@@ -35,6 +35,7 @@ if t.TYPE_CHECKING:
 
     from .messages import ContainerRecord
 
+ENDED = observing.ENDED
 REMOVED = "removed"  # the journal event for records of failing services that Warren has deleted
 POLL_INTERVAL_FACTOR = 100  # polling uses at most 1/100 of the time
 # Number of records to process before yielding to the event loop, so that timed calls are not delayed.
