@@ -9,6 +9,7 @@ from __future__ import annotations
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, number
 
 from .excuses import History
@@ -22,7 +23,6 @@ if t.TYPE_CHECKING:
 # The record of an ended container has leaked once it is this many seconds old, and twice as old as the oldest that
 # Warren deleted in this run. v1.6.0 needs at most two reconciler passes, a poll and a heartbeat: 28 s.
 MIN_LEAK_AGE = 45.0
-REPLY_LIMIT = 4 << 20  # bytes; the default of Go's gRPC client, which Warren's worker uses for its polls
 FIELD_OVERHEAD = 3  # bytes that a reply needs for the tag and the length of each record
 
 
@@ -78,12 +78,12 @@ def measure(events: Sequence[Mapping[str, t.Any]], records: Sequence[ContainerRe
 def _reply_limit(
     records: Sequence[ContainerRecord], leaked: Sequence[ContainerRecord], minutes: float
 ) -> tuple[str, float]:
-    """Return the node whose records will first exceed REPLY_LIMIT, and the seconds until then.
+    """Return the node whose records will first exceed MAX_REPLY_BYTES, and the seconds until then.
 
     ``leaked`` are those of ``records`` that leaked within ``minutes``.
     """
     size, growth = _bytes_by_node(records), _bytes_by_node(leaked)
-    seconds, node = min((60 * minutes * max(0, REPLY_LIMIT - size[node]) / growth[node], node) for node in growth)
+    seconds, node = min((60 * minutes * max(0, MAX_REPLY_BYTES - size[node]) / growth[node], node) for node in growth)
     return node, seconds
 
 
