@@ -307,6 +307,7 @@ _OUTAGES: dict[str, Shape] = {
 _PROBE = Fields(
     {
         "around_faults": Items(_AROUND_FAULT),
+        "cpu_shortage": Leaf(),
         "started": Leaf(),
         "ended": Leaf(),
         "duration": Leaf("s"),
@@ -395,6 +396,7 @@ _LEAKS = Fields(
 _RECOVERY = Fields(
     {
         **{name: Leaf() for name in ("started", "ended", "settled", "why", "last_replaced", "restored_at")},
+        "cpu_shortage": Leaf(),
         "duration": Leaf("s"),
         "resolution": Leaf("s"),
         "looks": Leaf("calls"),
@@ -427,6 +429,7 @@ _LOSS = Fields(
         "placed_on_lost": Leaf("records"),
         "missing": Leaf("containers"),
         "why": Leaf(),
+        "cpu_shortage": Leaf(),
     }
 )
 _DEATH = {

@@ -29,6 +29,8 @@ _CPU_SHORTAGE_PHASES = {
     "scale.unconverged": "scale",
     "rolling_update.unconverged": "rolling_update",
     "cleanup.containers_left": "cleanup",
+    "loss.missing": "loss",
+    "probe.writes.outages": "probe",
 }
 
 

@@ -106,14 +106,15 @@ class Create(Phase):
         order = "one after another" if at_a_time == 1 else f"{at_a_time} at a time"
         if rate:
             order = f"planned at {number(rate)}/s, {order if at_a_time == 1 else 'at most ' + order}"
-        size = f"{options['services']} services x {options['replicas']}"
+        size, details = f"{options['services']} services x {options['replicas']}", ""
         if kinds := [_describe_kind(kind) for kind in options["kinds_shown"]]:
             more = f" and {len(kinds) - MAX_KINDS_SHOWN} more kinds" if len(kinds) > MAX_KINDS_SHOWN else ""
             counts = {"global": options.get("per_node"), "failing": options.get("failing")}
             special = [f"{count} {name}" for name, count in counts.items() if count]
             size = many(options["services"], "service") + (f" ({', '.join(special)})" if special else "")
-            size += f", {', '.join(kinds[:MAX_KINDS_SHOWN])}{more}"
-        yield "Creates", f"{size} = {options['containers']} containers, {order}"
+            details = f": {', '.join(kinds[:MAX_KINDS_SHOWN])}{more}"
+        # The kinds come last, because the short plan cuts a long line.
+        yield "Creates", f"{size} = {options['containers']} containers, {order}{details}"
         if 0 < rate <= 1 and not options["fault"]:
             yield (
                 NOTE,

@@ -16,7 +16,9 @@ from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import cpu_waits
 from .measurement import (
+    require,
     rows_at,
+    text_at,
     tree_at,
 )
 from .model import Measurements
@@ -34,13 +36,21 @@ def mark_cpu_shortages(
     """
     waits = cpu_waits.process_waits([*rows_at(resources, "managers"), *rows_at(resources, "others")], clocks)
 
-    def mark(phase: object) -> object:
-        shortage = _shortage(tree_at(phase), waits)
+    def mark(phase: object, measured_by: object) -> object:
+        shortage = _shortage(tree_at(measured_by), waits)
         return {**tree_at(phase), "cpu_shortage": shortage} if shortage else phase
 
-    found = {name: mark(phase) for name, phase in measurements.items()}
-    if "steps" in found:
-        found["steps"] = {key: mark(step) for key, step in tree_at(found, "steps").items()}
+    def mark_loss(owner: Measurements, recovery: object) -> Measurements:
+        return owner | {"loss": mark(owner["loss"], recovery)} if "loss" in owner else owner
+
+    found = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.get("recovery"))
+    if steps := tree_at(found, "steps"):
+        found["steps"] = {
+            key: mark_loss(
+                tree_at(mark(step, step)), steps.get(text_at(step, "recovery_step"), measurements.get("recovery"))
+            )
+            for key, step in steps.items()
+        }
     return found
 
 
@@ -59,8 +69,11 @@ def shortages_by_phase(measurements: Measurements) -> dict[str, str]:
 
 
 def _unfinished_phase_span(phase: Measurements) -> cpu_waits.Span | None:
-    """Return the (start, end) of an await, rollout or cleanup phase if it left work unfinished, or else None."""
+    """Return the (start, end) of a phase that left work unfinished, or of a write outage that did not end."""
     start, end, duration = phase.get("started", phase.get("first_delete")), phase.get("ended"), phase.get("duration")
+    for outage in rows_at(phase, "writes.outages"):
+        if outage["end"] is None:
+            return require(outage, "start"), require(phase, "ended")
     left = phase.get("settled") is False or any(map(phase.get, ("unconverged", "services_left", "containers_left")))
     if not (left and isinstance(duration, (int, float))):
         return None

@@ -14,6 +14,7 @@ from ansible_collections.warren.load.tests.confusion.worlds import rows
 
 STUCK = {"expected": 10_000, "running": 0, "settled": False, "nodes_ready": 100, "ended": 200, "duration": 100}
 CLEAN = {"services_left": 0, "containers_left": 0, "first_delete": 200, "duration": 50}
+WORKER_LOSS = {"scale": "small", "scenario": "worker-loss"}
 
 
 def process(name, start, end, ms=2000):
@@ -102,3 +103,28 @@ def test_the_verdict_of_a_run_whose_await_timed_out(waits, switched_off, verdict
 def test_a_step_of_the_user_with_the_same_keys_is_left_alone():
     measurements = {"steps": {"mine": {"settled": False, "ended": "never"}}}
     assert shortages.mark_cpu_shortages(measurements, {"managers": [process("one", 0, 300)]}, {}) == measurements
+
+
+@pytest.mark.parametrize(("waits", "verdict"), [((100, 200), "invalid"), ((0, 90), "fail")])
+def test_a_cluster_that_starved_while_it_recovered_is_not_blamed(waits, verdict):
+    measurements = {
+        "probe": {"ended": 200, "duration": 200, "writes": {"outages": [{"start": 100, "end": None}]}},
+        "recovery": {"settled": False, "ended": 200, "duration": 100},
+        "loss": {"missing": 5},
+    }
+    marked = shortages.mark_cpu_shortages(measurements, {"managers": [process("one", *waits, 600)]}, {})
+    found = {one["id"]: one["verdict"] for one in judge(marked, {}, rows(), **WORKER_LOSS)["judgements"]}
+    assert (found["writes-recovered"], found["replicas-missing"]) == (verdict, verdict)
+
+
+def test_each_fault_is_excused_only_by_its_own_recovery():
+    steps = {
+        f"{name}{part}": value
+        for name, ended in (("first", 100), ("second", 200))
+        for part, value in {
+            "": {"loss": {"missing": 5}, "recovery_step": f"{name}-recovery"},
+            "-recovery": {"settled": False, "ended": ended, "duration": 90},
+        }.items()
+    }
+    marked = shortages.mark_cpu_shortages({"steps": steps}, {"managers": [process("one", 100, 200)]}, {})["steps"]
+    assert ["cpu_shortage" in marked[name]["loss"] for name in ("first", "second")] == [False, True]

@@ -30,7 +30,8 @@ def test_the_plan_counts_the_workers_that_are_ready(with_kinds):
     plan = tasks.load_test().state.plan
     assert plan["containers"] == 2 * 7 + 2 * 2
     creates = next(fact["text"] for fact in plan["facts"] if fact["label"] == "Creates")
-    assert creates.startswith("6 services (2 global, 2 failing), 2 of registry.k8s.io/pause:3.9 on each node,")
+    assert creates.startswith("6 services (2 global, 2 failing) = 18 containers, ")
+    assert ": 2 of registry.k8s.io/pause:3.9 on each node," in creates
     assert [(one["containers"], one["per_node"]) for one in tasks.host.called("preflight")] == [(12, 2)]
 
 
