@@ -44,9 +44,9 @@ LONG_INTEGRATION = {
         ),
         *("odd_hosts", "ssh_hosts", "stock_hosts", "systemd_cluster", "upgrade"),
     ),
-    "manual": ("ab", "examples", "github_action", "installed", "macos_controller", "released_role"),
+    "manual": ("ab", "examples", "github_action", "installed", "macos_controller", "released_role", "workflows"),
 }
-NOT_AT_HAND = 77  # exit code of scripts/second-leg and scripts/with-python
+NOT_AT_HAND = 77  # exit code of scripts/second-leg, scripts/with-python and a benchmark that cannot run here
 SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14")  # as in scripts/find-python and .ci/run
 
 
@@ -267,7 +267,13 @@ def benchmark(session: nox.Session) -> None:
     for name in names:
         module = f"ansible_collections.warren.load.tests.benchmark.{name}"
         try:
-            session.run("python", "-m", module, env={"PYTHONPATH": os.path.abspath("collections")})
+            session.run(
+                "python",
+                "-m",
+                module,
+                env={"PYTHONPATH": os.path.abspath("collections")},
+                success_codes=(0, NOT_AT_HAND),
+            )
         except nox.command.CommandFailed:
             failed.append(name)
     if failed:

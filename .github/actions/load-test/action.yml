@@ -13,6 +13,8 @@ inputs:
     default: sandbox
   settings:
     description: One `name=value` or `@file.yml` on each line, as for `ansible-playbook -e`, but without quotes.
+  timeout-minutes:
+    description: Stops the load test after this many minutes. Unlike the step's own `timeout-minutes`, it lets the action clean up and report.
 outputs:
   verdict:
     description: The verdict of the load test or comparison. It is `error` if the run was refused or interrupted.
@@ -29,8 +31,14 @@ outputs:
 runs:
   using: composite
   steps:
+    # The Pythons of setup-python need a library path that self-hosted runners lack, so the runner's own comes first.
+    - name: Look for Python
+      id: own
+      shell: bash
+      run: python3 -c 'import ensurepip, sys; sys.version_info < (3, 11) or print(f"python-path={sys.executable}")' >>"$GITHUB_OUTPUT" 2>/dev/null || true
     - name: Set up Python
       id: python
+      if: steps.own.outputs.python-path == ''
       uses: actions/setup-python@5fda3b95a4ea91299a34e894583c3862153e4b97  # v7.0.0
       with: {python-version: "3.12", update-environment: false}
     - name: Run the load test
@@ -39,19 +47,20 @@ runs:
       # With exec, the script receives the signals that cancel a job.
       run: exec "$ACTION_PYTHON" "$GITHUB_ACTION_PATH/steps.py" run
       env:
-        ACTION_PYTHON: ${{ steps.python.outputs.python-path }}
+        ACTION_PYTHON: ${{ steps.own.outputs.python-path || steps.python.outputs.python-path }}
         INPUT_BINARY: ${{ inputs.binary }}
         INPUT_BASE_BINARY: ${{ inputs.base-binary }}
         INPUT_PLAYBOOK: ${{ inputs.playbook }}
         INPUT_INVENTORY: ${{ inputs.inventory }}
         INPUT_SETTINGS: ${{ inputs.settings }}
+        INPUT_TIMEOUT_MINUTES: ${{ inputs.timeout-minutes }}
     - name: Clean up and report
       id: finish
       if: always() && steps.run.outputs.folder
       shell: bash
       run: exec "$ACTION_PYTHON" "$GITHUB_ACTION_PATH/steps.py" finish
       env:
-        ACTION_PYTHON: ${{ steps.python.outputs.python-path }}
+        ACTION_PYTHON: ${{ steps.own.outputs.python-path || steps.python.outputs.python-path }}
         ACTION_FOLDER: ${{ steps.run.outputs.folder }}
         INPUT_BINARY: ${{ inputs.binary }}
         INPUT_BASE_BINARY: ${{ inputs.base-binary }}

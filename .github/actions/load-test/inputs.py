@@ -34,6 +34,7 @@ class Inputs:
     playbook: str
     inventory: str
     settings: str
+    timeout_minutes: str
 
     @classmethod
     def read(cls, environment: Mapping[str, str]) -> Inputs:
@@ -50,6 +51,14 @@ class Inputs:
     def needs_root(self) -> bool:
         real = {self.binary, self.base_binary} - {"", SIMULATOR}
         return self.inventory == "netns" or (self.inventory == "sandbox" and bool(real))
+
+    def timeout(self) -> float:
+        """The time limit in seconds, or 0 for none."""
+        if self.timeout_minutes and not (
+            re.fullmatch(r"\d{1,5}(\.\d+)?", self.timeout_minutes) and float(self.timeout_minutes)
+        ):
+            raise ActionError(f"The input timeout-minutes is {self.timeout_minutes!r}: give a number, such as 30.")
+        return 60 * float(self.timeout_minutes or 0)
 
     def load_test(self, results: Path) -> list[str]:
         """The arguments for the load test or comparison. Makes the binaries executable."""
@@ -69,6 +78,8 @@ class Inputs:
     def helper(self, playbook: str, **variables: str) -> list[str]:
         """The arguments for hosts-up, hosts-down or cleanup."""
         settings = self._settings(host_counts=playbook == "hosts-up")
+        # With load_series, a playbook ignores the options of ab.yml, also those in a file of settings.
+        variables |= {"load_series": "ab" if self.base_binary else ""}
         own = _extra_vars(**variables, warren_load_binary="" if playbook == "hosts-down" else self.binary)
         return [str(ROOT / f"playbooks/{playbook}.yml"), self.inventory_option(), *settings, own]
 

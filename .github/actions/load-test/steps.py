@@ -5,6 +5,7 @@ These scripts use only the standard library, so that they can also report a fail
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
 import json
 import os
@@ -19,6 +20,14 @@ from commands import Ansible, can_sudo, group
 from inputs import PROVIDERS, ROOT, ActionError, Inputs
 
 
+class TimedOut(KeyboardInterrupt):
+    """The input timeout-minutes has passed."""
+
+
+def _time_out(*_signal: object) -> None:
+    raise TimedOut
+
+
 @dataclasses.dataclass
 class State:
     """What `run` leaves for `finish`."""
@@ -26,7 +35,7 @@ class State:
     sudo: bool = False
     created_hosts: bool = False
     running: bool = False
-    error: str = "The step was cancelled, or timed out, before the run had a verdict."
+    error: str = "The step was cancelled before the run had a verdict."
 
     def save(self, folder: Path) -> None:
         (folder / "state.new").write_text(json.dumps(dataclasses.asdict(self)), encoding="utf-8")
@@ -42,6 +51,7 @@ def run(inputs: Inputs) -> int:
     set_outputs(folder=str(folder))
     try:
         arguments = inputs.load_test(folder / "results")
+        signal.setitimer(signal.ITIMER_REAL, inputs.timeout())
         # Without sudo the playbook still runs: it knows whether this Warren needs root, and says so.
         state.sudo = inputs.needs_root and os.geteuid() != 0 and can_sudo()
         state.save(folder)
@@ -60,6 +70,12 @@ def run(inputs: Inputs) -> int:
     except ActionError as refusal:
         state.error = str(refusal)
         print(state.error)
+    except TimedOut:
+        state.error = (
+            f"The load test was stopped after {inputs.timeout_minutes} minutes: raise the input timeout-minutes."
+        )
+        print(state.error)
+    signal.setitimer(signal.ITIMER_REAL, 0)
     state.save(folder)
     return 0
 
@@ -106,7 +122,13 @@ def set_outputs(**outputs: str) -> None:
 if __name__ == "__main__":
     for number in (signal.SIGINT, signal.SIGTERM):  # a runner started in the background passes SIGINT on as ignored
         signal.signal(number, signal.default_int_handler)
+    signal.signal(signal.SIGALRM, _time_out)
     try:
         sys.exit({"run": run, "finish": finish}[sys.argv[1]](Inputs.read(os.environ)))
     except KeyboardInterrupt:
         sys.exit(130)
+    except OSError as problem:
+        print(f"::error title=Warren load test::{problem}: check the free space and the rights in RUNNER_TEMP.")
+        with contextlib.suppress(OSError):
+            set_outputs(verdict="error")
+        sys.exit(1)

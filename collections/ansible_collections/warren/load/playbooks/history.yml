@@ -22,4 +22,13 @@
       warren.load.history:
         results_dir: "{{ warren_load_results_dir | default(omit, true) }}"
         gate: "{{ query('warren.load._argument', 'gate') | first | default(omit) }}"
+        accept: "{{ query('warren.load._argument', 'accept') | first | default(omit) }}"
+      register: history_made
       changed_when: false
+      # The next task fails for a red gate, without printing this task's result.
+      failed_when: history_made is failed and history_made.green is undefined
+
+    - name: Check the gate
+      ansible.builtin.fail:
+        msg: "{{ history_made.msg }}"
+      when: history_made.msg is defined

@@ -1,11 +1,13 @@
 ---
-# Load-tests Warren every night, in network namespaces of one Linux runner.
-# Fails if the run fails, or if it is worse than earlier nights, whose results it keeps in the cache.
+# Every night, load-tests Warren in network namespaces of one Linux runner, and compares it side by side with the tag `accepted`.
+# Fails if the load test fails, or if tonight's build is slower. To accept a change, move the tag.
 # Copy this file into .github/workflows, complete the job `build`, and replace OWNER/REPOSITORY and COMMIT with those of warren.load.
 name: Load test on Linux
 on:
   schedule: [{cron: "17 2 * * *"}]
   workflow_dispatch:
+    inputs:
+      new-history: {description: Start the charts with this run if the cache has no earlier nights, type: boolean}
 permissions:
   contents: read
 concurrency:
@@ -14,11 +16,34 @@ jobs:
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
+    strategy:
+      matrix:
+        include:
+          - {side: base, commit: refs/tags/accepted}
+          - {side: new, commit: "${{ github.sha }}"}
     steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
+        with: {ref: "${{ matrix.commit }}", persist-credentials: false}
       - name: Your build
         run: echo "Replace this step with steps that write Warren for linux/amd64 to bin/warren." && exit 1
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
-        with: {name: warren, path: bin/warren, if-no-files-found: error}
+        with: {name: "warren-${{ matrix.side }}", path: bin/warren, if-no-files-found: error}
+
+  compare:
+    needs: build
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+        with: {name: warren-base, path: base}
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
+        with: {name: warren-new, path: new}
+      - uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
+        with:
+          base-binary: base/warren
+          binary: new/warren
+          settings: |
+            threshold=5
 
   load-test:
     needs: build
@@ -28,7 +53,7 @@ jobs:
       verdict: ${{ steps.load-test.outputs.verdict }}
     steps:
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c  # v8.0.1
-        with: {name: warren, path: bin}
+        with: {name: warren-new, path: bin}
       - id: load-test
         uses: OWNER/REPOSITORY/.github/actions/load-test@COMMIT
         with:
@@ -40,7 +65,7 @@ jobs:
             workers=2
             profile=true
 
-      # A cache cannot be changed, so each night saves a new one. To start a new history, change `nights-1` in both keys.
+      # The rest only draws charts. A cache cannot be changed, so each night saves a new one.
       - id: earlier
         if: ${{ !cancelled() }}
         uses: actions/cache/restore@668228422ae6a00e4ad889ee87cd7109ec5666a7  # v5.0.4
@@ -54,7 +79,10 @@ jobs:
         run: install -D -m 644 "$RESULTS/results.json" "nights/$(basename "$RESULTS")/results.json"
         env:
           RESULTS: ${{ steps.load-test.outputs.results }}
-      - if: ${{ !cancelled() && steps.tonight.outcome == 'success' }}
+      # A failed restore looks like an empty cache. Saving after it would replace the history with one night.
+      - if: ${{ !cancelled() && !steps.earlier.outputs.cache-matched-key && !inputs.new-history }}
+        run: echo "::warning::No earlier nights were restored, so this one is not saved. To start anew, run the workflow with new-history."
+      - if: ${{ !cancelled() && steps.tonight.outcome == 'success' && (steps.earlier.outputs.cache-matched-key || inputs.new-history) }}
         uses: actions/cache/save@668228422ae6a00e4ad889ee87cd7109ec5666a7  # v5.0.4
         with:
           path: nights
@@ -62,12 +90,12 @@ jobs:
       - if: ${{ !cancelled() && steps.tonight.outcome == 'success' }}
         uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
         with: {repository: OWNER/REPOSITORY, ref: COMMIT, path: warren-load, persist-credentials: false}
-      - name: Compare with earlier nights
+      - name: Draw the charts
         if: ${{ !cancelled() && steps.tonight.outcome == 'success' }}
         working-directory: warren-load
         run: |
           make setup
-          .venv/bin/ansible-playbook playbooks/history.yml -e gate=true -e warren_load_results_dir="$GITHUB_WORKSPACE/nights"
+          .venv/bin/ansible-playbook playbooks/history.yml -e warren_load_results_dir="$GITHUB_WORKSPACE/nights"
       - if: ${{ !cancelled() && steps.tonight.outcome == 'success' }}
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
-        with: {name: history, path: nights/history}
+        with: {name: history, path: nights}

@@ -16,12 +16,16 @@ jobs:
     timeout-minutes: 15
     strategy:
       matrix:
+        # A pull request is checked out as a merge into its base. The event's base.sha can be older than that merge's parent.
         include:
-          - {side: base, commit: "${{ github.event.pull_request.base.sha }}"}
-          - {side: new, commit: "${{ github.sha }}"}  # the pull request, merged into its base
+          - {side: base, commit: HEAD^1}
+          - {side: new, commit: HEAD}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1  # v7.0.1
-        with: {ref: "${{ matrix.commit }}", persist-credentials: false}
+        with: {fetch-depth: 2, persist-credentials: false}
+      - run: git checkout --detach "$COMMIT"
+        env:
+          COMMIT: ${{ matrix.commit }}
       - name: Your build
         run: echo "Replace this step with steps that write Warren for linux/amd64 to bin/warren." && exit 1
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f  # v7.0.0
@@ -42,4 +46,3 @@ jobs:
           binary: new/warren
           settings: |
             threshold=5
-            profile=true

@@ -35,6 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.values import
 WORKER_STARTING_PLAYBOOKS = ("run", "repeat", "ab", "cluster-up")  # playbooks that start simulated workers
 # In these playbooks, an invalid setting causes a warning instead of an error.
 READ_ONLY_PLAYBOOKS = ("report", "compare", "history", "profile-view")
+NEVER_REFUSED = ("report", "compare", "profile-view")  # history is refused, because a typo would turn its gate green
 
 
 class ActionModule(_fail.ActionModule):
@@ -46,7 +47,7 @@ class ActionModule(_fail.ActionModule):
         if magic_variables(task_vars)["inventory_hostname"] == magic_variables(task_vars)["ansible_play_batch"][0]:
             problems += _Check(options["playbook"], task_vars, self._templar, self._loader).problems(not problems)
         texts = list(dict.fromkeys(one.text for one in problems))
-        if options["playbook"] not in READ_ONLY_PLAYBOOKS and any(one.fatal for one in problems):
+        if options["playbook"] not in NEVER_REFUSED and any(one.fatal for one in problems):
             return super().act({"msg": "\n".join(texts)}, task_vars)
         return {"changed": False, "warnings": texts}
 

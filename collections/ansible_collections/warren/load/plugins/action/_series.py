@@ -10,6 +10,7 @@ import contextlib
 import dataclasses
 import fcntl
 import functools
+import itertools
 import json
 import os
 import typing as t
@@ -23,9 +24,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.wording import
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import SetReport, write_all
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import with_aborted_runs
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, with_aborted_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
@@ -87,14 +89,18 @@ class ActionModule(ControllerAction):
         series = _series(kind, cluster, runs, identity)
         display = SeriesDisplay(kind)
         scenario = text_at(variables, "warren_load_scenario_file")
-        managers = public_variables(self._templar, self._loader, task_vars).given("managers")
-        if limit := request.manager_count_override(programs.values(), managers, Path(cluster["programs_dir"])):
-            variables |= limit
-        paired = method.SideBySidePlan({})
-        if kind == "ab" and (series.method == SIDE_BY_SIDE or not cluster["resume"]):
-            paired = method.plan_side_by_side(playbook, variables, task_vars, self._templar, self._loader)
-            sources = [program.source for program in programs.values()]
-            _set_comparison_method(series, paired.obstacle or rounds.unsupported_reason(cluster, sources, arguments))
+        public = public_variables(self._templar, self._loader, task_vars)
+        limit = request.manager_count_override(
+            programs.values(), public.given("managers"), Path(cluster["programs_dir"])
+        )
+        variables |= limit
+        if kind == "ab" and (not cluster["resume"] or (series.method == SIDE_BY_SIDE and series.pending())):
+            limited = cluster_lookup.derive(task_vars | limit, self._templar, self._loader)
+            obstacles = itertools.chain(
+                method.load_obstacles(text_at(options, "playbook"), limited, public),
+                method.machine_obstacles(cluster, [program.source for program in programs.values()]),
+            )
+            _set_comparison_method(series, next(obstacles, ""))
         display.say(_plan(series, scenario or cluster["scenario_file"] or playbook))
         if series.method == SEQUENTIAL:
             display.say(_method_text(series))
@@ -108,6 +114,8 @@ class ActionModule(ControllerAction):
         if not cluster["resume"]:
             series.save()
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
+        together = series.method == SIDE_BY_SIDE
+        paired = rounds.Rounds(series, programs, task_vars | limit, self._templar, self._loader)
         with _lock_series(series, display) as lock, contextlib.closing(display):
 
             def job(name: str, own: dict[str, object], log: Path) -> supervisor.Job:
@@ -119,24 +127,27 @@ class ActionModule(ControllerAction):
                     collections=constants.COLLECTIONS_PATHS,
                 )
 
-            def play(starts: list[RunSpec], progress: Progress) -> list[int]:
-                on_output = functools.partial(display.on_output, progress)
-                if series.method != SIDE_BY_SIDE:
-                    return [launch.run(job(playbook, one.variables, one.log), on_output, [lock]) for one in starts]
-                binaries = {side: one.local_binary(Path(cluster["programs_dir"])) for side, one in programs.items()}
-                maker = rounds.Rounds(series.folder.name, cluster, paired.variables, binaries, job)
-                return launch.run_together(maker.jobs(starts, progress.number), on_output, [lock])
+            def play(starts: list[RunSpec], progress: Progress) -> int:
+                _side, own, log = starts[0]
+                started = paired.job(log) if together else job(playbook, own, log)
+                return launch.run(started, functools.partial(display.on_output, progress), [lock])
 
             # Remove the nodes left behind by a killed run, because the next run would otherwise reuse them.
             if {node.get("labels", {}).get("run") for node in running} == {"yes"}:
                 display.say("removing the nodes that a killed run left")
                 base = programs["base"].variables() if programs else {}
                 launch.run(job(supervisor.CLEANUP, base, series.folder / "cleanup.log"), lambda _line: None, [lock])
-            together = series.method == SIDE_BY_SIDE
             with rounds.sandbox_locked(cluster, series.folder.name) if together else contextlib.nullcontext():
                 stopped = Driver(series, programs, play, display.say).run()
+                with reporting_damaged_results(series.folder):
+                    sides = _sides(series)
+                    slower = _slower_methods(sides, threshold) if together and not stopped else []
+                if slower and paired.profiles:
+                    display.say(f"profiling {all_of(slower)}")
+                    trace = paired.job(series.folder / "logs/traces.log", slower)
+                    launch.run(trace, _check_parent, [lock])
         with reporting_damaged_results(series.folder):
-            return _publish(series, _build_report(series, threshold, stopped))
+            return _publish(series, _build_report(series, sides, threshold, stopped))
 
 
 def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, object]) -> Series:
@@ -182,7 +193,7 @@ def _plan(series: Series, load: str) -> str:
     elif series.kind == "ab":
         runs = runs if series.given_runs else f"as many runs as fit in 20 minutes ({DEFAULT_RUNS} to {MAX_RUNS})"
         runs += " of each program, in random order"
-    made = len(series.attempts) // (2 if series.method == SIDE_BY_SIDE else 1)
+    made = len(series.counted()) // series.at_once
     done = f", {made} done" if made else ""
     return f"{load.removeprefix('warren.load.')}: {runs}{done}"
 
@@ -206,16 +217,35 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
         os.close(lock)
 
 
-def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
-    if series.kind == "repeat":
-        return one_set.report(series.results(""), error=stopped)
+def _check_parent(_line: str) -> None:
+    playbook_pid()  # raises an error if the playbook was killed
+
+
+def _sides(series: Series) -> list[RunSet]:
     failed = [series.folder / one.side / one.run for one in series.attempts if one.error and one.run]
-    base, new = (
+    return [
         with_aborted_runs(series.results(side), [one for one in failed if one.parent.name == side])
-        for side in SIDES["ab"]
-    )
+        for side in SIDES[series.kind]
+    ]
+
+
+def _slower_methods(sides: list[RunSet], threshold: float) -> list[str]:
+    changes = gate.decide(sides[0], sides[1], threshold).changes
+    return sorted({one.measure.rpc for one in changes if one.verdict == gate.SLOWER and one.measure.rpc})
+
+
+def _build_report(series: Series, sides: list[RunSet], threshold: float, stopped: str) -> SetReport:
+    if series.kind == "repeat":
+        return one_set.report(sides[0], error=stopped)
     return two_sets.report(
-        base, new, threshold, error=stopped, same_settings=True, series=series.folder.name, method=_method_text(series)
+        sides[0],
+        sides[1],
+        threshold,
+        error=stopped,
+        same_settings=True,
+        series=series.folder.name,
+        method=_method_text(series),
+        traces=series.folder / rounds.TRACES,
     )
 
 

@@ -36,6 +36,10 @@ class ActionModule(ControllerAction):
                 f"There is no usable run in {home}{f' ({some(reasons, 3)})' if reasons else ''}: run a load test "
                 "first, or set warren_load_results_dir to a folder of runs."
             )
+        if options["accept"]:
+            mark = runs.accept(str(options["accept"]))
+            if not self._task.check_mode:
+                write(mark, b"")
         found = group_runs(runs.records)
         page, files = home / "history/history.html", []
         try:

@@ -6,8 +6,6 @@
 
 from __future__ import annotations
 
-import os
-import platform
 import typing as t
 import zlib
 from collections.abc import Mapping
@@ -15,15 +13,14 @@ from pathlib import Path
 
 from ansible import context
 from ansible.errors import AnsibleError
-from ansible.release import __version__ as ansible_version
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
-from ansible_collections.warren.load.plugins.plugin_utils._common.paths import collection_version
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils._run import unfinished
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import ReportOptions, assemble
+from ansible_collections.warren.load.plugins.plugin_utils._run.controller import describe_controller
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
@@ -31,7 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import pending_
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import settings
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Controller, Record, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record, Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     MAX_SAMPLES_BYTES,
@@ -63,10 +60,9 @@ class ActionModule(ControllerAction):
     def report(self, options: ReportOptions, task_vars: dict[str, object]) -> dict[str, object]:
         """Fetch the samples, write the results and print the summary. Failed objectives do not fail the task."""
         environment = {"program": None, "hosts": [], **options["environment"]}
-        options["environment"] = {**environment, "controller": _describe_controller()}
+        options["environment"] = {**environment, "controller": describe_controller()}
         secrets = collect_secrets(task_vars, self._templar.template)
-        # Omit the command line if the run is part of a side-by-side comparison, because it cannot be rerun on its own.
-        if not (self.of_killed or "load_turns" in task_vars) and (command := self._command_line()):
+        if not self.of_killed and (command := self._command_line()):
             options["run"] = {"command": command, **options["run"]}
         problem = ""
         folder = run_folder(options["results_dir"], run_id(options["run"]))
@@ -208,15 +204,3 @@ def _mask_file(path: Path, secrets: Secrets) -> str:
     if without != content:
         write(path, without)
     return ""
-
-
-def _describe_controller() -> Controller:
-    """Return a description of the Ansible controller for the ``environment`` section of the results."""
-    return {
-        "host": platform.node(),
-        "system": platform.platform(),
-        "python": platform.python_version(),
-        "ansible_core": ansible_version,
-        "collection": collection_version(),
-        "cpus": os.cpu_count(),
-    }

@@ -40,6 +40,12 @@ options:
       written either way.
     type: bool
     default: false
+  accept:
+    description: >-
+      The id of a run, or V(latest). Its level becomes the baseline, so earlier regressions no longer fail the gate. The
+      empty file C(accepted) in the run's folder records this.
+    type: str
+    version_added: 0.4.0
 """
 
 EXAMPLES = r"""
@@ -62,7 +68,7 @@ summary:
   description: The state of the newest runs.
   returned: success
   type: str
-  sample: API latency p50 is 180 ms in the newest 3 runs, and was 1.8 ms before.
+  sample: API latency p50 is 180 ms, and was 1.8 ms before run 20261121-020000-0014.
 runs:
   description: The number of runs in the history.
   returned: success

@@ -7,6 +7,7 @@
 import json
 import os
 import signal
+import subprocess
 import xml.etree.ElementTree as ET
 
 import pytest
@@ -15,7 +16,7 @@ from ansible_collections.warren.load.tests.support import netns, stored_runs
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place
 from ansible_collections.warren.load.tests.support.worlds import free_ports
 
-SAME = {"base_binary": "simulator", "new_binary": "simulator", "runs": 2}
+SAME = {"base_binary": "simulator", "new_binary": "simulator", "runs": 2, "warren_load_latency_seconds": 3}
 # A schedule of its own keeps a comparison sequential, even for root.
 SEQUENTIAL = {**SAME, "warren_load_latency_arrivals": "poisson"}
 needs_namespaces = pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and network namespaces")
@@ -39,7 +40,7 @@ def cases(path):
 def strike_in_run(place, play, number, blow):
     def loads():
         logs = place.results.glob(f"latest-*/logs/{number:02d}*.log")
-        return any("\ncreate " in log.read_text(encoding="utf-8") for log in logs)
+        return any("\ncreate " in "\n" + log.read_text(encoding="utf-8") for log in logs)
 
     play.until(loads, f"the load of run {number}")
     assert play.strike(blow) != 0
@@ -49,7 +50,7 @@ def strike_in_run(place, play, number, blow):
 
 @needs_namespaces
 def test_programs_run_side_by_side_and_resume_after_ctrl_c(place):
-    strike_in_run(place, place.start("ab", **SAME), 3, signal.SIGINT)
+    strike_in_run(place, place.start("ab", **SAME), 2, signal.SIGINT)
     assert list(place.state.glob("ab-*")) == []
     assert len(read(place, "latest-ab/series.json")["attempts"]) == 2
 
@@ -61,16 +62,35 @@ def test_programs_run_side_by_side_and_resume_after_ctrl_c(place):
     assert code == (0 if summary["green"] else 2)
     assert (summary["method"].partition(",")[0], summary["differences"]) == ("side by side", [])
     compared = {change["id"] for change in summary["changes"] if len(change["base"]) == len(change["new"]) == 2}
-    assert compared >= {"api-latency-p50", "create-p50", "delete-p50"}
+    assert compared >= {
+        "api-latency-p50",
+        "create-p50",
+        "delete-p50",
+        "heartbeat-p50",
+        "list-containers-p50",
+        "manager-cpu",
+    }
     for runs in zip(summary["runs"]["base"], summary["runs"]["new"], strict=True):
         base, new = (
             read(place, f"latest-ab/{side}/{run}/results.json")["measurements"]["latency"]
             for side, run in zip(("base", "new"), runs, strict=True)
         )
         assert base["turns"]["round"] == new["turns"]["round"]
-        assert base["answers"]["start"] == pytest.approx(new["answers"]["start"], abs=0.5)
+        assert base["calls"] == new["calls"] == new["ok"]
     assert "round 2 of 2" in play.output
     assert "WARNING" not in play.output
+
+
+@pytest.mark.long
+@needs_namespaces
+def test_a_manager_that_dies_in_a_round_fails_the_comparison(place):
+    play = place.start("ab", **SAME | {"warren_load_latency_seconds": 10})
+    play.until(lambda: any("latency " in log.read_text() for log in place.results.glob("latest-ab/logs/01*")), "calls")
+    subprocess.run(["pkill", "-KILL", "-f", f"cluster init .*{place.state}/ab-[^/]*/new/"], check=True)
+    assert play.wait() == 2
+    summary = read(place, "latest-ab/summary.json")
+    assert (summary["verdict"], [len(runs) for runs in summary["runs"].values()]) == ("fails", [2, 2])
+    assert "Crashed or restarted failed in 1 of 3 new runs" in summary["summary"]
 
 
 @pytest.mark.long

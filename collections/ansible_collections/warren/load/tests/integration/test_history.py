@@ -50,3 +50,16 @@ def test_the_playbook_finds_a_regression_and_its_page_draws_it_offline(sandbox, 
         assert [one["id"] for one in Axe().run(page).response["violations"]] == []
     assert problems == []
     assert [url for url in requests if not url.startswith(("data:", "blob:"))] == [address]
+
+
+@pytest.mark.parametrize(
+    ("option", "reason"),
+    [("gate", "API latency p50 is 6 ms"), ("gates", "did you mean gate?"), ("warren_load_gate", "did you mean gate?")],
+)
+def test_a_red_or_misspelt_gate_ends_with_its_reason(sandbox, tmp_path, option, reason):
+    store(tmp_path / "nights", *(run(n, 2 if n < 6 else 6) for n in range(9)))
+    done = sandbox.play_unattended("history", warren_load_results_dir=str(tmp_path / "nights"), **{option: True})
+    ending = done.stdout.partition("FAILED")[2].partition("PLAY RECAP")[0]
+    assert done.returncode == 2
+    assert reason in " ".join(ending.split())
+    assert len(ending.splitlines()) < 10

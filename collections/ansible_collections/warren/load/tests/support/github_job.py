@@ -50,7 +50,7 @@ class Job:
         self.artifacts: dict[str, dict[str, bytes]] = {}
 
     def use(self, inputs: dict[str, str], cancel=None) -> Use:
-        """``cancel(log)`` is polled during the first shell step. If it returns true, that step gets SIGINT."""
+        """``cancel(log)`` is polled during the load test. If it returns true, that step gets SIGINT."""
         action = yaml.safe_load((self.action / "action.yml").read_text(encoding="utf-8"))
         assert inputs.keys() <= action["inputs"].keys()
         context = {f"inputs.{name}": inputs.get(name, one.get("default", "")) for name, one in action["inputs"].items()}
@@ -60,7 +60,7 @@ class Job:
             if not ((use.success or condition.startswith("always()")) and _evaluate(condition, context)):
                 continue
             if "run" in step:
-                outputs, cancel = self._shell(step, context, use, cancel), None
+                outputs = self._shell(step, context, use, cancel if step["id"] == "run" else None)
             elif step["uses"].startswith("actions/setup-python@"):
                 outputs = {"python-path": self.python}
             else:
@@ -126,6 +126,8 @@ def _expand(text, context):
 def _evaluate(expression, context):
     """The part of GitHub's expression syntax that the action uses."""
     expression = expression.strip().removeprefix("always() && ")
+    if expression.endswith(" == ''"):
+        return "" if _evaluate(expression.removesuffix(" == ''"), context) else "true"
     terms = expression.split(" || ")
     assert all(re.fullmatch(r"(inputs|steps)\.[\w.-]+|'\w+'", term) for term in terms), f"unsupported: {expression}"
     return next(filter(None, (term.strip("'") if term[0] == "'" else context.get(term) for term in terms)), "")

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.tests.support.github_job import Job
 
 # Records each call. Tests tell it what to do through FAKE, a JSON object with an entry for each playbook.
 FAKE_ANSIBLE = """
-import json, os, pathlib, sys
+import json, os, pathlib, sys, time
 playbook = pathlib.Path(sys.argv[1]).stem if sys.argv[0].endswith("playbook") else "inventory"
 variables = {}
 for argument in sys.argv:
@@ -29,6 +29,7 @@ for argument in sys.argv:
 with open("calls", "a") as calls:
     print(json.dumps([playbook, variables]), file=calls)
 todo = json.loads(os.environ["FAKE"]).get(playbook, {})
+time.sleep(todo.get("sleep", 0))
 if "judgement" in todo:
     run = pathlib.Path(variables["warren_load_results_dir"], "run")
     run.mkdir(parents=True)
@@ -84,6 +85,7 @@ def assert_error(job, use, reason):
         ({"base-binary": "old/warren-{arch}"}, "The input base-binary is 'old/warren-{arch}', which is not a file"),
         ({"playbook": "hosts-down"}, "The input playbook is 'hosts-down': give the path of a load test, or one of"),
         ({"playbook": 'a/b:"c'}, "load-medium"),
+        ({"timeout-minutes": "1h"}, "The input timeout-minutes is '1h'"),
         ({"inventory": "nets"}, "The input inventory is 'nets'"),
         ({"settings": "services=5\n-e replicas=2"}, "Line 2 of the input settings is invalid"),
         ({"settings": "services: 5"}, "Line 1 of the input settings is invalid"),
@@ -179,3 +181,31 @@ def test_a_sudo_that_refuses_the_signal_is_stopped_as_root(monkeypatch):
     monkeypatch.setattr(commands.subprocess, "run", lambda command, check: ran.append(command))
     commands._terminate(SimpleNamespace(pid=42, send_signal=refuse))
     assert ran == [["sudo", "-n", "kill", "-TERM", "42"]]
+
+
+def test_the_time_limit_stops_the_run_and_still_cleans_up(job):
+    use, calls = use_with_fake(job, {"timeout-minutes": "0.1"}, load_small={"sleep": 600})
+    assert_error(job, use, "was stopped after 0.1 minutes")
+    assert "hosts-down" in calls
+
+
+def test_the_options_of_a_comparison_do_not_stop_the_other_playbooks(job):
+    _use, calls = use_with_fake(job, {"base-binary": "simulator", "settings": "runs=2"})
+    assert calls["hosts-up"]["load_series"] == calls["hosts-down"]["load_series"] == "ab"
+
+
+def test_setup_python_is_used_only_if_the_runner_s_python_is_too_old(job, tmp_path):
+    job.python = "/no/such/python"
+    job.environment["PATH"] = f"{Path(sys.executable).parent}:{job.environment['PATH']}"
+    assert_error(job, job.use({"binary": ""}), "The input binary is empty")
+    (tmp_path / "python3").write_text("#!/bin/sh\nexit 1\n")
+    (tmp_path / "python3").chmod(0o755)
+    job.environment["PATH"] = f"{tmp_path}:{job.environment['PATH']}"
+    assert "/no/such/python" in job.use({"binary": ""}).log
+
+
+def test_a_folder_that_cannot_be_written_gives_an_error_and_no_traceback(job):
+    job.enter = ["sh", "-c", 'RUNNER_TEMP=/dev/full/temp exec "$@"', "sh"]
+    use = job.use({"binary": "simulator"})
+    assert (use.success, use.outputs["verdict"]) == (False, "error")
+    assert use.log.startswith("::error title=Warren load test::")

@@ -44,6 +44,7 @@ _WATCH_LINE = re.compile(
     r"|(?:answers|full),,|silent,,.*|unreadable,[^,]+,.*)"
 )
 
+_ZERO_TIMES = ("0001-01-01T00:00:00Z", {"seconds": -62135596800})
 _NO_EVENT = (0.0, "", "", "")
 
 
@@ -263,7 +264,11 @@ def _parse_event(line: str) -> tuple[float, str, str, str]:
     if not containerd.IDENTIFIER.fullmatch(process) or isinstance(code, bool) or not isinstance(code, int) or code < 0:
         raise ValueError("not a process and its exit code")
     # Ignore the exit of a process that was exec'd inside the container; its id differs from the container's.
-    return (_exited_at(fields["exited_at"]), what, container, str(code)) if process == container else _NO_EVENT
+    if process != container:
+        return _NO_EVENT
+    # If a task is deleted while it is being killed, containerd can report Go's zero time as the time of its exit.
+    when = parse_timestamp(head) if fields["exited_at"] in _ZERO_TIMES else _exited_at(fields["exited_at"])
+    return when, what, container, str(code)
 
 
 def _exited_at(value: str | dict[str, int]) -> float:

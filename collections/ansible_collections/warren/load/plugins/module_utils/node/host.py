@@ -113,7 +113,7 @@ def identify_program(pid: int) -> tuple[ProgramFacts | None, str]:
     can_query_version = (
         not is_script and process_table.is_trusted(pid) and os.path.exists(path) and os.path.samefile(path, readable)
     )
-    return {"path": path, "sha256": digest, "version": _version(path) if can_query_version else ""}, ""
+    return {"path": path, "sha256": digest, "version": version(path) if can_query_version else ""}, ""
 
 
 @functools.cache
@@ -126,7 +126,7 @@ def _sha256(path: str, *_cache_key: float) -> str:
 
 
 @functools.cache
-def _version(path: str) -> str:
+def version(path: str) -> str:
     """Return the version from the first line of a program's ``--version`` output, or "" if it prints nothing."""
     lines = commands.output([path, "--version"]).strip().splitlines()
     return re.sub(r"^.*\bversion:?\s+", "", lines[0], flags=re.IGNORECASE)[:80] if lines else ""

@@ -268,7 +268,14 @@ _LATENCY = Fields(
         ),
         "calibration": _CALIBRATION,
         "turns": Fields(
-            {"round": Leaf(), "overlap": Leaf("%"), "background_cpu": Leaf("%"), "cpu_per_call": Leaf("ms")}
+            {
+                "round": Leaf(),
+                "overlap": Leaf("%"),
+                "background_cpu": Leaf("%"),
+                "cpu_per_call": Leaf("ms"),
+                "slowest_call": Leaf("ms"),
+                "methods": Each(_distribution("ms")),
+            }
         ),
         "replies": _REPLIES,
         "warm_up": _WARM_UP,
@@ -688,7 +695,14 @@ MEASUREMENTS = Fields(
                 "unavailable": Items(Leaf()),
             }
         ),
-        "cost": Fields({"cpu_per_call": Leaf("ms"), "allocated_per_call": Leaf("KB"), "unknown": Each(Leaf())}),
+        "cost": Fields(
+            {
+                "manager_cpu": Leaf("%"),
+                "cpu_per_call": Leaf("ms"),
+                "allocated_per_call": Leaf("KB"),
+                "unknown": Each(Leaf()),
+            }
+        ),
         "published": Fields(
             {
                 **{name: Leaf("%") for name in ("busiest_worker", "manager_cpu", "worker_cpu")},

@@ -17,7 +17,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
     CUT_OFF,
     Recording,
-    Share,
     closed_loop,
     describe_by_type,
     open_loop,
@@ -25,7 +24,6 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import (
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import lines
-from ansible_collections.warren.load.plugins.module_utils.engine.turns import Turns
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, rate_number, summary
 
 from .early_sightings import Poller
@@ -162,8 +160,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
             )
         return await open_loop(
             create,
-            slots.own if slots else schedule("constant", options.rate, options.services, 0),
-            share=Share(start=slots.start if slots else None),
+            schedule("constant", options.rate, options.services, 0),
             outstanding=options.concurrency,
             patient=True,
             drain=DRAIN,
@@ -173,11 +170,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         )
 
     reads, poller = TimedReads(cluster, reporter, adding=options.services), Poller(cluster, options.run_id, reporter)
-    turns = Turns.load_for_run(reporter) if options.rate else None
-    slots = await turns.wait_for_slots(reporter, options.rate, options.services) if turns else None
     async with reads, poller:
         with reporter.table(COLUMNS) as table, Audit() as audit:
-            await reporter.pause(slots.start - time.monotonic() if slots else 0.0)
             async with reads.during():
                 start, start_wall = time.monotonic(), time.time()
                 recording = await create_all()

@@ -11,15 +11,13 @@ import dataclasses
 import time
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.engine import turn_costs
 from ansible_collections.warren.load.plugins.module_utils.engine.answers import answers
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import schedule, schedule_duration
-from ansible_collections.warren.load.plugins.module_utils.engine.calls import Share, closed_loop, open_loop
+from ansible_collections.warren.load.plugins.module_utils.engine.calls import closed_loop, open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit import Audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
-from ansible_collections.warren.load.plugins.module_utils.engine.turns import SCHEDULE_NAME, SendTimes, Turns
 
 from .calibration import calibrate
 from .calling import (
@@ -49,7 +47,7 @@ from .slow_calls import profile_if_slow
 from .warming import WarmUp
 
 if t.TYPE_CHECKING:
-    from collections.abc import AsyncIterator, Awaitable, Callable
+    from collections.abc import Awaitable, Callable
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.calls import Recording
@@ -104,7 +102,6 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     seconds = schedule_duration(options.arrivals, rate, options.calls) if planned else None
     probes = ProbeServices(cluster, options, reporter)
     sender = Sender(options.generators, 0, options, reporter)
-    turns = _TurnTaking(Turns.load_for_run(reporter), sender, reporter)
     with reporter.table(COLUMNS) as table:
         keep = calls_into(table, calls.plan.__getitem__)
         async with calls.through(client, options.timeout, retries) as call:
@@ -118,10 +115,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 await warm_up.closed(options.concurrency)
             following = reconnecting(reporter.run_dir, manager, calls.reconnect)
             with frozen_gc():
-                async with (
-                    turns.during(offsets, rate) as offsets,
-                    following if options.beside_faults else contextlib.nullcontext(),
-                ):
+                async with following if options.beside_faults else contextlib.nullcontext():
                     await sender.wait_for_start()
                     with Audit() as audit:
                         started = time.time()
@@ -185,40 +179,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "replies": checks.summary(),
         **({"around_faults": around, "excused": len(calls.excused)} if around else {}),
         **sender.measurements,
-        **turns.measurements(recording),
     }
     if planned:
         await profile_if_slow(client, calls, recording, rate, probes, probed, options, reporter)
     return add_scheduler_ticks(found)
-
-
-class _TurnTaking:
-    """Interleaves this run's calls with those of a concurrent run. Does nothing if ``turns`` is None."""
-
-    def __init__(self, turns: Turns | None, sender: Sender, reporter: Reporter) -> None:
-        self._turns, self._sender, self._reporter = turns, sender, reporter
-        self._slots = SendTimes(0.0, [], [])
-        self._readings: list[turn_costs.Reading] = []
-
-    @contextlib.asynccontextmanager
-    async def during(self, offsets: list[float], rate: float) -> AsyncIterator[list[float]]:
-        """Yield the times at which to send the calls: ``offsets``, or the assigned slots if two runs take turns."""
-        if self._turns is None:
-            yield offsets
-            return
-        self._slots = await self._turns.wait_for_slots(self._reporter, rate, len(offsets))
-        self._sender.share = Share(start=self._slots.start)
-        async with turn_costs.cpu_readings(self._slots, self._turns.pid_file) as self._readings:
-            yield self._slots.own
-
-    def measurements(self, recording: Recording) -> dict[str, object]:
-        if self._turns is None:
-            return {}
-        found = {
-            "overlap": turn_costs.overlap_percent(self._slots, recording),
-            **turn_costs.cpu_costs(self._readings, recording),
-        }
-        return {"arrivals": SCHEDULE_NAME, "turns": {"round": self._turns.round, **found}}
 
 
 async def _send(

@@ -34,7 +34,6 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
-from ansible_collections.warren.load.plugins.module_utils.engine.turns import WRITE_RATE, Turns
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
@@ -302,19 +301,14 @@ class Cleanup:
         else:
             self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
-    async def write(self, method: str, requests: Iterable[t.Any], due: Iterable[float] = ()) -> None:
-        """Send idempotent requests concurrently, stopping at the first failure. The next poll shows what to resend.
-
-        ``due`` optionally gives the monotonic time at which to send each request.
-        """
-        waiting, times = iter(list(requests)), iter(due)
+    async def write(self, method: str, requests: Iterable[t.Any]) -> None:
+        """Send idempotent requests concurrently, stopping at the first failure. The next poll shows what to resend."""
+        waiting = iter(list(requests))
         broken = False
 
         async def sender() -> None:
             nonlocal broken
             for request in waiting:
-                if moment := next(times, None):
-                    await asyncio.sleep(moment - time.monotonic())
                 if broken or self._reporter.stopped() or time.monotonic() >= self.until:
                     return
                 self.writes += 1
@@ -357,24 +351,11 @@ class Cleanup:
         service_ids = sorted(
             self.services_left - self.undeletable, key=lambda one: (self._last_unanswered.get(one, 0), one)
         )
-        due = await self._take_turns(len(service_ids))
         self._reporter.event("delete", ids=service_ids)
         self.leftovers.record_delete()
         async with self.deletes.batch():
-            await self.write("DeleteService", [request(id=service_id) for service_id in service_ids], due)
+            await self.write("DeleteService", [request(id=service_id) for service_id in service_ids])
         self.last_delete = time.monotonic()
-
-    async def _take_turns(self, deletes: int) -> list[float]:
-        """Coordinate the deletes with a concurrent run, and return the monotonic time at which to send each one.
-
-        Return [] if this run does not take turns with another, or if deletes have already been sent.
-        """
-        turns = Turns.load_for_run(self._reporter)
-        if not turns or not deletes or self.last_delete:
-            return []
-        slots = await turns.wait_for_slots(self._reporter, WRITE_RATE, deletes)
-        await self._reporter.pause(slots.start - time.monotonic())
-        return [slots.start + offset for offset in slots.own]
 
     async def push_containers(self) -> bool:
         """Advance the purge by reporting each container to Warren as failed or complete, depending on its state.

@@ -26,6 +26,7 @@ def rate_text(arrivals: object, rate: float) -> str:
     return {
         "constant": f"at {shown}/s (constant)",
         "alternating": f"at {shown}/s (in turns with another cluster)",
+        "paired": f"at up to {shown}/s (in turns with another cluster)",
         "ramp": f"at 0 to {shown}/s (ramp)",
         "steps": f"at {number(rate / STEPS)} to {shown}/s ({STEPS} steps)",
     }.get(str(arrivals), f"at {shown}/s (Poisson)")

@@ -106,7 +106,9 @@ class Await(Phase):
     main_facts = {"scheduler": ("Scheduled", "Scheduling Rate", "Placement")}
     # Runs are compared by the time that the scheduler spent placing containers.
     # Scheduling latency is too noisy to compare, because it includes a random wait for the scheduler's next tick.
-    comparable = (Measure("scheduling-work", "Time to place", "s", paths=("await.scheduler.placing",), row=90),)
+    comparable = (
+        Measure("scheduling-work", "Time to place", "s", tail=True, paths=("await.scheduler.placing",), row=90),
+    )
     begins = (Create.name, "last_acknowledged")
 
     def arguments(self, options: Options) -> Arguments:

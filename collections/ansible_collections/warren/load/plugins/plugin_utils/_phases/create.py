@@ -62,7 +62,9 @@ class Create(Phase):
     title = "Create the services"
     settings = ("services", "replicas", "create_concurrency", "create_rate", "create_deadline")
     creates_services = changes_load = merged = True
-    comparable = (Measure("create-p50", "Create p50", "ms", paths=("create.service_time.p50",), row=60),)
+    comparable = (
+        Measure("create-p50", "Create p50", "ms", rpc="CreateService", paths=("create.service_time.p50",), row=60),
+    )
     sections = {"failing": _failing_section}
     main_facts = {"failing": ("Replacements", "Leaked Records")}
     begins = (name, "first_sent")

@@ -72,7 +72,9 @@ class Hold(Phase):
     resume = "never"
     needs_services = True
     sections = {"hold": _section}
-    comparable = (Measure("churn-p95", "Churn to running p95", "s", paths=("hold.churn.to_running.p95",), row=150),)
+    comparable = (
+        Measure("churn-p95", "Churn to running p95", "s", tail=True, paths=("hold.churn.to_running.p95",), row=150),
+    )
     begins = (name, "started")
 
     def arguments(self, options: Options) -> Arguments:

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
@@ -84,8 +85,21 @@ def _result_paths(statistic: str) -> tuple[str, ...]:
     return f"latency.response_time.{statistic}", f"latency.service_time.{statistic}"
 
 
+def _rpc_measures(method: str, row: int) -> Iterator[Measure]:
+    """Yield the median and the tail of an RPC that only side-by-side rounds time."""
+    name = re.sub(r"(?<!^)(?=[A-Z])", "-", method).lower()
+    for statistic, offset in (("p50", 0), ("p99", 1)):
+        paths = (f"latency.turns.methods.{method}.{statistic}",)
+        label = f"{method} {statistic}"
+        yield Measure(f"{name}-{statistic}", label, "ms", tail=bool(offset), rpc=method, paths=paths, row=row + offset)
+
+
+PAIRED = "paired"  # the `arrivals` of a side-by-side round
+_LIST = "ListServices"
+_OTHER_RPCS = ("GetService", "ListContainers", "ListNodes", "UpdateService", "Heartbeat")
 # Prefer the CPU cost per call from side-by-side runs, because it excludes the manager's background work.
 _CPU_PER_CALL = ("latency.turns.cpu_per_call", "cost.cpu_per_call")
+_BACKGROUND_CPU = ("latency.turns.background_cpu",)
 
 
 class Latency(calls.Calls):
@@ -95,15 +109,23 @@ class Latency(calls.Calls):
     begins = (name, "started")
     sections = {"rates": _rates_section, "generators": _generators_section}
     comparable = (
-        Measure("api-latency-p50", "API latency p50", "ms", primary=True, paths=_result_paths("p50"), row=10),
-        Measure("api-latency-p99", "API latency p99", "ms", paths=_result_paths("p99"), row=20),
-        Measure("cpu-per-call", "CPU per call", "ms", primary=True, paths=_CPU_PER_CALL, row=30),
-        Measure("background-cpu", "Background CPU", "%", paths=("latency.turns.background_cpu",), row=35),
+        Measure(
+            "api-latency-p50", "API latency p50", "ms", primary=True, rpc=_LIST, paths=_result_paths("p50"), row=10
+        ),
+        Measure("api-latency-p99", "API latency p99", "ms", tail=True, rpc=_LIST, paths=_result_paths("p99"), row=20),
+        Measure("cpu-per-call", "CPU per call", "ms", part_of="manager-cpu", paths=_CPU_PER_CALL, row=30),
+        Measure("background-cpu", "Background CPU", "%", part_of="manager-cpu", paths=_BACKGROUND_CPU, row=35),
+        *(one for at, method in enumerate(_OTHER_RPCS) for one in _rpc_measures(method, 42 + 2 * at)),
+        Measure("slowest-call", "Slowest call", "ms", tail=True, paths=("latency.turns.slowest_call",), row=75),
         Measure(
             "allocated-per-call", "Allocated per call", "KB", primary=True, paths=("cost.allocated_per_call",), row=40
         ),
         Measure("scheduler-period", "Scheduler period", "s", paths=("latency.probes.scheduler_period",), row=80),
     )
+
+    def conditions(self, measurements: Measurements) -> dict[str, str | None]:
+        # A side-by-side round lasts a fixed time.
+        return {"number of measured calls": None} if measurements.get("arrivals") == PAIRED else {}
 
     def arguments(self, options: Options) -> Arguments:
         return super().arguments(options) | {

@@ -10,7 +10,7 @@ from collections.abc import Callable
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from . import captures, check, cleanup, conclude, faults, generators, prepare, side, steps, watch
+from . import captures, check, cleanup, conclude, faults, generators, prepare, steps, watch
 from .host import Host
 from .run import Run
 from .state import Result
@@ -90,7 +90,6 @@ RUN_STAGES: dict[str, Callable[[Run, Host], Result | None]] = {
     "conclude": conclude.conclude,
     "finish": conclude.finish,
     "record_error": record_error,
-    "run_side": side.run_side,
 }
 # These stage functions take the current step (the variable load_step) as their third argument.
 STEP_STAGES: dict[str, Callable[[Run, Host, Step], Result | None]] = {

@@ -25,8 +25,8 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
-FALSE_ALARM_RATE = 0.04  # false alarm rate across all measurements combined
-PRIMARY_SHARE = 0.75  # the fraction of FALSE_ALARM_RATE that is allotted to the primary measures
+ALPHA = 0.01  # intervals have 99 % confidence, because a comparison tests about twenty measures
+TAIL_TOLERANCE = 50.0  # percent
 MIN_SPREAD = 0.002  # lower bound on the standard deviation between runs, as rounded values can be identical
 MIN_RUNS = 2  # minimum runs per side
 MAX_SUGGESTED_RUNS = 200  # the maximum number of runs per side that a report recommends
@@ -36,13 +36,14 @@ MAX_SUGGESTED_RUNS = 200  # the maximum number of runs per side that a report re
 class Change:
     """The change of one measure.
 
-    ``low`` and ``high`` are the confidence interval of ``percent``, corrected for the number of measures compared.
+    ``low`` and ``high`` are the confidence interval of ``percent``. ``tolerance`` is in percent.
     """
 
     measure: Measure
     base: Sequence[float]
     new: Sequence[float]
     verdict: str
+    tolerance: float
     percent: float | None = None
     low: float | None = None
     high: float | None = None
@@ -83,23 +84,23 @@ def compute_changes(
 
     ``paired`` lists the measures whose base and new values are paired by round, in the same order.
     """
-    measures = [one for one in {**base, **new} if one != SEND_LAG]
-    testable = [one for one in measures if min(len(base.get(one, ())), len(new.get(one, ()))) >= MIN_RUNS]
-    alphas = _alphas(testable)
+    found = [
+        _test_change(one, base.get(one, ()), new.get(one, ()), threshold, paired=one in paired)
+        for one in sorted({**base, **new}, key=lambda one: one.row)
+        if one != SEND_LAG
+    ]
+    totals = {one.measure.id: one.verdict for one in found}
     return [
-        _test_change(one, base[one], new[one], alphas[one], threshold, paired=one in paired)
-        if one in alphas
-        else Change(one, base.get(one, ()), new.get(one, ()), UNKNOWN)
-        for one in measures
+        dataclasses.replace(one, verdict=UNKNOWN)
+        if one.verdict in (SLOWER, FASTER) and totals.get(one.measure.part_of, one.verdict) != one.verdict
+        else one
+        for one in found
     ]
 
 
-def _alphas(measures: Collection[Measure]) -> dict[Measure, float]:
-    """Return each measure's significance level: a Bonferroni correction that favors the primary measures."""
-    primary = sum(one.primary for one in measures)
-    others = len(measures) - primary
-    share = PRIMARY_SHARE if primary and others else float(bool(primary))
-    return {one: FALSE_ALARM_RATE * (share / primary if one.primary else (1 - share) / others) for one in measures}
+def tolerance_of(measure: Measure, threshold: float) -> float:
+    """Return the percentage by which a measure may get worse."""
+    return max(threshold, TAIL_TOLERANCE) if measure.tail else threshold
 
 
 def is_ratio_comparable(measure: Measure, *sides: Sequence[float]) -> bool:
@@ -108,48 +109,42 @@ def is_ratio_comparable(measure: Measure, *sides: Sequence[float]) -> bool:
 
 
 def _test_change(
-    measure: Measure, base: Sequence[float], new: Sequence[float], alpha: float, threshold: float, *, paired: bool
+    measure: Measure, base: Sequence[float], new: Sequence[float], threshold: float, *, paired: bool
 ) -> Change:
+    """Apply the rule: a measure changed if its interval excludes zero and its estimate exceeds its tolerance."""
+    tolerance = tolerance_of(measure, threshold)
+    if min(len(base), len(new)) < MIN_RUNS:
+        return Change(measure, base, new, UNKNOWN, tolerance)
     scale = None
     if not is_ratio_comparable(measure, base, new):
-        before, after = (abs(statistics.fmean(side)) for side in (base, new))
-        scale = max(before, measure.limit * measure.signed) or after or 1.0
+        scale = max(abs(statistics.fmean(base)), measure.limit * measure.signed) or abs(statistics.fmean(new)) or 1.0
+    before, after = ([value / scale if scale else math.log(value) for value in side] for side in (base, new))
     if paired:
-        shift = mean(paired_differences(base, new, scale), math.sqrt(2) * MIN_SPREAD)
+        shift = mean([two - one for one, two in zip(before, after, strict=True)], math.sqrt(2) * MIN_SPREAD)
     else:
-        shift = welch(to_test_scale(base, scale), to_test_scale(new, scale), MIN_SPREAD)
-    low, high = shift.interval(alpha)
+        shift = welch(before, after, MIN_SPREAD)
+    low, high = shift.interval(ALPHA)
     estimate, least, most = (100 * one if scale else to_percent(one) for one in (shift.estimate, low, high))
-    change = Change(measure, base, new, UNKNOWN, estimate, least, most, scale=scale, paired=paired)
-    if low > 0 or high < 0:
+    change = Change(measure, base, new, UNKNOWN, tolerance, estimate, least, most, scale=scale, paired=paired)
+    if (low > 0 or high < 0) and abs(change.loss) > tolerance:
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
-    if change.bound <= 2 * threshold:
+    if change.worst_loss <= 2 * tolerance:
         return dataclasses.replace(change, verdict=NO_CHANGE)
-    more_runs = _extra_runs_needed(shift, min(len(base), len(new)), alpha, threshold, paired=paired)
+    more_runs = _extra_runs_needed(shift, min(len(base), len(new)), tolerance, paired=paired)
     return dataclasses.replace(change, more_runs=more_runs)
 
 
-def to_test_scale(values: Sequence[float], scale: float | None) -> list[float]:
-    """Transform values for the significance test: divide them by ``scale`` if it is set, or else take logarithms."""
-    return [value / scale if scale else math.log(value) for value in values]
-
-
-def paired_differences(base: Sequence[float], new: Sequence[float], scale: float | None) -> list[float]:
-    """Return new minus base for each round, after transforming the values with to_test_scale()."""
-    return [after - before for before, after in zip(to_test_scale(base, scale), to_test_scale(new, scale), strict=True)]
-
-
-def _extra_runs_needed(shift: Shift, current_runs: int, alpha: float, threshold: float, *, paired: bool) -> int | None:
+def _extra_runs_needed(shift: Shift, current_runs: int, tolerance: float, *, paired: bool) -> int | None:
     """Estimate how many more runs per side are needed for a verdict, assuming that the measured change is real.
 
     The estimate includes a safety margin. Return None if the total would exceed MAX_SUGGESTED_RUNS.
     """
     size = abs(shift.estimate)
-    wanted = 0.8 * max(size, math.log1p(threshold / 50) - size)
+    wanted = 0.8 * max(size, math.log1p(tolerance / 50) - size)
     variance = shift.error**2 * current_runs
-    normal = statistics.NormalDist().inv_cdf(1 - alpha / 2)
+    normal = statistics.NormalDist().inv_cdf(1 - ALPHA / 2)
     for runs in range(max(current_runs + 1, math.ceil(variance * (normal / wanted) ** 2)), MAX_SUGGESTED_RUNS + 1):
-        if student_critical_value(alpha, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= wanted:
+        if student_critical_value(ALPHA, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= wanted:
             return runs - current_runs
     return None
 

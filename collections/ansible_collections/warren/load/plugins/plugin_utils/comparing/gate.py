@@ -8,40 +8,25 @@ from __future__ import annotations
 
 import dataclasses
 import math
-import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.stats.shifts import student_critical_value
-from ansible_collections.warren.load.plugins.module_utils.units import all_of, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
-from . import outcomes, rounds
-from .changes import (
-    FASTER,
-    MIN_RUNS,
-    MIN_SPREAD,
-    NO_CHANGE,
-    SLOWER,
-    UNKNOWN,
-    Change,
-    compute_changes,
-    paired_differences,
-    to_test_scale,
-)
+from . import outcomes
+from .changes import FASTER, MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes
+from .sets import paired_values
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
     from .sets import RunSet
 
-BROKEN, ERROR = "fails", "error"
+BROKEN, INVALID, ERROR = "fails", "invalid", "error"
 THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
-# An inconclusive primary measurement passes only if its worst-case regression is within this many times the threshold.
+# A comparison passes only if, for each primary measure, it rules out a loss of this many times the tolerance.
 _MAX_POSSIBLE_LOSS_FACTOR = 4
-# An inconclusive measurement blocks the comparison if it is _HUGE_FACTOR times worse than the base.
-# _LARGE_FACTOR applies instead if the regression also exceeds the normal variation between the base runs.
-# Lower factors would cause false alarms, because tail latencies vary by 30 % between runs of the same program.
-_LARGE_FACTOR, _HUGE_FACTOR = 1.5, 2.0
+_LARGE_LOSS = 100.0  # percent
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,88 +55,41 @@ def parse_threshold(given: object) -> float:
 
 
 def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate:
-    """Compare two sets of runs. A non-empty ``error`` makes the verdict "error" and becomes its reason."""
+    """Compare two sets of runs. ``error`` says why they are incomplete or not comparable."""
     before, after = outcomes.compared_values(base, new)
-    pairs = rounds.pair_rounds(base, new)
-    paired = rounds.paired_values(pairs)
+    paired = paired_values(base, new)
     for measure, values in paired.items():
         before[measure], after[measure] = values
     found = compute_changes(before, after, threshold, paired)
-    failures = [*outcomes.failure_messages(base, new), *rounds.stall_failures(pairs)]
+    failures = list(outcomes.failure_messages(base, new))
+    verdict, green, sentence = conclude(found)
     if error:
-        verdict, green, sentence = ERROR, False, error
+        verdict, green, sentence = ERROR, False, " ".join([error, *failures[:3]])
     elif failures:
         verdict, green, sentence = BROKEN, False, " ".join(failures[:3])
-    else:
-        verdict, green, sentence = conclude(found, threshold)
-        if doubts := " ".join([*outcomes.doubt_messages(base, new), *rounds.round_warnings(pairs)][:3]):
-            sentence = doubts if green else f"{sentence} {doubts}"
-            verdict, green = UNKNOWN if green else verdict, False
+    elif doubts := " ".join(list(outcomes.doubt_messages(base, new))[:3]):
+        verdict, green, sentence = (INVALID, False, doubts) if green else (verdict, False, f"{sentence} {doubts}")
     return Gate(verdict, green, sentence, threshold, found, failures)
 
 
-def is_failing(change: Change, threshold: float) -> bool:
-    """Return whether a change is a statistically significant regression of at least ``threshold`` percent."""
-    return change.verdict == SLOWER and change.loss >= threshold
-
-
-def conclude(found: Sequence[Change], threshold: float) -> tuple[str, bool, str]:
+def conclude(found: Sequence[Change]) -> tuple[str, bool, str]:
     """Return (verdict, whether the comparison passes, reason) for the given changes."""
-    limit = f"the threshold of {number(threshold)} %"
-    if failing := [one for one in found if is_failing(one, threshold)]:
-        return SLOWER, False, f"{_listed(failing)}: beyond {limit}."
+    found = [one for one in found if one.measure.part_of not in {each.measure.id for each in found}]
+    if worse := [one for one in found if one.verdict == SLOWER]:
+        return SLOWER, False, f"{_listed(worse)}: beyond the tolerance."
     deciding = [one for one in found if one.measure.primary] or found
-    unknown = [one for one in deciding if one.verdict == UNKNOWN]
-    open_text = _undecided(unknown) if unknown else ""
-    if large := [one for one in found if one.verdict == UNKNOWN and _is_large_loss(one, threshold)]:
-        return UNKNOWN, False, f"{_listed(large)}: a large loss, but not a certain one. {_undecided(large)}"
-    risky = any(one.loss >= threshold or one.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * threshold for one in unknown)
-    if risky or len(unknown) == len(deciding):
-        return UNKNOWN, False, open_text or "The runs have no measurement to compare."
-    if slower := [one for one in found if one.verdict == SLOWER]:
-        return SLOWER, True, f"{_listed(slower)}: below {limit}, so the comparison passes. {open_text}".strip()
-    faster = [one for one in found if one.verdict == FASTER]
-    gains = f"{_listed(faster)}. " if faster else ""
-    # Report "faster" only if the best improvement exceeds the largest regression that is still possible.
-    if faster and not unknown and max(-one.loss for one in faster) > max(one.worst_loss for one in deciding):
-        return FASTER, True, gains.strip()
-    bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding if one.verdict == NO_CHANGE]
-    unchanged = f"No change beyond {all_of(bounds)}. " if bounds else ""
-    return UNKNOWN if unknown else NO_CHANGE, True, f"{gains}{unchanged}{open_text}".strip()
-
-
-def _is_large_loss(change: Change, threshold: float) -> bool:
-    """Return whether an inconclusive measurement shows a regression large enough to block the comparison.
-
-    A regression that affects only some runs, such as a stall, widens the confidence interval and so fails to reach
-    significance. This check therefore uses only the variation between the base runs.
-    """
-    if change.loss <= 2 * threshold:
-        return False
-    if change.difference is not None and abs(change.difference) < change.measure.limit * threshold / 100:
-        return False
-    if change.paired:
-        moved = abs(statistics.fmean(change.new) - statistics.fmean(change.base))
-        return moved >= change.measure.limit * threshold / 100 and _doubled_in_rounds(change)
-    factor = 100 / max(100 - change.loss, 1) if change.measure.higher_is_better else 1 + change.loss / 100
-    base, new = (to_test_scale(side, change.scale) for side in (change.base, change.new))
-    error = max(statistics.stdev(base), MIN_SPREAD) * math.sqrt(1 / len(base) + 1 / len(new))
-    unusual = abs(statistics.fmean(new) - statistics.fmean(base)) > student_critical_value(0.1, len(base) - 1) * error
-    return factor >= (_LARGE_FACTOR if unusual else _HUGE_FACTOR)
-
-
-def _doubled_in_rounds(change: Change) -> bool:
-    """Return whether a measurement is consistently at least twice as bad in side-by-side rounds.
-
-    It must be worse in every round. It must also be twice as bad in all rounds but one, and in at least two rounds.
-    Testing the mean would cause false alarms, because noisy metrics such as tail latencies often double in a single
-    round. Occasional stalls are checked separately, in rounds.py.
-    """
-    sign = -1 if change.measure.higher_is_better else 1
-    losses = sorted(sign * one for one in paired_differences(change.base, change.new, change.scale))
-    return losses[0] > 0 and losses[min(1, len(losses) - 2)] >= (
-        _HUGE_FACTOR - 1 if change.scale else math.log(_HUGE_FACTOR)
-    )
+    if unknown := [one for one in deciding if one.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * one.tolerance]:
+        return UNKNOWN, False, _undecided(unknown)
+    if not deciding:
+        return UNKNOWN, False, "The runs have no measurement to compare."
+    if likely := [one for one in found if one.verdict == UNKNOWN and one.loss > one.tolerance]:
+        # A large loss in only some of the runs widens the interval, so it never becomes certain.
+        green = all(one.loss < max(_LARGE_LOSS, 2 * one.tolerance) for one in likely)
+        return UNKNOWN, green, f"{_listed(likely)}, but that may be noise. {_undecided(likely)}"
+    if better := [one for one in found if one.verdict == FASTER]:
+        return FASTER, True, f"{_listed(better)}."
+    bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding]
+    return NO_CHANGE, True, f"No change beyond {all_of(bounds)}."
 
 
 def size_text(change: Change) -> str:

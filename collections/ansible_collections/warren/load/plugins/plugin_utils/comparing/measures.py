@@ -14,7 +14,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.units import convert
+from ansible_collections.warren.load.plugins.module_utils.units import convert, dimension
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -30,17 +30,23 @@ if t.TYPE_CHECKING:
 
 # The generator's send lag shows how busy the host was. It appears in histories and exports, but not in comparisons.
 SEND_LAG = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
+_DELETE_P50 = ("settle.delete_time.p50", "cleanup.delete_time.p50")
 # The measures that belong to no particular phase.
 _COMMON_MEASURES = (
-    Measure("delete-p50", "Delete p50", "ms", paths=("settle.delete_time.p50", "cleanup.delete_time.p50"), row=70),
+    Measure(
+        "manager-cpu", "Manager CPU", "%", primary=True, paths=("cost.manager_cpu", "published.manager_cpu"), row=25
+    ),
+    Measure("delete-p50", "Delete p50", "ms", rpc="DeleteService", paths=_DELETE_P50, row=70),
     Measure("container-start-p50", "Container start p50", "s", paths=("containers.create_to_process.p50",), row=100),
     Measure("manager-memory", "Manager memory", "MB", paths=("resources.manager_rss_max",), row=110),
     Measure("worker-memory", "Worker memory", "MB", paths=("resources.worker_rss_max",), row=120),
+    Measure("worker-cpu", "Worker CPU", "%", paths=("published.worker_cpu",), row=125),
 )
 _PHASE_MEASURES = [measure for phase in PHASES.values() for measure in phase.comparable]
 CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, SEND_LAG), key=lambda one: one.row)}
 
-
+# The statistics of times that a few slow calls can dominate. The rate of calls made one by one is 1 / their mean.
+_TAILS = ("p90", "p95", "p99", "p999", "max", "mean", "rate")
 # Built-in objectives whose verdicts are compared, but not their values.
 _NOT_COMPARED = (
     *("scheduler-latency", "schedule-p95", "start-p99"),  # these mostly measure the wait for the next scheduler tick
@@ -55,7 +61,7 @@ def readings(document: Results) -> dict[Measure, float]:
     measured = document.get("measurements")
     searched = lookup(measured, "capacity") is not None
     for measure, paths in CATALOG.items():
-        if searched and paths[0].startswith("resources."):  # in a capacity search, peaks depend on the load reached
+        if searched and paths[-1].startswith(("resources.", "published.")):  # these depend on the load reached
             continue
         values = (_in_unit(lookup(measured, path), measure.unit) for path in paths)
         if (value := next((one for one in values if one is not None and one >= 0), None)) is not None:
@@ -99,6 +105,7 @@ def _objective_measure(entry: Judgement) -> Measure | None:
         higher_is_better=entry["direction"] == "above",
         limit=abs(value_of(entry.get("limit")) or 0),
         signed=entry.get("statistic") in ("trend", "slope"),
+        tail=entry.get("statistic") in _TAILS and dimension(str(entry["unit"])) in ("time", "rate"),
     )
 
 

@@ -54,7 +54,7 @@ def failure_messages(base: RunSet, new: RunSet) -> Iterator[str]:
 
 def doubt_messages(base: RunSet, new: RunSet) -> Iterator[str]:
     """Yield a message for each problem that prevents a pass, but does not prove that the new program is worse."""
-    if new.errors:
+    if fisher(len(base.errors), base.attempts, len(new.errors), new.attempts) <= _DOUBT_P_VALUE:
         yield _errors_text(base, new)
 
     def more_often(earlier: int, count: int) -> bool:

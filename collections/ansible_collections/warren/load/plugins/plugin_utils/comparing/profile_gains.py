@@ -13,7 +13,7 @@ from __future__ import annotations
 import math
 import statistics
 import typing as t
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.pprof.flame import runs_flame_graph
@@ -24,10 +24,10 @@ from ansible_collections.warren.load.plugins.module_utils.units import all_of, m
 
 from .profile_owners import function_names
 from .profile_shares import FunctionUsage, RunUsage, UsageBreakdown, mean_rates
-from .profile_usage import ALLOCATIONS, CPU, Usage, read_usage
+from .profile_usage import ALLOCATIONS, CPU, HEAP, Usage, read_usage
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterator, Sequence
+    from collections.abc import Callable, Iterator, Sequence
     from pathlib import Path
 
     from .profile_owners import Owner
@@ -38,29 +38,19 @@ MIN_SHARE_OF_TOTAL = 0.01  # minimum increase to report, as a fraction of the pr
 FEW_RUNS = 4
 MIN_CALL_SITE_SHARE = 0.2  # a line counts as a call site if it has at least this fraction of the callee's usage
 VALUES = {CPU: ValueType("CPU", "nanoseconds"), ALLOCATIONS: ValueType("allocated", "bytes")}
+VALUES[HEAP] = ValueType("in use", "bytes")
+_PHRASES = {CPU: "uses {} more CPU", ALLOCATIONS: "allocates {} more", HEAP: "holds {} more"}
 
 Subject = tuple[str, str]  # (kind of profile, kind of process), such as ("CPU", "managers")
 
 
-@dataclass(frozen=True)
-class Gain:
-    """An increase in a function's CPU use or allocations in the new runs.
+class Gain(t.NamedTuple):
+    """An increase in what a function costs in the new runs."""
 
-    ``base``, ``new``, ``low`` and ``high`` are rates, in ``unit`` per second or per call, as specified by ``per``.
-    """
-
-    kind: str  # "CPU" or "allocations"
+    kind: str  # such as "CPU" or "allocations"
     process: str  # "managers" or "workers"
     function: str
-    location: str  # file:line in the new program, may be empty
     sentence: str
-    unit: str
-    per: str  # "second", or a kind of call such as "ListServices call"
-    base: float
-    new: float
-    # low and high are the confidence interval of new - base, corrected for the number of functions tested.
-    low: float
-    high: float
     share: float  # the increase as a fraction of the processes' total usage
 
 
@@ -76,6 +66,13 @@ class Gains:
     pages: dict[str, str]
     notes: list[str]
 
+    def after(self, first: Sequence[Gain]) -> Gains:
+        """Return these gains after ``first``, without those that it repeats."""
+        named = {(one.kind, one.function) for one in first}
+        return Gains(
+            [*first, *(one for one in self.gains if (one.kind, one.function) not in named)], self.pages, self.notes
+        )
+
 
 class _Candidate(t.NamedTuple):
     subject: Subject
@@ -84,14 +81,13 @@ class _Candidate(t.NamedTuple):
     replaced: float  # the base runs' usage rate in removed functions, which this new function may have replaced
 
 
-def profile_gains(base: Sequence[Path], new: Sequence[Path], regressed_kinds: Collection[str] = ()) -> Gains:
+def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = False) -> Gains:
     """Compare the profiles in two sets of run folders. Each unusable profile is reported in a note.
 
-    ``regressed_kinds`` lists the profile kinds (CPU, allocations) for which side-by-side runs have
-    already shown a higher cost per call.
+    The memory in use is compared only if ``heap`` is true.
     """
     notes: list[str] = []
-    old, now = _read(base, "base", notes), _read(new, "new", notes)
+    old, now = _read(base, "base", notes, heap=heap), _read(new, "new", notes, heap=heap)
     seen = [function_names(usage for runs in side.values() for usage in runs) for side in (old, now)]
     shared = seen[0] & seen[1]
     pages: dict[str, str] = {}
@@ -103,8 +99,6 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], regressed_kinds: Co
             pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, shares)
             candidates += _candidates(subject, shares, seen[1], notes)
     gains = [gain for each in candidates if (gain := _gain(each, ALPHA / len(candidates)))]
-    for kind in set(regressed_kinds) - {gain.kind for gain in gains if gain.function}:
-        gains += _likeliest_increase([each for each in candidates if each.subject[0] == kind and each.share.method])
     named: dict[tuple[str, str, str], Gain] = {}
     for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
         if gain.function:
@@ -116,11 +110,11 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], regressed_kinds: Co
     return Gains(list(named.values()), pages, [untrusted.sanitise_line(note) for note in dict.fromkeys(notes)])
 
 
-def _read(folders: Sequence[Path], side: str, notes: list[str]) -> dict[Subject, list[Usage]]:
+def _read(folders: Sequence[Path], side: str, notes: list[str], *, heap: bool) -> dict[Subject, list[Usage]]:
     usages: dict[Subject, list[Usage]] = {}
     runs: dict[str, list[str]] = {}
     for folder in folders:
-        found, problems = read_usage(folder)
+        found, problems = read_usage(folder, heap=heap)
         for subject, usage in found.items():
             usages.setdefault(subject, []).append(usage)
         for problem in dict.fromkeys(problems):
@@ -196,74 +190,28 @@ def _rate(parts: Sequence[RunUsage]) -> float:
     return statistics.fmean(part.amount / part.work for part in parts)
 
 
-def _test_usage_change(
-    usage: FunctionUsage, work: Callable[[RunUsage], float], offset: float = 0.0, *, pooled: bool = False
-) -> Shift:
-    """Run Welch's t-test on a function's usage rates, with the profiler's sampling error as the minimum spread.
-
-    If ``pooled`` is true, ignore the variation between runs and use only the sampling error. That suits side-by-side
-    runs, where changes in the machine's speed affect both sides equally.
-    """
+def _test_usage_change(usage: FunctionUsage, work: Callable[[RunUsage], float], offset: float = 0.0) -> Shift:
+    """Run Welch's t-test on a function's usage rates, with the profiler's sampling error as the minimum spread."""
     parts = [*usage.base, *usage.new]
     sampling = math.sqrt(statistics.fmean(part.amount * part.period / work(part) ** 2 for part in parts))
     base, new = ([part.amount / work(part) for part in side] for side in (usage.base, usage.new))
-    shift = welch([value + offset for value in base], new, sampling)
-    return shift._replace(error=sampling * math.sqrt(1 / len(base) + 1 / len(new))) if pooled else shift
+    return welch([value + offset for value in base], new, sampling)
 
 
-def _likeliest_increase(candidates: Sequence[_Candidate]) -> list[Gain]:
-    """Return the largest increase that exceeds the sampling error, as a list of at most one item.
-
-    No correction for multiple comparisons is needed: the calls are already known to cost more, and this only picks the
-    most likely cause.
-    """
-    gains = [gain for each in candidates if (gain := _gain(each, 2 * ALPHA, pooled=True)) and gain.function]
-    largest = sorted(gains, key=lambda gain: -gain.share)[:1]
-    return [replace(gain, sentence=f"Most likely, {gain.sentence}") for gain in largest]
-
-
-def _gain(candidate: _Candidate, alpha: float, *, pooled: bool = False) -> Gain | None:
+def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
     (kind, process), share, total, replaced = candidate
     base, new = _rate(share.base) + replaced, _rate(share.new)
     work = statistics.fmean(part.work for part in (*share.base, *share.new))
-    shift = _test_usage_change(share, lambda part: part.work, replaced, pooled=pooled)
-    if shift.estimate < max(MIN_RELATIVE_INCREASE * base, MIN_SHARE_OF_TOTAL * total / work):
-        return None
-    callee = _main_contributor(share, lambda owner: owner.callee)
-    if shift.p > alpha and not (pooled and _callee_usage_increased(share, callee, alpha)):
+    shift = _test_usage_change(share, lambda part: part.work, replaced)
+    if shift.estimate < max(MIN_RELATIVE_INCREASE * base, MIN_SHARE_OF_TOTAL * total / work) or shift.p > alpha:
         return None
     if not share.method:
         # Also require the total usage to rise, because a run that finishes sooner has a higher usage per second.
         whole = _test_usage_change(share, lambda _part: 1.0)
         if whole.estimate < MIN_SHARE_OF_TOTAL * total or whole.p > ALPHA:
             return None
-    per = f"{share.method} call" if share.method else "second"
-    low, high = shift.interval(alpha)
-    lines = _usage_by_line(share.new, callee)
-    return Gain(
-        kind=kind,
-        process=process,
-        function=_display_name(share.function),
-        location=untrusted.sanitise_line(max(lines, key=lines.__getitem__, default="")),
-        sentence=_sentence(kind, share, base, new, callee),
-        unit=VALUES[kind].unit,
-        per=per,
-        base=base,
-        new=new,
-        low=low,
-        high=high,
-        share=shift.estimate * work / total,
-    )
-
-
-def _callee_usage_increased(share: FunctionUsage, callee: str, alpha: float) -> bool:
-    """Return whether a function's usage in ``callee`` increased significantly.
-
-    Testing the callee separately excludes the sampling noise of the rest of the function.
-    """
-    base, new = ([part.spent_in(callee) for part in side] for side in (share.base, share.new))
-    shift = _test_usage_change(share._replace(base=base, new=new), lambda part: part.work, pooled=True)
-    return shift.estimate > 0 and shift.p <= alpha / len(mean_rates(share.new, lambda owner: owner.callee))
+    sentence = _sentence(kind, share, base, new, _main_contributor(share, lambda owner: owner.callee))
+    return Gain(kind, process, display_name(share.function), sentence, shift.estimate * work / total)
 
 
 def _main_contributor(share: FunctionUsage, key: Callable[[Owner], str]) -> str:
@@ -274,14 +222,9 @@ def _main_contributor(share: FunctionUsage, key: Callable[[Owner], str]) -> str:
     return name if gained[name] > (_rate(share.new) - _rate(share.base)) / 2 else ""
 
 
-def _usage_by_line(parts: Sequence[RunUsage], callee: str) -> dict[str, float]:
-    """Return a function's usage by source location (file:line). If ``callee`` is set, include only calls to it."""
-    lines = mean_rates(parts, lambda owner: owner.location if callee in ("", owner.callee) else "")
-    return {location: rate for location, rate in lines.items() if location}
-
-
 def _call_sites(parts: Sequence[RunUsage], callee: str) -> list[int]:
-    lines = _usage_by_line(parts, callee)
+    lines = mean_rates(parts, lambda owner: owner.location if owner.callee == callee else "")
+    lines.pop("", None)
     least = MIN_CALL_SITE_SHARE * sum(lines.values())
     return sorted(int(location.rpartition(":")[2]) for location, rate in lines.items() if rate >= least)
 
@@ -289,21 +232,21 @@ def _call_sites(parts: Sequence[RunUsage], callee: str) -> list[int]:
 def _sentence(kind: str, share: FunctionUsage, base: float, new: float, callee: str) -> str:
     amount = VALUES[kind].text(new - base)
     text = (
-        _display_name(share.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"
+        display_name(share.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"
     )
-    text += f" uses {amount} more CPU" if kind == CPU else f" allocates {amount} more"
+    text += " " + _PHRASES[kind].format(amount)
     own_call = share.function.endswith(f".(*Server).{share.method}")
-    text += " per call" if own_call else f" per {share.method} call" if share.method else " per second"
+    text += " per call" if own_call else f" per {share.method} call" if share.method else " per second" * (kind != HEAP)
     text += f" (+{number(round(100 * (new - base) / base))} %)" if base else " (none before)"
     if caller := _main_contributor(share, lambda owner: owner.caller):
-        text += f" when called by {_display_name(caller)}"
+        text += f" when called by {display_name(caller)}"
     if callee:
-        text += f", most of it in {_display_name(callee)}"
+        text += f", most of it in {display_name(callee)}"
         before, now = _call_sites(share.base, callee), _call_sites(share.new, callee)
         if 0 < len(before) < len(now):
             text += f", which it reaches from lines {all_of(list(map(str, now)))} (before: {many(len(before), 'line')})"
     return f"{text}."
 
 
-def _display_name(function: str) -> str:
+def display_name(function: str) -> str:
     return untrusted.sanitise_line(strip_import_path(function))

@@ -35,10 +35,6 @@ class RunUsage(t.NamedTuple):
         """The total usage in nanoseconds or bytes."""
         return sum(self.amounts.values())
 
-    def spent_in(self, callee: str) -> RunUsage:
-        """Return a copy with only the usage inside ``callee``, or in the function itself if ``callee`` is empty."""
-        return self._replace(amounts={each: amount for each, amount in self.amounts.items() if each.callee == callee})
-
 
 class FunctionUsage(t.NamedTuple):
     """One function's usage in each of the base runs and new runs.

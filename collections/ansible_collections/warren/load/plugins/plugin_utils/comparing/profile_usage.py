@@ -32,7 +32,7 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame
 
-CPU, ALLOCATIONS = "CPU", "allocations"
+CPU, ALLOCATIONS, HEAP = "CPU", "allocations", "heap"
 PROCESSES = {"manager": "managers", "worker": "workers"}
 MIN_OVERLAP_SECONDS = 10.0  # a CPU profile must overlap the latency step this long, or for half the step if less
 
@@ -66,8 +66,11 @@ class _ProcessUsage(t.NamedTuple):
     ended: float
 
 
-def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
-    """Read a run's profiles. Return (usage by key such as ("CPU", "managers"), reasons for missing profiles)."""
+def read_usage(folder: Path, *, heap: bool = False) -> tuple[dict[tuple[str, str], Usage], list[str]]:
+    """Read a run's profiles. Return (usage by key such as ("CPU", "managers"), reasons for missing profiles).
+
+    The memory in use is read only if ``heap`` is true.
+    """
     try:
         document = load(folder / "results.json", masked=False)
         if lookup(document, "environment.program.simulator"):
@@ -86,13 +89,14 @@ def read_usage(folder: Path) -> tuple[dict[tuple[str, str], Usage], list[str]]:
         return {}, [str(error)]
     found, problems = {}, []
     for processes, by_name in rows.items():
-        for kind, capture in ((CPU, _cpu), (ALLOCATIONS, _allocations)):
+        for kind, capture in ((CPU, _cpu), (ALLOCATIONS, _allocations), *[(HEAP, _heap)] * heap):
             profiled = any(row["profile"] == "cpu" for own in by_name.values() for row in own)
             if (kind, processes) == (CPU, "workers") and not profiled:  # expected in large clusters and in release 0.2
                 continue
             try:
+                counted = processes == "managers" and kind != HEAP
                 captures = [capture(folder / "profiles", own) for own in by_name.values()]
-                found[kind, processes] = _combine(captures, times if processes == "managers" else {}, document)
+                found[kind, processes] = _combine(captures, times if counted else {}, document)
             except _UnusableError as error:
                 problems.append(str(error))
             except _DAMAGE:
@@ -110,9 +114,18 @@ def _cpu(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
     return _ProcessUsage(stacks, period, float(row["began"]), float(row["began"]) + float(row["seconds"]))
 
 
+def _heap(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
+    """Return the memory in use under load. It is no rate, so it gets a span of one second."""
+    return _ProcessUsage(*_stacks(folder, _row(rows, "load", "heap"), "inuse_space"), 0.0, 1.0)
+
+
 def _allocations(folder: Path, rows: Sequence[Capture]) -> _ProcessUsage:
     """Return the allocations during the run. The baseline is subtracted, because Go's counts are cumulative."""
-    first, last = _row(rows, "baseline", "allocs"), _row(rows, "after", "allocs")
+    last = _row(rows, "after", "allocs")
+    if last.get("from_start"):  # a side-by-side round has a new manager, and needs no baseline
+        began = float(_row(rows, "load", "cpu")["began"])
+        return _ProcessUsage(*_stacks(folder, last, "alloc_space"), began, float(last["began"]))
+    first = _row(rows, "baseline", "allocs")
     if first.get("pid") != last.get("pid"):
         raise _UnusableError(f"{first['process']} was restarted, so its allocations are unknown")
     before, _period = _stacks(folder, first, "alloc_space")
@@ -129,15 +142,19 @@ def _row(rows: Sequence[Capture], moment: str, profile: str) -> Capture:
 
 
 def _stacks(folder: Path, row: Capture, sample_type: str) -> tuple[dict[Stack, float], float]:
-    """Return (values by stack, sampling period) of a profile.
+    try:
+        return read_stacks(folder / row["file"], sample_type)
+    except ValueError as error:
+        raise _UnusableError(f"profiles/{row['file']} is missing or damaged") from error
+
+
+def read_stacks(path: Path, sample_type: str) -> tuple[dict[Stack, float], float]:
+    """Return (values by stack, sampling period) of a profile. Raises ValueError.
 
     The overhead of profiling and of scraping metrics is excluded.
     """
-    try:
-        profile = reading.read(folder / row["file"])
-        column = profile.column(sample_type)
-    except ValueError as error:
-        raise _UnusableError(f"profiles/{row['file']} is missing or damaged") from error
+    profile = reading.read(path)
+    column = profile.column(sample_type)
     stacks: dict[Stack, float] = collections.defaultdict(float)
     for sample in profile.samples:
         if sample.values[column] > 0:

@@ -58,7 +58,7 @@ def build_set_report(
     ``outcome`` is (verdict, whether it passes, summary).
     """
     verdict, green, sentence = outcome
-    doubtful = verdict in ("slower", "not enough runs", "inconclusive")
+    doubtful = verdict in ("not enough runs", "inconclusive")
     style = "fail" if not green else "inconclusive" if doubtful else "pass"
     listed = [Section("notes", "Notes", items=[Note(text) for text in notes], folded=True)] if notes else []
     head = {"schema": SCHEMA, "verdict": verdict, "green": green, "summary": sentence}

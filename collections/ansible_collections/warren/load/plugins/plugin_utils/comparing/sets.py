@@ -12,9 +12,10 @@ import os
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
-from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import stored_id
+from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import series_folder, stored_id
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
     find_run,
@@ -59,6 +60,26 @@ class RunSet:
         return found
 
 
+def paired_values(base: RunSet, new: RunSet) -> dict[Measure, tuple[list[float], list[float]]]:
+    """Return each measure's base and new values, from the side-by-side rounds in which both sides have it.
+
+    Return {} if the two sets were not run side by side with each other.
+    """
+    before, after = (
+        {text_at(one, "measurements.latency.turns.round"): one for one in runs.documents} for runs in (base, new)
+    )
+    rounds = [(readings(one), readings(after[name])) for name, one in before.items() if name and name in after]
+    if len(base.documents) - len(rounds) > len(new.errors) or len(new.documents) - len(rounds) > len(base.errors):
+        return {}
+    found: dict[Measure, tuple[list[float], list[float]]] = {}
+    for one, other in rounds:
+        for measure in (each for each in one if each in other):
+            values = found.setdefault(measure, ([], []))
+            values[0].append(one[measure])
+            values[1].append(other[measure])
+    return found
+
+
 def find_set(results_dir: str, wanted: str) -> list[Path]:
     """Return the results.json path of each run in ``wanted``, ignoring duplicate copies of a run.
 
@@ -73,7 +94,7 @@ def find_set(results_dir: str, wanted: str) -> list[Path]:
 
 
 def _runs(results_dir: str, name: str) -> list[Path]:
-    for folder in (run_folder(results_dir, name), Path(os.path.abspath(os.path.expanduser(name)))):
+    for folder in (series_folder(run_folder(results_dir, ""), name), Path(os.path.abspath(os.path.expanduser(name)))):
         if (folder / "results.json").is_file():
             break
         if runs := runs_in(folder):

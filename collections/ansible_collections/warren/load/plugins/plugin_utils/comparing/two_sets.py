@@ -10,27 +10,39 @@ import math
 import statistics
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.units import number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Note, Section, Table
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
-from .changes import FASTER, MAX_SUGGESTED_RUNS, MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, is_ratio_comparable
+from .call_traces import trace_gains
+from .changes import (
+    FASTER,
+    MAX_SUGGESTED_RUNS,
+    MIN_RUNS,
+    NO_CHANGE,
+    SLOWER,
+    TAIL_TOLERANCE,
+    UNKNOWN,
+    Change,
+    is_ratio_comparable,
+)
 from .conditions import changed_settings_error
-from .gate import Gate, bound_text, decide, is_failing, percent_text, size_text
+from .gate import Gate, bound_text, decide, percent_text, size_text
 from .profile_gains import Gains, profile_gains
-from .profile_usage import ALLOCATIONS, CPU
 from .set_report import GATE, SetReport, build_set_report, condition_differences, describe_programs, remarks
+from .sets import paired_values
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
+    from pathlib import Path
 
     from .sets import RunSet
 
 CHANGES = "warren.load.changes"
 METHOD = (
-    "Values are geometric means, or arithmetic means if a change is given as a difference. The 95 % confidence "
-    "applies to all intervals jointly. (+N) means that about N more runs per side are needed."
+    "Values are geometric means, or arithmetic means if a change is given as a difference. A measurement is worse if "
+    "its 99 % interval excludes zero and it grew by more than {} %, or {} % for tails and means."
 )
 HOLLOW = "Changed worker code did not run, because the workers were hollow."
 AT_LEAST = "Some searches ended before they found Warren's limit, so their largest size held is only a lower bound."
@@ -39,12 +51,10 @@ APART = (
     "runs to avoid this."
 )
 PAIRED = (
-    "Each change comes from the rounds in which both programs answered alternate calls. CPU per call leaves out the "
-    "background work, which is given in percent of a core."
+    "Each change comes from the rounds in which both programs answered the same calls in turns. API latency is that "
+    "of ListServices. CPU per call and Background CPU are the two parts of Manager CPU."
 )
 NO_GAIN = "No function gained more CPU or allocations than chance explains."
-# Maps a measure to the type of profile that can explain an increase in it.
-_PROFILES = {"api-latency-p50": CPU, "cpu-per-call": CPU, "allocated-per-call": ALLOCATIONS}
 _SPEED_UNITS = ("ms", "s", "1/s", "1/min")
 
 
@@ -57,6 +67,7 @@ def report(
     same_settings: bool = False,
     series: str = "",
     method: str = "",
+    traces: Path | None = None,
 ) -> SetReport:
     """Return the report that compares two sets of runs.
 
@@ -64,6 +75,7 @@ def report(
     programs under test, instead of being an error.
     ``series`` is the id with which the user can resume the comparison to add runs.
     ``method`` is a phrase for the report that says how the programs were run, and why.
+    ``traces`` is the folder with the profiles of the RPCs that got slower.
     """
     documents = [*base.documents, *new.documents]
     differing = condition_differences(documents)
@@ -73,7 +85,8 @@ def report(
     ]
     if differing and not (same_settings or error):
         error = "These runs had different test conditions, so their values cannot be compared."
-    error = error or (changed_settings_error(documents) if same_settings else "")
+    # The runs of a round have the same settings, so it does not matter if those of the rounds differ.
+    error = error or (changed_settings_error(documents) if same_settings and not paired_values(base, new) else "")
     gate = decide(base, new, threshold, error)
     paired = any(change.paired for change in gate.changes)
     notes = [*([f"The programs ran {method}."] if method else []), *[PAIRED] * paired, *differing, *remarks(sides)]
@@ -81,13 +94,18 @@ def report(
     hollow = any("hollow" in (one["run"].get("marks") or ()) for one in documents)
     searches = [tree_at(one["measurements"], "capacity") for one in documents]
     notes += [HOLLOW] * hollow + [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
-    sections = [_measurements(gate.changes, threshold)] if gate.changes else []
+    shown = [one for one in gate.changes if _deserves_row(one, gate.changes)]
+    hidden = [one for one in gate.changes if one not in shown and not one.measure.part_of]
+    if noisy := [one.measure.label for one in hidden if one.verdict == UNKNOWN]:
+        notes.append(f"Not decided: {some(noisy, 6)}. summary.json has their values.")
+    sections = [_measurements(shown, [one for one in hidden if one.verdict != UNKNOWN], threshold)] if shown else []
     data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
     data |= {"method": method} if method else {}
     pages: dict[str, str] = {}
     if any(document["run"].get("profiling") for document in documents):
-        worse = [one.measure.id for one in gate.changes if one.paired and one.verdict == SLOWER]
-        gains = profile_gains(base.folders, new.folders, [_PROFILES[name] for name in worse if name in _PROFILES])
+        worse = [one for one in gate.changes if one.verdict == SLOWER]
+        gains = profile_gains(base.folders, new.folders, heap=any(one.measure.unit == "MB" for one in worse))
+        gains = gains.after(trace_gains(traces, worse) if traces else [])
         pages = gains.pages
         sections += [_functions(gains)] if gains.gains or pages else []
         data["functions"] = [{"function": gain.function, "kind": gain.kind} for gain in gains.gains]
@@ -96,22 +114,36 @@ def report(
         notes.append("To see which functions gained CPU or allocations, run both sides with -e profile=true.")
     if series and gate.verdict == UNKNOWN:
         notes.append(f"To add runs, repeat the command with -e resume={series} and a higher -e runs.")
-    cases = [*(_case(change, threshold) for change in gate.changes), _gate_case(gate)]
+    cases = [*(_case(change) for change in gate.changes), _gate_case(gate)]
     outcome = gate.verdict, gate.green, gate.sentence + f" {HOLLOW}" * (hollow and gate.green)
     return build_set_report(
         "Warren A/B Comparison", outcome, sides, sections, notes=notes, cases=cases, data=data, pages=pages
     )
 
 
-def _measurements(changes: Sequence[Change], threshold: float) -> Section:
+def _deserves_row(change: Change, changes: Sequence[Change]) -> bool:
+    """Return whether a change gets a row: if it matters to the verdict, or if it is a decided median."""
+    if total := next((one for one in changes if one.measure.id == change.measure.part_of), None):
+        return total.verdict in (SLOWER, FASTER)
+    if change.verdict == UNKNOWN:
+        return change.measure.primary or change.loss > change.tolerance
+    return change.verdict != NO_CHANGE or not change.measure.tail
+
+
+def _measurements(changes: Sequence[Change], unchanged: Sequence[Change], threshold: float) -> Section:
     table = Table(
         ("", "Base", "New", "Change, %", "Verdict"),
-        [_row(change, threshold) for change in changes],
+        [_row(change) for change in changes],
         labeled=True,
         numeric=(1, 2, 3),
         plots=[{"base": change.base, "new": change.new} for change in changes],
     )
-    method = f"{METHOD} The comparison fails if a measurement is worse by {number(threshold)} % or more."
+    method = METHOD.format(number(threshold), number(max(threshold, TAIL_TOLERANCE)))
+    if unchanged:
+        most = percent_text(max(0.0, *(one.worst_loss for one in unchanged)))
+        method = (
+            f"For {many(len(unchanged), 'tail or mean', 'tails and means')}, more than {most} % is ruled out. {method}"
+        )
     return Section("measurements", "Measurements", tables=[table], footnote=method)
 
 
@@ -154,19 +186,19 @@ def _change_text(change: Change) -> str:
     return f"{percent_text(change.percent)} ({percent_text(change.low)} to {percent_text(change.high)})"
 
 
-def _row(change: Change, threshold: float) -> tuple[str | Note, ...]:
+def _row(change: Change) -> tuple[str | Note, ...]:
     measure = change.measure
-    style = {SLOWER: "inconclusive", FASTER: "pass", NO_CHANGE: "", UNKNOWN: "not judged"}[change.verdict]
+    style = {SLOWER: "fail", FASTER: "pass", NO_CHANGE: "", UNKNOWN: "not judged"}[change.verdict]
     means = (_mean_text(change, values) for values in (change.base, change.new))
-    verdict = Note(verdict_text(change), "fail" if is_failing(change, threshold) else style)
-    return measure.label, *means, _change_text(change), verdict
+    verdict = NO_CHANGE if change.verdict == NO_CHANGE and not change.scale else verdict_text(change)
+    return measure.label, *means, _change_text(change), Note(verdict, style)
 
 
-def _case(change: Change, threshold: float) -> Case:
-    label, base, new, moved, verdict = _row(change, threshold)
+def _case(change: Change) -> Case:
+    label, base, new, moved, _verdict = _row(change)
     moved = moved and (f", {moved}" if change.scale else f", change in % {moved}")
-    text = f"{label}: {base}, now {new}{moved}: {verdict}"
-    state = "failure" if is_failing(change, threshold) else "skipped" if change.verdict == UNKNOWN else "passed"
+    text = f"{label}: {base}, now {new}{moved}: {verdict_text(change)}"
+    state = {SLOWER: "failure", UNKNOWN: "skipped"}.get(change.verdict, "passed")
     name = f"{change.measure.id}: not worse than the base"
     return Case(CHANGES, name, state, kind=change.verdict, message=text, output=text)
 

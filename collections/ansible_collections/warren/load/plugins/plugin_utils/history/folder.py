@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import datetime
 import os
 import typing as t
 
@@ -29,6 +30,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
     from pathlib import Path
 
+ACCEPTED = "accepted"  # the file that marks a run whose level a person accepted
 _SIDES = ("base", "new")  # the subfolders for the two sides of an A/B test
 
 
@@ -42,6 +44,7 @@ class Runs:
     ``skipped``: a message for each unusable file.
     ``broken``: the unfinished runs that wrote results.
     ``lost``: the ids of the runs that have no readable results.
+    ``accepted``: the start of the newest run whose level a person accepted.
     """
 
     records: list[Record] = dataclasses.field(default_factory=list)
@@ -50,6 +53,15 @@ class Runs:
     skipped: list[str] = dataclasses.field(default_factory=list)
     broken: list[Record] = dataclasses.field(default_factory=list)
     lost: list[str] = dataclasses.field(default_factory=list)
+    accepted: datetime.datetime | None = None
+
+    def accept(self, name: str) -> Path:
+        """Accept the level of the run ``name``, and return the file that would record that. Raises ResultsError."""
+        run = self.records[-1] if name == "latest" else next((one for one in self.records if one.id == name), None)
+        if run is None:
+            raise ResultsError(f"accept is {name!r}: give latest, or the id of a run such as {self.records[-1].id}.")
+        self.accepted = max(run.started, self.accepted or run.started)
+        return self.folders[run.id] / ACCEPTED
 
 
 def read_runs(home: Path) -> Runs:
@@ -70,6 +82,8 @@ def read_runs(home: Path) -> Runs:
         except RecursionError:
             found.skipped.append(f"{folder / 'results.json'} is nested too deeply")
     found.records = list(merge_equivalent_hosts(sorted(found.records, key=lambda one: (one.started, one.id))))
+    marked = (one.started for one in found.records if (found.folders[one.id] / ACCEPTED).exists())
+    found.accepted = max(marked, default=None)
     found.unfinished = [name for name in dict.fromkeys(found.unfinished) if name not in found.folders]
     known = {*found.folders, *(one.name for one in found.folders.values()), *(one.id for one in found.broken)}
     found.lost = sorted({one.name for one in folders if RUN_ID.fullmatch(one.name)} - known)

@@ -1,6 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+
 """Decide whether the newest runs of a history pass, or show a failure or a regression. PRIVATE to the collection."""
 
 from __future__ import annotations
@@ -13,13 +14,14 @@ import statistics
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import tolerance_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import SEND_LAG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, measures_of
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 from . import wording
-from .groups import Change, Group, positive_offset
+from .groups import Group, positive_offset
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
@@ -27,13 +29,12 @@ if t.TYPE_CHECKING:
     from .folder import Runs
 
 CURRENT_WINDOW = datetime.timedelta(hours=12)  # only runs that started this close to the newest run count as current
-MAX_REGRESSION_AGE_RUNS = 30  # a regression that has lasted for more than this many runs is no longer reported
-MIN_EARLIER_RUNS, MAX_EARLIER_RUNS = 5, 20  # limits on how many earlier runs are used as the baseline
-# An outlier must be 5 standard deviations from the earlier median, and 1.25 times as bad as the worst earlier value.
-# If several runs in a row are outliers, they need to be only 1.25 times as bad as the second-worst earlier value.
-_FAR_DEVIATIONS, _FAR_FACTOR = 5, 1.25
-# A value that is 3 times worse than the median of earlier runs is always unusual, even if some of them were as bad.
-_UNUSUAL_FACTOR = 3
+# For this long, a regression on other hosts counts for a current group that began too late to show it.
+OTHER_HOSTS_WINDOW = datetime.timedelta(days=30)
+IN_A_ROW = 3  # a regression needs this many bad runs in a row, and as many runs before them
+MAX_EARLIER_RUNS = 20
+DEVIATIONS = 3
+_OF_THE_TEST_BED = ("hosts", "warren.load", "measuring method")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -52,17 +53,42 @@ def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
     """Judge whether the newest runs failed or regressed. There must be at least one finished run."""
     newest = max((*runs.records, *runs.broken), key=lambda one: (one.started, one.id))
     current = [group for group in groups if newest.started - group.runs[-1].started < CURRENT_WINDOW]
-    problems = list(_unfinished_run_messages(runs, newest))
+    problems, unjudged = list(_unfinished_run_messages(runs, newest)), []
     for group in current:
         load = f"{group.runs[-1].scenario} (group {group.id}): " if len(current) > 1 else ""
-        problems += [load + text for text in (*_failed(group.runs), *_regressions(group))]
+        own = _compared_runs(group, runs)
+        problems += [load + text for text in (*_failed(group.runs), *(text for _run, text in _regressions(own)))]
+        others = [one for one in groups if one not in current and _load(one) == _load(group)]
+        for other in (one for one in others if newest.started - one.runs[-1].started < OTHER_HOSTS_WINDOW):
+            problems += [
+                f"{load}With {_differences(other, group)}, which the newest run cannot be compared with: {text}"
+                for first, text in _regressions(_compared_runs(other, runs))
+                if sum(one.started < first.started for one in own) < IN_A_ROW
+            ]
+        if len(own) < 2 * IN_A_ROW:
+            why = f", because earlier runs had {_differences(others[0], group)}" if others else ""
+            unjudged.append(f"{load}{many(len(own), 'comparable run')} of the {2 * IN_A_ROW} needed{why}")
     if problems:
-        return State(problems, " ".join(problems[:3]))
-    if any(len(group.runs) <= MIN_EARLIER_RUNS for group in current):
-        return State(
-            [], f"Run {newest.id} passed. Finding a regression needs {MIN_EARLIER_RUNS} earlier comparable runs."
-        )
+        accept = " To accept the new level, add -e accept=latest." * any(" before run " in one for one in problems)
+        return State(problems, " ".join(problems[:3]) + accept)
+    if unjudged:
+        return State([], f"Run {newest.id} passed. Finding a regression needs more runs: {'; '.join(unjudged)}.")
     return State([], f"Run {newest.id} passed, and shows no regression.")
+
+
+def _load(group: Group) -> dict[str, str]:
+    return {name: one for name, one in group.runs[0].conditions.items() if name not in _OF_THE_TEST_BED}
+
+
+def _differences(group: Group, other: Group) -> str:
+    return some(wording.condition_differences(group.runs[0], other.runs[0]), 2, "; ")
+
+
+def _compared_runs(group: Group, runs: Runs) -> list[Record]:
+    """Return a group's valid runs. Of those up to the last accepted run, only the last few set the level."""
+    valid = [one for one in group.runs if one.verdict != "invalid"]
+    accepted = sum(one.started <= runs.accepted for one in valid) if runs.accepted else 0
+    return valid[max(0, accepted - IN_A_ROW) :]
 
 
 def _unfinished_run_messages(runs: Runs, newest: Record) -> Iterator[str]:
@@ -82,78 +108,38 @@ def _failed(runs: Sequence[Record]) -> Iterator[str]:
         yield f"{which} failed ({failed[0].summary.rstrip('.')})."
 
 
-def _regressions(group: Group) -> Iterator[str]:
-    lacking = []
-    for measure in measures_of(group.runs):
-        if measure == SEND_LAG:
+def _regressions(runs: Sequence[Record]) -> Iterator[tuple[Record, str]]:
+    """Yield (first bad run, message) for each measure that has an open regression."""
+    for measure in (one for one in measures_of(runs) if one != SEND_LAG and not one.part_of):
+        if (at := _regression_start(measure, runs)) is None:
             continue
-        if measure not in group.runs[-1].readings:
-            lacking += [measure.label] * _vanished(measure, group.runs)
-            continue
-        runs = [run for run in group.runs if measure in run.readings]
-        changes = (one for one in group.changes if one.measure == measure and _persists(one, runs))
-        if change := next(changes, None):
-            yield (
-                f"{measure.label} since run {change.run.id}: {wording.format_medians(change)}, "
-                f"{wording.format_change_size(change)}."
-            )
-        elif text := _describe_outliers(measure, [run.readings[measure] for run in runs]):
-            yield text
-    if lacking:
-        yield f"Run {group.runs[-1].id} lacks values that earlier runs have: {some(lacking)}."
+        first = runs[at]
+        before, now = (_median_text(measure, part) for part in (runs[:at][-MAX_EARLIER_RUNS:], runs[-IN_A_ROW:]))
+        same = " The program is unchanged, so suspect the hosts." * (runs[at - 1].program == runs[-1].program)
+        yield first, f"{measure.label} is {now}, and was {before} before run {first.id}.{same}"
 
 
-def _has_enough_bad_runs(measure: Measure, count: int) -> bool:
-    """Return whether ``count`` bad runs in a row are enough to report a problem with the measure.
+def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
+    """Return the index of the run at which an open regression began, or None.
 
-    A primary measure needs one bad run. Other measures, such as tail latencies, often have isolated outliers, so they
-    need two.
+    A regression begins with three runs in a row beyond the limit that the runs before them set, and is open while the
+    median of the newest three is beyond that limit. A missing value is beyond any limit.
     """
-    return count >= (1 if measure.primary else 2)
+    known = [run.readings[measure] for run in runs if measure in run.readings]
+    added, sign = positive_offset(measure, known), -1 if measure.higher_is_better else 1
+    losses = [sign * math.log(run.readings[measure] + added) if measure in run.readings else math.inf for run in runs]
+    # The steps between runs estimate the noise, whatever the levels are.
+    steps = [abs(two - one) for one, two in itertools.pairwise(filter(math.isfinite, losses))]
+    noise, tolerance = 1.05 * statistics.median(steps or [0.0]), math.log1p(tolerance_of(measure, THRESHOLD) / 100)
+    now = statistics.median(losses[-IN_A_ROW:])
+    for at in range(IN_A_ROW, len(runs) - IN_A_ROW + 1):
+        earlier = sorted(losses[max(0, at - MAX_EARLIER_RUNS) : at])
+        limit = max(earlier[-2] + tolerance, earlier[len(earlier) // 2] + DEVIATIONS * noise)
+        if min(now, *losses[at : at + IN_A_ROW]) > limit:
+            return at
+    return None
 
 
-def _vanished(measure: Measure, runs: Sequence[Record]) -> bool:
-    has = [measure in run.readings for run in reversed(runs)]
-    count = has.index(True)
-    earlier = has[count : count + MAX_EARLIER_RUNS]
-    return (
-        _has_enough_bad_runs(measure, count)
-        and count <= MAX_REGRESSION_AGE_RUNS
-        and len(earlier) >= MIN_EARLIER_RUNS
-        and all(earlier)
-    )
-
-
-def _persists(change: Change, runs: Sequence[Record]) -> bool:
-    """Return whether a change point is a recent regression that still persists.
-
-    It persists if the median of the last 3 runs still shows at least half of the shift.
-    """
-    recent = runs[-MAX_REGRESSION_AGE_RUNS:]
-    if not change.worse or all(run is not change.run for run in recent):
-        return False
-    shift = change.after - change.before
-    scale = max(abs(change.before), change.measure.limit * change.measure.signed)
-    now = statistics.median(run.readings[change.measure] for run in recent[-3:])
-    return abs(shift) >= scale * THRESHOLD / 100 and (now - change.before) / shift >= 0.5
-
-
-def _describe_outliers(measure: Measure, values: Sequence[float]) -> str:
-    """Describe the newest values if they are all far worse than the earlier ones, or else return "".
-
-    This catches a regression that is too recent to be detected as a change point.
-    """
-    added, sign = positive_offset(measure, values), -1 if measure.higher_is_better else 1
-    badness = [sign * math.log(value + added) for value in values]
-    for count in range(min(MAX_REGRESSION_AGE_RUNS, len(values) - MIN_EARLIER_RUNS), 0, -1):
-        earlier = sorted(badness[:-count][-MAX_EARLIER_RUNS:])
-        middle = statistics.median(earlier)
-        deviation = 1.48 * statistics.median(abs(one - middle) for one in earlier)
-        unusual = min(earlier[-1 if count == 1 else -2] + math.log(_FAR_FACTOR), middle + math.log(_UNUSUAL_FACTOR))
-        edge = max(middle + _FAR_DEVIATIONS * deviation, unusual)
-        if _has_enough_bad_runs(measure, count) and min(badness[-count:]) > edge:
-            parts = values[:-count][-MAX_EARLIER_RUNS:], values[-count:]
-            before, now = (quantity(statistics.median(part), measure.unit) for part in parts)
-            newest = many(count, "run") if count > 1 else "run"
-            return f"{measure.label} is {now} in the newest {newest}, and was {before} before."
-    return ""
+def _median_text(measure: Measure, runs: Sequence[Record]) -> str:
+    values = [run.readings[measure] for run in runs if measure in run.readings]
+    return quantity(statistics.median(values), measure.unit) if 2 * len(values) > len(runs) else "missing"

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import re
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity
@@ -61,11 +62,18 @@ def differences(group: Group, groups: Sequence[Group]) -> list[str]:
     newest = next(
         one.runs[0] for one in groups if (one.runs[0].scenario, one.runs[0].scale) == (own.scenario, own.scale)
     )
-    return [
-        f"{name}: {own.conditions.get(name, 'not set') or 'none'}"
-        for name in own.conditions | newest.conditions
-        if own.conditions.get(name) != newest.conditions.get(name)
-    ]
+    return condition_differences(own, newest)
+
+
+def condition_differences(own: Record, other: Record) -> list[str]:
+    """Describe the conditions of ``own`` that differ from those of ``other``, without the parts that both share."""
+    found = []
+    for name in own.conditions | other.conditions:
+        text, others = own.conditions.get(name, "not set"), other.conditions.get(name, "not set")
+        if text != others:
+            parts = [part for part in re.split("[,;] ", text) if part not in re.split("[,;] ", others)]
+            found.append(f"{name}: {', '.join(dict.fromkeys(parts)) or text or 'none'}")
+    return found
 
 
 def describe_builds(change: Change) -> str:

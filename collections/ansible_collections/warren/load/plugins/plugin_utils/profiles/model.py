@@ -43,6 +43,7 @@ class Capture(t.TypedDict, total=False):
     cost: float | None  # CPU seconds of overhead that the capture caused in the process
     load: ClusterLoad
     top: Top | None
+    from_start: bool  # true for the allocations of a process that was started for this run, which need no baseline
 
 
 class Overhead(t.TypedDict):

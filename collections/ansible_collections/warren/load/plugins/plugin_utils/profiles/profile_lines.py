@@ -86,7 +86,9 @@ def pages_text(pages: list[str], folder: str = "") -> str:
 def cost(profiles: Mapping[str, object]) -> str:
     """Describe how many profiles were captured, and the largest CPU overhead that they caused in any process."""
     overhead = rows_at(profiles, "overhead")
-    text = many(len(rows_at(profiles, "captures")), "profile") + " of " + many(len(overhead), "process", "processes")
+    captures = rows_at(profiles, "captures")
+    processes = len(overhead) or len({one["process"] for one in captures})
+    text = many(len(captures), "profile") + " of " + many(processes, "process", "processes")
     measured = [one for one in overhead if count_at(one, "cpu.n")]
     if not measured:
         return text

@@ -52,7 +52,7 @@ def printed_lines(document: Results, folder: Path, written: t.Sequence[str]) -> 
     return summary(content(document), path, COLUMNS)
 
 
-def files(document: Results, folder: Path, *, junit: bool = True) -> dict[str, bytes]:
+def files(document: Results, folder: Path, *, junit: bool = True, page: bool = True) -> dict[str, bytes]:
     """Return the content of each report file of a run, by file name.
 
     junit.xml is included only if ``junit`` is true and the junit-xml package is installed.
@@ -61,7 +61,7 @@ def files(document: Results, folder: Path, *, junit: bool = True) -> dict[str, b
     if junit:
         report = dataclasses.replace(report, suite=run_suite(document, str(folder)))
     text = render(screen_lines(document, folder))
-    return text_files(report, text) | {PAGE: _page(document, folder, f"{text}\n")}
+    return text_files(report, text) | ({PAGE: _page(document, folder, f"{text}\n")} if page else {})
 
 
 def text_files(report: Report, text: str) -> dict[str, bytes]:

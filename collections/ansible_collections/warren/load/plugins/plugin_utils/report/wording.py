@@ -94,6 +94,8 @@ def audit_text(document: Results) -> str:
     if standalone_phase(document):
         return "audited at each size; the result of the search says if the generator was the limit"
     if not isinstance(found, dict):
+        if lookup(document, "measurements.latency.turns"):
+            return "not audited, as both clusters of the round had the same generator"
         killed = lookup(document, "run.incomplete")
         return f"not audited, as {'the run was killed' if killed else 'no call was measured'}"
     figures = [

@@ -20,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from .measurement import (
     text_at,
     tree_at,
+    value_at,
 )
 from .model import Measurements
 
@@ -47,7 +48,7 @@ def cost_per_call(
 
     ``managers`` has one row of sampler data per manager, and ``expected`` is the number of managers in the cluster.
     ``offsets`` has each host's clock offset. A metric that cannot be computed has the value None, and the reason is
-    stored under the key ``unknown``.
+    stored under the key ``unknown``. ``manager_cpu`` is the same CPU time in percent of a core.
     """
     # No replies are recorded if no calls were made, the step was killed, or an older release wrote the results.
     if not any("answers" in step for step in steps):
@@ -65,6 +66,11 @@ def cost_per_call(
             found[name] = number(factor * value, unit, round(calls))
         except CostUnavailableError as error:
             found[name], unknown[name] = number(None, unit, 0), str(error)
+    if per_call := value_at(found, "cpu_per_call"):
+        answered = _answers(recorded)
+        windows = _windows(answered)
+        calls = sum(step.between(*window) for step in answered for window in windows)
+        found["manager_cpu"] = number(per_call * calls / sum(end - start for start, end in windows) / 10, "%")
     return found | {"unknown": unknown}
 
 

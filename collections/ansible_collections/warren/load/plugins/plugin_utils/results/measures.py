@@ -17,7 +17,13 @@ class Measure:
     unit: str
     higher_is_better: bool = dataclasses.field(default=False, compare=False)
     primary: bool = dataclasses.field(default=False, compare=False)
-    """Whether a comparison needs evidence on this measure before it can conclude "no change" or "faster"."""
+    """Whether a comparison needs evidence on this measure before it can pass."""
+    tail: bool = dataclasses.field(default=False, compare=False)
+    """Whether the slowest calls determine the value. Such a value is noisy, so it has a wider tolerance."""
+    part_of: str = dataclasses.field(default="", compare=False)
+    """The id of the total that this measure helps to explain. It counts as changed only if the total changed."""
+    rpc: str = dataclasses.field(default="", compare=False)
+    """The RPC that a side-by-side comparison profiles if this measure gets worse."""
     paths: tuple[str, ...] = dataclasses.field(default=(), compare=False)
     """The paths to try in the measurements. The first path with a value is used."""
     row: int = dataclasses.field(default=1000, compare=False)

@@ -98,7 +98,18 @@ def _time_and_id(folder: Path) -> tuple[str, str]:
             own, started = run_id(run), parse_timestamp(run.get("started"))
     if started and not RUN_ID.fullmatch(own):
         return f"{started.astimezone(datetime.UTC):%Y%m%d-%H%M%S}", own
-    return own[:15], own
+    return own[:15] if RUN_ID.fullmatch(own) else "", own  # a run of unknown time never counts as the newest
+
+
+def series_folder(home: Path, name: str) -> Path:
+    """Return ``home / name``. For ``latest-ab`` or ``latest-repeat``, that must be the newest such series.
+
+    An artifact store turns the link into a copy, which later series do not replace.
+    """
+    folder = home / name
+    if name in ("latest-ab", "latest-repeat") and not folder.is_symlink():
+        return max(home.glob(f"{name.removeprefix('latest-')}-[0-9]*"), default=folder)
+    return folder
 
 
 def prepare(folder: Path) -> None:

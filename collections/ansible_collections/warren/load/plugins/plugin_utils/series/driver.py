@@ -12,6 +12,7 @@ import time
 import typing as t
 import xml.etree.ElementTree as ET
 
+from ansible_collections.warren.load.plugins.module_utils.node.supervision import log_tail
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import read_set
@@ -68,15 +69,15 @@ class RunSpec(t.NamedTuple):
 
 @dataclasses.dataclass
 class Driver:
-    """Executes a series of runs. The ``play`` callback executes one or two runs and returns their exit codes."""
+    """Executes a series of runs. The ``play`` callback executes a run or a round, and returns its exit code."""
 
     series: Series
     programs: Mapping[str, Program]
-    play: Callable[[list[RunSpec], Progress], list[int]]
+    play: Callable[[list[RunSpec], Progress], int]
     say: Callable[[str], None]
 
     def run(self) -> str:
-        """Execute the runs, without retries. Return the reason if the series stopped early, else ""."""
+        """Execute the runs. Return the reason if the series stopped early, else ""."""
         series = self.series
         failed = dict.fromkeys(series.order(), 0)
         while progress := _progress(series):
@@ -91,42 +92,47 @@ class Driver:
             series.attempts += [attempt for attempt, _text in ended]
             series.save()
             self._announce(progress, ended)
-            for attempt, _text in ended:
+            for attempt in (one for one, _text in ended if one.run or one.error):
                 side = attempt.side
                 failed[side] = failed[side] + 1 if attempt.error else 0
-                worked = any(one.side == side and not one.error for one in series.attempts)
+                worked = any(one.side == side and one.run and not one.error for one in series.attempts)
                 if failed[side] >= MAX_CONSECUTIVE_ERRORS - (not worked):
                     runs = f"{side} runs".strip()
                     return f"Stopped because {failed[side]} {runs} in a row ended with an error: {attempt.error}"
         return ""
 
     def _next_starts(self) -> list[RunSpec]:
-        series, made, starts = self.series, len(self.series.attempts), []
-        for number, side in enumerate(series.order()[made : made + _at_once(series)], made + 1):
+        series, starts = self.series, []
+        number = len(series.attempts) // series.at_once + 1
+        for side in series.pending()[: series.at_once]:
             variables: dict[str, object] = {
                 "warren_load_results_dir": str(series.folder / side),
                 "warren_load_seed": series.next_seed(),
                 "load_series": True,
             }
             variables |= self.programs[side].variables() if side in self.programs else {}
-            log = series.folder / "logs" / (f"{number:02d}-{side}".rstrip("-") + ".log")
-            starts.append(RunSpec(side, variables, log))
+            name = f"{number:02d}-{'round' if series.method == SIDE_BY_SIDE else side}".rstrip("-")
+            starts.append(RunSpec(side, variables, series.folder / "logs" / f"{name}.log"))
         return starts
 
     def _execute(self, starts: list[RunSpec], progress: Progress) -> list[tuple[Attempt, str]]:
         """Execute the given runs concurrently. Return an (Attempt, verdict or error message) pair for each."""
         prepare(self.series.folder / "logs")
         before = {one.side: runs_in(self.series.folder / one.side) for one in starts}
-        codes = self.play(starts, progress)
+        code = self.play(starts, progress)
         seconds = round((time.monotonic() - progress.begun) / len(starts), 1)
+        runs = {
+            side: next((name for name in runs_in(self.series.folder / side) if name not in earlier), "")
+            for side, earlier in before.items()
+        }
         ended = []
-        for (side, _variables, log), code in zip(starts, codes, strict=True):
-            folder = self.series.folder / side
-            run = next((name for name in runs_in(folder) if name not in before[side]), "")
-            verdict, error = _outcome(folder, run, code, folder / "junit.xml")
-            ended.append(
-                (Attempt(side, run, error, seconds), f"error: {error} See {display_path(log)}" if error else verdict)
-            )
+        for side, _variables, log in starts:
+            verdict, error = "stopped", ""
+            # If a round exits with 0, a side has no results only because the other side broke off.
+            if runs[side] or code or not any(runs.values()):
+                verdict, error = _outcome(self.series.folder / side, runs[side], code, log)
+            text = f"error: {error} See {display_path(log)}" if error else verdict
+            ended.append((Attempt(side, runs[side], error, seconds), text))
         return ended
 
     def _announce(self, progress: Progress, ended: list[tuple[Attempt, str]]) -> None:
@@ -136,24 +142,22 @@ class Driver:
         self.say(", ".join(filter(None, (f"{name}: {', '.join(texts)}", coming and coming.format_time_left()))))
 
 
-def _at_once(series: Series) -> int:
-    return 2 if series.method == SIDE_BY_SIDE else 1
-
-
 def _progress(series: Series) -> Progress | None:
     """Return the progress at the start of the next run or round, or None if the series is complete."""
-    order, made, each = series.order(), len(series.attempts), series.mean_run_seconds
-    if made >= len(order):
+    total, pending, each = len(series.order()), series.pending(), series.mean_run_seconds
+    if not pending:
         return None
     if series.method == SIDE_BY_SIDE:
-        return Progress(made // 2 + 1, len(order) // 2, "", time.monotonic(), each and 2 * each, "round")
-    return Progress(made + 1, len(order), order[made], time.monotonic(), each)
+        return Progress((total - len(pending)) // 2 + 1, total // 2, "", time.monotonic(), each and 2 * each, "round")
+    return Progress(total - len(pending) + 1, total, pending[0], time.monotonic(), each)
 
 
-def _outcome(folder: Path, run: str, code: int, junit: Path) -> tuple[str, str]:
+def _outcome(folder: Path, run: str, code: int, log: Path) -> tuple[str, str]:
     """Return (verdict, "") for a run that reached a verdict, or ("", error message) for one that did not."""
     if not run:
-        return "", _junit_error(junit) or f"ansible-playbook ended with exit code {code} and no results."
+        last = "".join(log_tail(str(log))[-1:]).rstrip(".")
+        reason = f"The run ended with exit code {code} and no results{f' ({last})' if last else ''}."
+        return "", _junit_error(folder / "junit.xml") or reason
     try:
         found = read_set([folder / run / "results.json"])
     except ResultsError as error:

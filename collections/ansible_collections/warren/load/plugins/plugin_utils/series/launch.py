@@ -75,28 +75,18 @@ def run(job: supervisor.Job, on_output: Callable[[str], None], keep_open_fds: Se
     stops the run and cleans up in the background.
     The supervisor keeps the file descriptors in ``keep_open_fds`` open until it exits.
     """
-    return run_together([job], on_output, keep_open_fds)[0]
-
-
-def run_together(
-    jobs: Sequence[supervisor.Job], on_output: Callable[[str], None], keep_open_fds: Sequence[int]
-) -> list[int]:
-    """Run several jobs at the same time, each as run() does, and return their exit codes."""
     with contextlib.ExitStack() as stack:
-        processes = [_start(job, keep_open_fds, stack) for job in jobs]
-        unfinished = {t.cast("t.IO[bytes]", process.stdout).fileno(): b"" for process in processes}
-        while unfinished:
-            ready = select.select(list(unfinished), [], [], 1)[0]
-            if not ready:
+        process, unfinished = _start(job, keep_open_fds, stack), b""
+        output = t.cast("t.IO[bytes]", process.stdout).fileno()
+        while True:
+            if not select.select([output], [], [], 1)[0]:
                 on_output("")
-            for output in ready:
-                if not (chunk := os.read(output, 65536)):
-                    del unfinished[output]
-                    continue
-                *lines, unfinished[output] = (unfinished[output] + chunk).split(b"\n")
+            elif chunk := os.read(output, 65536):
+                *lines, unfinished = (unfinished + chunk).split(b"\n")
                 for line in lines:
                     on_output(line.decode("utf-8", "replace"))
-        return [process.wait() for process in processes]
+            else:
+                return process.wait()
 
 
 def _start(job: supervisor.Job, held: Sequence[int], stack: contextlib.ExitStack) -> subprocess.Popen[bytes]:

@@ -15,6 +15,7 @@ from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, read_set
+from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import series_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
     encode,
@@ -30,8 +31,8 @@ SIDES = {"ab": ("base", "new"), "repeat": ("",)}
 SEED_LIMIT = 10**9  # exclusive upper bound of warren_load_seed
 DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
-# Default limits of a side-by-side comparison. The budget is in seconds, and leaves 10 s for set-up and the report.
-MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 4, 8, 285.0
+# Default limits of a side-by-side comparison. The budget leaves 38 of 300 s for set-up, tracing and the report.
+MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 6, 20, 262.0
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 
@@ -40,6 +41,7 @@ class Attempt:
     """A finished run of a series.
 
     ``run`` is the run's id, or "" if it produced no results. ``error`` is set if it ended without a verdict.
+    Both are empty if the other side of its round broke off.
     ``seconds`` is its duration. Two side-by-side runs are each assigned half of their shared duration.
     """
 
@@ -76,7 +78,7 @@ class Series:
     @classmethod
     def find(cls, home: Path, kind: str, name: str) -> Series:
         """Load a series by its id, its path, or ``latest``. Raises ResultsError."""
-        places = [home / f"latest-{kind}"] if name == "latest" else [home / name, Path(name).expanduser()]
+        places = [series_folder(home, f"latest-{kind}")] if name == "latest" else [home / name, Path(name).expanduser()]
         path = next((place / FILE for place in places if (place / FILE).is_file()), None)
         if path is None:
             there = ", ".join(sorted((one.parent.name for one in home.glob(f"{kind}-*/{FILE}")), reverse=True)[:3])
@@ -106,9 +108,27 @@ class Series:
         point_latest(self.folder, f"latest-{self.kind}")
 
     @property
+    def at_once(self) -> int:
+        """The number of runs that start together."""
+        return 2 if self.method == SIDE_BY_SIDE else 1
+
+    def counted(self) -> list[Attempt]:
+        """Return the runs that need no repeat. A comparison repeats each run or round that broke off."""
+        starts = (self.attempts[at : at + self.at_once] for at in range(0, len(self.attempts), self.at_once))
+        return [one for own in starts if self.kind != "ab" or not any(one.error for one in own) for one in own]
+
+    def pending(self) -> list[str]:
+        """Return the sides that the remaining runs test, in execution order."""
+        order = self.order()
+        for one in self.counted():
+            if one.side in order:
+                order.remove(one.side)
+        return order
+
+    @property
     def mean_run_seconds(self) -> float | None:
         """The mean seconds per run, or None until a run has ended with a verdict."""
-        times = [one.seconds for one in self.attempts if not one.error]
+        times = [one.seconds for one in self.counted() if not one.error]
         return statistics.fmean(times) if times else None
 
     @property
@@ -118,7 +138,7 @@ class Series:
         least, most, budget = (MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET) if rounds else (DEFAULT_RUNS, MAX_RUNS, BUDGET)
         if self.given_runs or self.kind != "ab" or not self.mean_run_seconds:
             return self.given_runs or least
-        made = len(self.attempts)
+        made = len(self.counted())
         fit = made + max(0, int((budget - sum(one.seconds for one in self.attempts)) / self.mean_run_seconds))
         return max(least, min(most, fit // 2), (made + 1) // 2)
 
@@ -126,8 +146,7 @@ class Series:
         """Return the side (such as base or new) that each run tests, in execution order.
 
         The runs form ABBA or BAAB blocks, which cancel out a steady drift in the host's speed. Adding runs does not
-        reorder the earlier ones. In side-by-side mode, each pair runs at the same time, and the order only determines
-        which run sends the first call.
+        reorder the earlier ones. In side-by-side mode, each pair runs at the same time.
         """
         sides = SIDES[self.kind]
         chance = random.Random(self.seed)
@@ -139,13 +158,13 @@ class Series:
 
     def next_seed(self) -> int:
         """Return the next run's random seed. Both runs of an A/B pair share a seed, so their call schedules match."""
-        return (self.seed + len(self.attempts) // len(SIDES[self.kind])) % SEED_LIMIT
+        return (self.seed + len(self.counted()) // len(SIDES[self.kind])) % SEED_LIMIT
 
     def results(self, side: str) -> RunSet:
         """Load the runs of one side. A run whose files are missing or damaged counts as an error."""
         found = RunSet()
         for number, attempt in enumerate(self.attempts, 1):
-            if attempt.side != side:
+            if attempt.side != side or not (attempt.run or attempt.error):
                 continue
             try:
                 if attempt.error:

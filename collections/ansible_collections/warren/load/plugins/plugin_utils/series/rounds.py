@@ -2,68 +2,79 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Start a round: two simultaneous runs, each in its own network, mount and pid namespaces.
+"""Start the rounds of a side-by-side comparison, each in its own network, mount and pid namespaces.
 
-PRIVATE to the collection. Warren uses fixed ports and a fixed socket in /run, so two clusters cannot share a network or
-that folder. When a run's playbook exits for any reason, the kernel removes its namespaces and kills their processes.
+PRIVATE to the collection. When a round exits for any reason, the kernel removes its namespaces and kills their
+processes.
 """
 
 from __future__ import annotations
 
 import contextlib
-import dataclasses
+import datetime
+import functools
 import json
 import os
-import re
-import sys
+import secrets
+import shutil
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.node import commands, state_folder
+import ansible
+
+from ansible_collections.warren.load.plugins.module_utils.node import host, programs, state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.plugin_utils._paired.spec import ADDRESSES, SideSpec, Spec
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils._run.controller import describe_controller
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import raise_on_signals
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, plain
+from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import INTERNAL
+from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
-from . import supervisor
+from . import nodes, supervisor
+from .request import QUICK, SIMULATOR
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Iterator, Mapping
+    from collections.abc import Iterator, Mapping, Sequence
 
+    from ansible.template import Templar
+
+    from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
-    from .driver import RunSpec
+    from .record import Series
+    from .request import Program
 
-PLAYBOOK = "warren.load._side"
 ENTER = [
     # Raise the priority to reduce noise from other programs. If that is not permitted, nice only prints a warning.
     *("nice", "-n", "-15"),
     *("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
     # Keep the shell as pid 1, so that it reaps orphaned processes.
     *("sh", "-c", 'ip link set lo up && mount -t tmpfs -o mode=755 tmpfs /run && "$@"; exit $?', "sh"),
-    # Temporary files vanish with the private /run, even if the run is killed.
-    *("env", "TMPDIR=/run", "ANSIBLE_LOCAL_TEMP=/run/local", "ANSIBLE_REMOTE_TEMP=/run/remote"),
-    # Disable the junit callback, so that the run writes junit.xml itself. Ansible rejects an empty callback list.
-    "ANSIBLE_CALLBACKS_ENABLED=warren.load.quiet",
 ]
-_HIDDEN = re.compile(r"(?:^|[=@\s\"'])(?:/var)?/run/")
+TRACES = "traces"  # the folder of a series that has the profiles of the slower RPCs
+DEFAULTS = {
+    "latency_rate": 100.0,
+    # With the start of the workers and the deletes, a manager then outlives the longest timer of v1.6.0, of 15 s.
+    "latency_seconds": 13.0,
+    "memory_profile_rate": 65536,  # Go's default yields too few samples to detect a small increase
+}
+# The objectives for which a round has measurements.
+OBJECTIVES = (
+    *("manager-memory", "api-latency-p50", "api-latency-p99", "list-average", "service-creation"),
+    *(f"reads-during-{write}-{statistic}" for write in ("create", "delete") for statistic in ("p50", "p99")),
+    *("failed-creations", "calls-answered", "wrong-replies", "calls-refused", "writes-applied"),
+    *("containers-running", "containers-stable", "process-stability"),
+)
+_PROGRAM = (
+    "import runpy, sys; sys.path[:] = [*filter(None, sys.path), *sys.argv[2:]]; "
+    "runpy.run_module('ansible_collections.warren.load.plugins.plugin_utils._paired', run_name='__main__')"
+)
 _LOCK_EXPIRY = 3600.0  # seconds; for display only, because a local lock is held until its process exits
-_PROBE_TIMEOUT = 30.0  # lock expiry in seconds; informational, since a local lock lasts until its process exits
-
-
-def unsupported_reason(cluster: Settings, sources: Iterable[str], arguments: Iterable[str]) -> str:
-    """Return the reason why this machine cannot run two clusters side by side, or "" if it can.
-
-    ``sources`` are the locations of the Warren programs. ``arguments`` is the command line that the runs inherit.
-    """
-    if sys.platform != "linux" or not state_folder.is_root():
-        return "network namespaces need root on Linux"
-    if error := commands.run([*ENTER, "true"], _PROBE_TIMEOUT)[1]:
-        return f"this machine cannot create namespaces ({error})"
-    paths = [cluster["state_dir"], cluster["results_dir"], sys.executable, COLLECTION, os.curdir, *sources]
-    if any(_HIDDEN.search(text) for text in (*map(os.path.realpath, paths), *arguments)):
-        return "the runs need a file in /run, which their namespaces would hide"
-    return ""
 
 
 @contextlib.contextmanager
@@ -83,49 +94,141 @@ def sandbox_locked(cluster: Settings, series: str) -> Iterator[None]:
             lock.release(path, series, lock.uptime())
 
 
-@dataclasses.dataclass(frozen=True)
 class Rounds:
-    """Builds the jobs for each round (a pair of simultaneous runs) of a series.
+    """Builds the job of each round of a series."""
 
-    ``variables`` apply to every run. ``binaries`` maps each side to the local path of its program. ``job`` is a
-    callback that builds a job from a playbook, its variables and its log file.
-    """
+    def __init__(
+        self,
+        series: Series,
+        programs_by_side: Mapping[str, Program],
+        variables: Mapping[str, object],
+        templar: Templar,
+        loader: DataLoader,
+    ) -> None:
+        self._series, self._programs, self._context = series, programs_by_side, (variables, templar, loader)
+        self._cluster = cluster = cluster_lookup.derive(*self._context)
+        self._folder = f"{cluster['state_dir']}/{series.folder.name}"
+        public = public_variables(templar, loader, variables)
+        defaults = DEFAULTS | {"profile": True}
+        self._settings = {
+            name: one if public.given(name) is None else public.get(name) for name, one in defaults.items()
+        }
 
-    series: str
-    cluster: Settings
-    variables: Mapping[str, object]
-    binaries: Mapping[str, str]
-    job: Callable[[str, dict[str, object], Path], supervisor.Job]
+    @property
+    def profiles(self) -> bool:
+        return bool(self._settings["profile"]) and all(side["binary"] for side in self._sides)
 
-    def jobs(self, starts: list[RunSpec], number: int) -> list[supervisor.Job]:
-        """Return the two jobs of round ``number``, after creating a temporary folder for each. Raises ResultsError."""
-        folders = [f"{self.cluster['state_dir']}/{self.series}-{start.side}" for start in starts]
-        jobs = []
-        for start, own, other in zip(starts, folders, reversed(folders), strict=True):
-            turns = {"round": f"{self.series}/{number}", "seed": start.variables["warren_load_seed"]}
-            turns |= {"first": start is starts[0], "own": own, "other": other}
-            variables = {**self.variables, **start.variables, "load_turns": turns, "warren_load_state_dir": own}
-            variables |= {"warren_load_binary": self.binaries[start.side], "warren_load_binary_sha256": ""}
-            job = self.job(PLAYBOOK, variables, start.log)
-            job["arguments"].append(f"--inventory={self._prepare(own)}")
-            jobs.append(job | {"enter": ENTER, "folder": own})
-        return jobs
-
-    def _prepare(self, folder: str) -> str:
-        """Create an empty folder for a run, write an inventory of the sandbox's hosts into it, and return its path."""
-        cluster, path = self.cluster, f"{folder}/hosts.json"
-        host = {"ansible_connection": "local", "ansible_become": False, "ansible_python_interpreter": sys.executable}
-        host["warren_load_sandbox"] = True
-        groups = {
-            "managers": {"hosts": {cluster["manager_hosts"][0]: host}},
-            "generators": {"hosts": {cluster["generator"]: {**host, "generator_python": cluster["python"]}}},
+    def job(self, log: Path, trace: Sequence[str] = ()) -> supervisor.Job:
+        """Prepare the next round, or one that only profiles the RPCs in ``trace``. Raises ResultsError."""
+        series, cluster, path = self._series, self._cluster, f"{self._folder}/round.json"
+        shutil.rmtree(series.folder / TRACES, ignore_errors=True)
+        sides = []
+        for side in self._sides:
+            run_id = f"{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
+            folder = series.folder / TRACES / side["name"] if trace else series.folder / side["name"] / run_id
+            sides.append(side | {"id": run_id, "folder": str(folder)})
+        objectives = self._context[2].load_from_file(f"{COLLECTION}/roles/load/files/objectives.yml")
+        spec: Spec = {
+            "round": f"{series.folder.name}/{len(series.attempts) // 2 + 1}",
+            "seed": series.next_seed(),
+            "sides": sides[:: 1 if series.pending()[:1] == ["base"] else -1],
+            "services": cluster["services"],
+            "replicas": cluster["replicas"],
+            "image": cluster["images"][0],
+            "kinds": cluster["kinds"],
+            "workers": cluster["hollow_workers"],
+            "rate": self._settings["latency_rate"],
+            "seconds": self._settings["latency_seconds"],
+            "profile": self.profiles,
+            "trace": list(trace),
+            "objectives": [one for one in objectives if one["id"] in OBJECTIVES],
         }
         try:
-            state_folder.remove(folder)
-            state_folder.make(folder)
-            state_folder.write(path, json.dumps(groups))
+            state_folder.remove(self._folder)
+            state_folder.make(self._folder)
+            state_folder.write(path, json.dumps(spec))
+            state_folder.write(f"{self._folder}/simulator.pyz", _simulator())
         except state_folder.StateFolderError as error:
             raise ResultsError(str(error)) from error
         except OSError as error:
-            raise ResultsError(state_folder.write_error_message("A round's state", folder, error)) from error
-        return path
+            raise ResultsError(state_folder.write_error_message("A round's state", self._folder, error)) from error
+        paths = (str(Path(COLLECTION).parents[2]), str(Path(ansible.__file__).parents[1]))
+        command = [*ENTER, cluster["python"], "-c", _PROGRAM, path, *paths]
+        job = supervisor.Job(playbook="", arguments=[], log=str(log), own_cluster=True, collections=[])
+        return job | {"command": command, "folder": self._folder}
+
+    @functools.cached_property
+    def _sides(self) -> list[SideSpec]:
+        return [self._side(name, program) for name, program in self._programs.items()]
+
+    def _side(self, name: str, program: Program) -> SideSpec:
+        variables, templar, loader = self._context
+        binary = program.local_binary(Path(self._cluster["programs_dir"]))
+        changes = {"state_dir": f"{self._folder}/{name}", "binary": binary, "binary_sha256": ""}
+        changes |= {"memory_profile_rate": self._settings["memory_profile_rate"]}
+        features, copy = None, ""
+        if binary != SIMULATOR:
+            try:
+                features = programs.detect_features(binary)
+            except programs.ProgramError as error:
+                raise ResultsError(f"{program.option}: {error}") from error
+            copy, changes["dialect"] = f"{self._folder}/{name}/bin/warren", features["dialect"]
+        on_manager = {**variables, "inventory_hostname": self._cluster["manager_hosts"][0]}
+        settings = cluster_lookup.derive(on_manager, templar, loader, changes)
+        port = settings["managers"][0]["api_address"].rpartition(":")[2]
+        manager = settings["managers"][0] | {"api_address": f"{ADDRESSES[name]}:{port}"}
+        own = {"me": manager, "managers": [manager], "python": self._cluster["python"], "fleet": self._cluster["fleet"]}
+        seen = {**settings, **own, "simulator": f"{self._folder}/simulator.pyz"}
+        for_manager = {"manager_cluster": seen, "binary_program": {**(features or {}), "path": copy}}
+        return {
+            "name": name,
+            "id": "",
+            "folder": "",
+            "binary": binary if copy else "",
+            "copy": copy,
+            "manager": nodes.start_arguments("manager", on_manager | for_manager, templar, loader),
+            "workers": nodes.start_arguments(
+                "hollow_workers", {**variables, "hollow_workers_cluster": seen}, templar, loader
+            ),
+            "api_address": manager["api_address"],
+            "http_address": manager["http_address"] or "",
+            "dialect": settings["dialect"],
+            "tls": settings["tls"],
+            "tls_name": settings["tls_name"],
+            "ca_file": settings["ca_file"],
+            "run": self._run(settings),
+            "environment": self._environment(settings, program, binary),
+            "marks": [*["simulator"] * (not copy), "hollow", "shared-host"],
+        }
+
+    def _run(self, settings: Settings) -> Measurements:
+        given = recorded.settings_and_digests(*self._context, self._cluster)
+        return {
+            **{key: settings[key] for key in ("scale", "services", "replicas", "containers", "dialect", "fail_at")},
+            "cluster": settings["name"],
+            "scenario": QUICK,
+            "image": plain(settings["image"]),
+            "profiling": bool(self._settings["profile"] and settings["binary"]),
+            "settings": given["settings"] | self._settings,
+            "digests": given["digests"],
+        }
+
+    def _environment(self, settings: Settings, program: Program, binary: str) -> Measurements:
+        facts = host.gather_facts(self._cluster["state_dir"], settings["generator"])[0]
+        simulated = binary == SIMULATOR
+        known = {} if simulated else {"path": binary, "sha256": program.identity(), "version": host.version(binary)}
+        return {
+            "program": {"name": SIMULATOR if simulated else settings["program"], "simulator": simulated, **known},
+            "hosts": [
+                {"name": settings["generator"], "kind": "generator"}
+                | {key: facts[key] for key in facts if key not in INTERNAL}
+            ],
+            "workers_ready": settings["hollow_workers"],
+            "hollow_workers": settings["hollow_workers"],
+            "costs": settings["costs"] if simulated else "real",
+            "clock_factor": settings["clock_factor"],
+            "controller": describe_controller(),
+        }
+
+
+_simulator = functools.cache(simulator_archive.build)

@@ -7,8 +7,8 @@
 PRIVATE to the collection. The program imports nothing from the collection.
 
 It reads a job from stdin as one line of JSON, and copies the playbook's output to the job's log and to stdout. EOF on
-stdin means that the controller has died. The program then kills the playbook and runs cleanup.yml. If the job runs in
-its own Linux namespaces, the program only removes the job's folder instead of running cleanup.yml.
+stdin means that the controller has died. The program then kills the playbook and runs cleanup.yml. A side-by-side round
+runs in its own Linux namespaces, so the program only removes its folder instead.
 """
 
 from __future__ import annotations
@@ -40,8 +40,8 @@ class Job(t.TypedDict):
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
-    enter: t.NotRequired[list[str]]  # a command prefix that runs the playbook in temporary namespaces
-    folder: t.NotRequired[str]  # the folder that holds all of the job's state, if the job runs in namespaces
+    command: t.NotRequired[list[str]]  # the command of a side-by-side round, which runs instead of a playbook
+    folder: t.NotRequired[str]  # the folder that holds all of a round's state
 
 
 def main() -> int:
@@ -66,7 +66,7 @@ def _supervise(job: Job) -> int:
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
         code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
-        if code not in _NORMAL_EXIT_CODES and "enter" not in job and (run_id or job["own_cluster"]):
+        if code not in _NORMAL_EXIT_CODES and "command" not in job and (run_id or job["own_cluster"]):
             _play(CLEANUP, job | {"arguments": [*job["arguments"], f"-eload_only_run={run_id}"]}, relay, lambda: False)
     return code
 
@@ -76,7 +76,7 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Do not use ansible-runner: it always writes the environment and the arguments to a file, secrets included.
     with subprocess.Popen(
-        [*job.get("enter", ()), sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
+        job.get("command") or [sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -99,7 +99,7 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
                 break
         if partial:
             relay(partial.decode("utf-8", "replace"))
-    if "enter" in job:
+    if "command" in job:
         _await_end(process.pid)
     return process.returncode if process.returncode >= 0 else 128 - process.returncode
 

@@ -23,11 +23,12 @@ from .values import EMPTY, closest
 ARGUMENTS = {
     "report": ("run",),
     "compare": ("base", "new", "threshold"),
-    "history": ("gate",),
+    "history": ("gate", "accept"),
     "ab": SERIES_ARGUMENTS,
     "repeat": ("runs", "playbook"),
     "profile-view": ("file", "view", "function", "base", "diff_base", "sample_type", "rows"),
 }
+_GATES = ("gate", "threshold")
 
 
 class Problem(t.NamedTuple):
@@ -72,15 +73,21 @@ def missing_prefixes(
             yield Problem(f"{variable} is not a setting: did you mean {PREFIX}{name}?", fatal)
 
 
-def misspelt_arguments(playbook: str, typed: Iterable[str], variables: Collection[str]) -> Iterator[Problem]:
+def misspelt_arguments(playbook: str, typed: Collection[str], variables: Collection[str]) -> Iterator[Problem]:
     """Report likely misspellings of playbook arguments and of the variables of host provisioning roles."""
-    candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in typed]
+    candidates = [(variable, ARGUMENTS.get(playbook, ()), 0.65) for variable in typed if not setting_of(variable)]
     for defaults in Path(COLLECTION, "roles").glob("*_hosts/defaults/main.yml") if playbook == "hosts-up" else ():
         names = tuple(re.findall(r"^(\w+):", defaults.read_text(encoding="utf-8"), re.MULTILINE))
         candidates += [(one, names, 0.92) for one in variables if one.startswith(defaults.parent.parent.name)]
     for variable, names, cutoff in sorted(candidates):
-        if variable not in names and (near := closest(variable, names, cutoff)):
-            yield Problem(f"{variable} has no effect: did you mean {near}?")
+        if variable not in names and (near := closest(variable.lower().removeprefix(PREFIX), names, cutoff)):
+            yield Problem(f"{variable} has no effect: did you mean {near}?", _hides_gate(variable, near, typed))
+
+
+def _hides_gate(variable: str, near: str, typed: Iterable[str]) -> bool:
+    """Return whether ``variable`` is surely a typo for an argument that decides the exit code, and replaces it."""
+    bare = "".join(_words(variable))
+    return near in _GATES and near not in typed and bool(closest(bare, [near], 0.8) or sorted(bare) == sorted(near))
 
 
 def ineffective_settings(typed: Mapping[str, object]) -> Iterator[Problem]:

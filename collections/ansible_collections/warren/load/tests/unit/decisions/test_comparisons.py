@@ -42,7 +42,7 @@ def random_splits(factors, runs):
         drawn = chance.sample(recorded, 2 * runs)
         base = {measure: [run[measure] for run in drawn[::2]] for measure in recorded[0]}
         new = {measure: [run[measure] * factors.get(measure.id, 1) for run in drawn[1::2]] for measure in recorded[0]}
-        yield conclude(compute_changes(base, new, THRESHOLD), THRESHOLD)[:2]
+        yield conclude(compute_changes(base, new, THRESHOLD))[:2]
 
 
 def test_an_unchanged_program_is_green(compare):

@@ -215,15 +215,15 @@ def nights(*levels):
 @pytest.mark.parametrize(
     ("levels", "said"),
     [
-        ([(1, 2)], "passed. Finding a regression needs 5 earlier"),
+        ([(1, 2)], "passed. Finding a regression needs more runs: 1 comparable run of the 6 needed."),
         ([(12, 2)], "passed, and shows no regression"),
-        ([(6, 2), (1, 4)], "in the newest run, and was"),
-        ([(12, 2), (3, 200)], "in the newest 3 runs, and was"),
+        ([(6, 2), (1, 200)], "passed, and shows no regression"),
+        ([(4, 2), (3, 2.4)], "before run 20261105-020000-0004. The program is unchanged, so suspect the hosts."),
         ([(12, 2), (2, 200), (1, 2)], "shows no regression"),
         ([(12, 2), (3, 1)], "shows no regression"),
-        ([(12, 2), (12, 2.2)], "API latency p50 since run 20261113-020000-000c"),
         ([(12, 2), (12, 2.2), (2, 2)], "shows no regression"),
-        ([(12, 2), (31, 2.2)], "shows no regression"),
+        ([(12, 2), (60, 2.2)], "before run 20261113-020000-000c"),
+        ([(5, 2), (1, 9), (5, 2), (3, 3)], "before run 20261112-020000-000b"),
     ],
 )
 def test_the_gate_follows_the_newest_runs(shown, tmp_path, levels, said):
@@ -240,23 +240,71 @@ def test_the_gate_follows_the_newest_runs(shown, tmp_path, levels, said):
     [
         (
             lambda d: d["judgement"].update(verdict="fail", green=False),
-            "The newest 2 runs, from 20261107-020000-0006 on",
+            "The newest 3 runs, from 20261106-020000-0005 on",
         ),
         (lambda d: d["run"].update(incomplete="it was killed", services=None), "broke off: it was killed"),
-        (lambda d: d["measurements"]["latency"].update(response_time={}, service_time={}), "lacks values"),
-        (lambda d: d["judgement"]["objectives"][-1].update(value=40), "errors is 40 in the newest 2 runs, and was 0"),
+        (
+            lambda d: d["measurements"]["latency"].update(response_time={}, service_time={}),
+            "API latency p50 is missing, and was",
+        ),
+        (lambda d: d["judgement"]["objectives"][-1].update(value=40), "errors is 40, and was 0"),
         (lambda d: d.pop("judgement"), "Run 20261108-020000-0007 has no usable results"),
     ],
 )
-def test_bad_newest_runs_close_the_gate_until_a_good_one_follows(shown, tmp_path, change, said):
-    *runs, good = (objective(one, "errors", 0, "1") for one in nights((9, 2)))
-    for document in runs[-2:]:
+def test_bad_newest_runs_close_the_gate_until_good_ones_follow(shown, tmp_path, change, said):
+    *runs, good, better = (objective(one, "errors", 0, "1") for one in nights((10, 2)))
+    for document in runs[-3:]:
         change(document)
     store(tmp_path, *runs)
     assert said in act(tmp_path, gate=True)["msg"]
     assert not act(tmp_path).get("failed")
-    store(tmp_path, good)
+    store(tmp_path, good, better)
     assert act(tmp_path, gate=True)["green"]
+
+
+def test_invalid_runs_are_no_baseline(shown, tmp_path):
+    runs = nights((3, 2), (1, 5), (3, 2), (1, 5), (3, 2), (3, 4))
+    for document in runs[3], runs[7]:
+        document["judgement"].update(verdict="invalid", green=False)
+    store(tmp_path, *runs)
+    assert "API latency p50 is 4" in act(tmp_path, gate=True)["msg"]
+
+
+def test_a_person_accepts_a_level_once(shown, tmp_path):
+    runs = nights((8, 2), (4, 3), (3, 4))
+    store(tmp_path, *runs[:12])
+    assert "add -e accept=latest" in act(tmp_path, gate=True)["msg"]
+    assert act(tmp_path, accept="latest", check=True)["green"]
+    assert not act(tmp_path)["green"]
+    assert act(tmp_path, accept="latest")["green"]
+    assert act(tmp_path)["green"]
+    store(tmp_path, *runs[12:])
+    assert "before run 20261113-020000-000c" in act(tmp_path, gate=True)["msg"]
+    assert act(tmp_path, accept="yes")["msg"].startswith("accept is 'yes': give latest, or the id of a run")
+
+
+def on_other_cpus(runs):
+    for document in runs:
+        for host in document["environment"]["hosts"]:
+            host["cpu_model"] = "EPYC 9V74"
+
+
+def test_other_hosts_do_not_hide_an_open_regression(shown, tmp_path):
+    runs = nights((7, 2), (10, 4))
+    on_other_cpus(runs[10:])
+    store(tmp_path, *runs)
+    assert "which the newest run cannot be compared with: API latency p50 is 4" in act(tmp_path, gate=True)["msg"]
+    assert act(tmp_path, accept="latest")["green"]
+
+
+def test_with_nothing_to_compare_it_says_what_differs(shown, tmp_path):
+    runs = nights((9, 2))
+    on_other_cpus(runs[8:])
+    store(tmp_path, *runs)
+    summary = act(tmp_path, gate=True)["summary"]
+    assert "1 comparable run of the 6 needed, because earlier runs had hosts: 2 cores of" in summary
+    assert "no regression" not in summary
+    assert "kernel" not in summary
 
 
 def test_each_load_test_of_the_newest_night_counts(shown, tmp_path):

@@ -244,3 +244,9 @@ def test_a_containerd_that_hangs_is_silent_until_it_answers(tmp_path, monkeypatc
             assert lines.get(timeout=30) == "answers,,\n"
         finally:
             watch.close()
+
+
+@pytest.mark.parametrize("zero", ["0001-01-01T00:00:00Z", {"seconds": -62135596800}])
+def test_an_exit_without_a_time_has_that_of_its_event(zero):
+    found = containerd_events.parse_event_line(f"{HEAD}exit {json.dumps(EXIT | {'exited_at': zero})}")
+    assert found == (pytest.approx(1798222726.515, abs=1e-3), "exit", "a", "137")

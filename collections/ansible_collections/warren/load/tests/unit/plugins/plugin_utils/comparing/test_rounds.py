@@ -12,26 +12,31 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing import two_s
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet
 from ansible_collections.warren.load.tests.support import stored_runs
 
-MACHINE = (1.0, 1.6, 0.8, 1.3, 2.1)  # how slow the machine is in each round
-NOISE = (1.004, 0.997, 1.001, 0.995, 1.003)
+ROUNDS = 12
+MACHINE = (1.0, 1.6, 0.8, 1.3, 2.1, 1.1) * 2  # how slow the machine is in each round
+NOISE = (1.004, 0.997, 1.001, 0.995, 1.003, 1.0) * 2
+USUAL = {"p99": 5.0, "slowest": 10.0, "create": 3.0, "cpu": 20.0, "background": 5.0}
 
 
-def run(number, side, p50, p99=5.0, worst=10.0, overlap=1.0, series="ab-1"):
-    document = stored_runs.run(2 * number + (side == "new"), version=side)
-    times = {name: {"value": value, "unit": "ms"} for name, value in {"p50": p50, "p99": p99, "max": worst}.items()}
-    turns = {"round": f"{series}/{number}", "overlap": {"value": overlap, "unit": "%"}}
-    document["measurements"] = {"latency": {"response_time": times, "server_time": times, "turns": turns}}
+def run(number, side, p50, series="ab-1", **given):
+    document, values = stored_runs.run(2 * number + (side == "new"), version=side), USUAL | given
+    turns = {"round": f"{series}/{number}", "slowest_call": values["slowest"], "background_cpu": values["background"]}
+    document["measurements"] = {
+        "latency": {"response_time": {"p50": p50, "p99": values["p99"]}, "turns": turns},
+        "create": {"service_time": {"p50": values["create"]}},
+        "cost": {"manager_cpu": values["cpu"]},
+    }
     return document
 
 
 def side(name, factor=1.0, **by_round):
-    """Return five runs. Each keyword has one value for each round."""
-    noise = NOISE if name == "new" else (1,) * 5
+    """Return the runs of one side. Each keyword has values for the rounds, which repeat."""
+    noise = NOISE if name == "new" else (1,) * ROUNDS
     documents = [
-        run(at, name, factor * MACHINE[at] * noise[at], **{key: values[at] for key, values in by_round.items()})
-        for at in range(5)
+        run(at, name, factor * MACHINE[at] * noise[at], **{key: one[at % len(one)] for key, one in by_round.items()})
+        for at in range(ROUNDS)
     ]
-    return RunSet(documents, [stored_runs.RELEASED] * 5)
+    return RunSet(documents, [stored_runs.RELEASED] * ROUNDS)
 
 
 def compare(base, new, threshold=5):
@@ -50,7 +55,7 @@ def test_pairs_cancel_the_machine():
 
 
 def test_runs_of_different_series_are_not_paired():
-    report = compare(side("base"), side("new", 1.03, series=["ab-2"] * 5), 2)
+    report = compare(side("base"), side("new", 1.03, series=["ab-2"]), 2)
     assert outcome(report) == ("not enough runs", False)
     assert two_sets.PAIRED not in report.summary["notes"]
 
@@ -59,35 +64,67 @@ def test_a_round_with_a_broken_run_gives_no_values():
     base = side("base")
     broken = RunSet(base.documents[1:], base.folders[1:], ["run 1: Port in use."])
     change = compare(broken, side("new", 1.1)).summary["changes"][0]
-    assert (change["verdict"], change["base"], len(change["new"])) == ("slower", list(MACHINE[1:]), 4)
+    assert (change["verdict"], change["base"], len(change["new"])) == ("slower", list(MACHINE[1:]), ROUNDS - 1)
+
+
+def test_a_round_that_was_repeated_does_not_keep_the_comparison_from_passing():
+    new = side("new")
+    assert compare(side("base"), RunSet(new.documents, new.folders, ["run 1: Port in use."])).green
+
+
+def test_a_certain_change_within_the_tolerance_is_no_change():
+    assert outcome(compare(side("base"), side("new", 1.04))) == ("no change", True)
 
 
 @pytest.mark.parametrize(
-    ("p99", "green"), [((40, 4, 30, 6, 25), True), ((8, 6, 30, 6, 25), True), ((40, 6, 11, 90, 12), False)]
-)
-def test_an_undecided_tail_blocks_only_if_it_clearly_doubled(p99, green):
-    assert compare(side("base"), side("new", p99=p99)).green == green
-
-
-@pytest.mark.parametrize(
-    ("base", "new", "verdict"),
+    ("change", "worse"),
     [
-        ((10, 10, 10, 10, 10), (10, 300, 10, 300, 10), "fails"),
-        ((10, 10, 10, 10, 10), (10, 2000, 10, 10, 10), "not enough runs"),
-        ((10, 10, 10, 10, 10), (10, 300, 80, 80, 10), "no change"),
-        ((10, 900, 10, 700, 10), (10, 2000, 10, 800, 10), "no change"),
-        ((300, 10, 300, 10, 10), (10, 300, 10, 300, 10), "no change"),
+        ({"create": [3.45]}, ["create-p50"]),
+        ({"p99": [7]}, []),
+        ({"p99": [8]}, ["api-latency-p99"]),
+        ({"slowest": [200]}, ["slowest-call"]),
+        ({"background": [5.5], "cpu": [20.5]}, []),
+        ({"background": [7.5], "cpu": [22.5]}, ["manager-cpu", "background-cpu"]),
     ],
-    ids=["repeated", "one long", "one short", "the machine", "both programs"],
 )
-def test_stalls(base, new, verdict):
-    report = compare(side("base", worst=base), side("new", worst=new))
-    assert outcome(report) == (verdict, verdict == "no change")
-    assert ("stalled for up to" in report.sentence) != report.green
+def test_each_measurement_has_its_tolerance(change, worse):
+    report = compare(side("base"), side("new", **change))
+    assert [one["id"] for one in report.summary["changes"] if one["verdict"] == "slower"] == worse
+    assert [one.name.partition(":")[0] for one in report.suite.cases[:-1] if one.state == "failure"] == worse
+    assert report.green == (not worse)
 
 
-def test_sides_that_slow_each_other_do_not_pass():
-    assert compare(side("base", overlap=(1, 90, 1, 60, 1)), side("new")).green
-    report = compare(side("base", overlap=(50,) * 5), side("new"))
-    assert not report.green
-    assert "lower warren_load_latency_rate" in report.sentence
+@pytest.mark.parametrize(
+    ("base", "new", "green"),
+    [
+        ([10], [10, 300, 10], False),
+        ([10], [10] * 11 + [300], True),
+        ([10, 900, 10, 700], [10, 1000, 10, 800], True),
+        ([150, 10, 10, 10, 10, 10], [10, 150, 10, 10], True),
+    ],
+    ids=["a third of the rounds", "once", "the machine", "both programs"],
+)
+def test_stalls(base, new, green):
+    assert compare(side("base", slowest=base), side("new", slowest=new)).green == green
+
+
+def test_a_gain_is_not_faster_beside_a_likely_loss():
+    report = compare(side("base"), side("new", 0.5, create=[3, 6, 2.5]))
+    assert outcome(report) == ("not enough runs", True)
+    assert report.sentence.startswith("Create p50 +19 %, but that may be noise.")
+    assert outcome(compare(side("base"), side("new", 0.5))) == ("faster", True)
+
+
+def test_a_row_that_is_only_noise_is_left_out_of_the_summary():
+    report = compare(side("base"), side("new", create=[1.5, 6]))
+    assert outcome(report) == ("no change", True)
+    assert "Create p50" not in [row[0] for row in report.sections[0].tables[0].rows]
+    assert "create-p50" in [one["id"] for one in report.summary["changes"]]
+
+
+def test_the_cpu_of_real_workers_is_compared():
+    base, new = side("base"), side("new")
+    for runs, cpu in ((base, 2.0), (new, 40.0)):
+        for document in runs.documents:
+            document["measurements"]["published"] = {"worker_cpu": {"value": cpu, "unit": "%"}}
+    assert compare(base, new).sentence.startswith("Worker CPU >999 %")

@@ -35,16 +35,19 @@ class Bench:
             self.interrupt = 0
             raise KeyboardInterrupt
         self.batches.append([one.side for one in starts])
-        return [self.run_one(one.side, one.variables, int(one.log.name[:2])) for one in starts]
-
-    def run_one(self, side, variables, number):
-        self.given.append(variables)
-        folder = self.series.folder / side
-        if number in self.failing or side in self.failing:
-            folder.mkdir(exist_ok=True)
-            (folder / "junit.xml").write_text('<testcase><error type="refused" message="Port in use."/></testcase>')
-            return 2
-        stored_runs.store(folder, stored_runs.run(number))
+        self.given += [one.variables for one in starts]
+        number = int(starts[0].log.name[:2])
+        # In a round that breaks off, only the side that caused it gets results.
+        for one in [one for one in starts if number in self.failing or one.side in self.failing][:1] or starts:
+            document = stored_runs.run(2 * number + (one.side == "new"))
+            if number in self.failing or one.side in self.failing:
+                if len(starts) == 1:
+                    (self.series.folder / one.side).mkdir(exist_ok=True)
+                    error = '<testcase><error type="refused" message="Port in use."/></testcase>'
+                    (self.series.folder / one.side / "junit.xml").write_text(error)
+                    return 2
+                document["run"]["phases"] = [{"name": "round", "status": "failed", "error": "Port in use."}]
+            stored_runs.store(self.series.folder / one.side, document)
         return 0
 
     def run(self):
@@ -70,7 +73,7 @@ def test_the_default_fits_20_minutes_within_limits(tmp_path, seconds, runs):
     assert len(series.attempts) == 2 * runs
 
 
-@pytest.mark.parametrize(("seconds", "rounds"), [(10, 8), (52, 5), (56, 5), (60, 4), (600, 4)])
+@pytest.mark.parametrize(("seconds", "rounds"), [(10, 20), (19.5, 13), (21, 12), (600, 6)])
 def test_the_default_rounds_fit_5_minutes_within_limits(tmp_path, seconds, rounds):
     series = Series.new(tmp_path, "ab", None, 1, {})
     series.method = SIDE_BY_SIDE
@@ -79,7 +82,7 @@ def test_the_default_rounds_fit_5_minutes_within_limits(tmp_path, seconds, round
     assert len(series.attempts) == 2 * rounds
 
 
-def test_rounds_swap_sides_and_resume_after_the_last_whole_one(tmp_path):
+def test_rounds_swap_sides_resume_and_are_repeated_if_they_break_off(tmp_path):
     bench = Bench(tmp_path, runs=4, failing=[3], interrupt=3)
     bench.series.method = SIDE_BY_SIDE
     with pytest.raises(KeyboardInterrupt):
@@ -87,9 +90,11 @@ def test_rounds_swap_sides_and_resume_after_the_last_whole_one(tmp_path):
     bench.series = Series.find(tmp_path, "ab", "latest")
     assert bench.run() == ""
     assert all(sorted(batch) == ["base", "new"] for batch in bench.batches)
-    assert [bench.batches[0], bench.batches[2]] == [bench.batches[1][::-1], bench.batches[3][::-1]]
-    assert [one["warren_load_seed"] for one in bench.given] == [7, 7, 8, 8, 9, 9, 10, 10]
-    assert "error: Port in use." in bench.said[1]
+    assert [bench.batches[0], bench.batches[3]] == [bench.batches[1][::-1], bench.batches[4][::-1]]
+    assert [one["warren_load_seed"] for one in bench.given[::2]] == [7, 8, 9, 9, 10]
+    assert ("Port in use." in bench.said[2], " stopped" in bench.said[2]) == (True, True)
+    sides = [bench.series.results(side) for side in ("base", "new")]
+    assert sorted((len(one.documents), len(one.errors)) for one in sides) == [(4, 0), (4, 1)]
     assert bench.said[-1] == "round 4 of 4: base pass, new pass"
 
 
@@ -108,11 +113,11 @@ def test_every_seed_is_a_valid_setting(tmp_path):
     assert {SETTINGS["seed"].parse(one["warren_load_seed"]) for one in bench.given} == {10**9 - 1, 0, 1}
 
 
-def test_a_failed_run_is_named_and_not_repeated(tmp_path):
+def test_a_failed_run_is_named_and_repeated(tmp_path):
     bench = Bench(tmp_path, failing=[1])
     assert bench.run() == ""
     found = bench.series.results(bench.series.order()[0])
-    assert (len(bench.given), len(found.documents), found.errors) == (6, 2, ["run 1: Port in use."])
+    assert (len(bench.given), len(found.documents), found.errors) == (7, 3, ["run 1: Port in use."])
 
 
 def test_a_program_that_never_works_stops_the_series(tmp_path):

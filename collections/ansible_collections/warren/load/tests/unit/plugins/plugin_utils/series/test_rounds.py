@@ -4,16 +4,17 @@
 
 from __future__ import annotations
 
+import json
 import os
 import signal
-import sys
+from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import Ended
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.series import rounds
+from ansible_collections.warren.load.plugins.plugin_utils.series import request, rounds
+from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
 from ansible_collections.warren.load.tests.support.runs import make_run
 
 
@@ -23,32 +24,41 @@ def cluster(tmp_path):
 
 
 @pytest.fixture
-def root(monkeypatch):
-    monkeypatch.setattr(sys, "platform", "linux")
-    monkeypatch.setattr(state_folder, "is_root", lambda: True)
-    monkeypatch.setattr(rounds, "ENTER", [])
+def round_spec(tmp_path):
+    """Return the input of the next round, with the simulator on both sides."""
+
+    def make(variables=(), **settings):
+        raw, templar, loader = make_run(tmp_path, "quick", **settings).variables.context
+        programs = {side: request.Program(f"{side}_binary", "simulator") for side in ("base", "new")}
+        series = Series.new(tmp_path / "results", "ab", None, 7, {})
+        job = rounds.Rounds(series, programs, raw | dict(variables), templar, loader).job(tmp_path / "log")
+        return json.loads(Path(job["folder"], "round.json").read_bytes())
+
+    return make
 
 
-def test_rounds_need_root(cluster, monkeypatch):
-    monkeypatch.setattr(state_folder, "is_root", lambda: False)
-    assert "need root" in rounds.unsupported_reason(cluster, [], [])
+def test_the_sides_share_no_address_and_no_folder(round_spec):
+    sides = round_spec()["sides"]
+    assert len({side["api_address"] for side in sides}) == len({side["manager"]["chdir"] for side in sides}) == 2
+    for side in sides:
+        assert side["api_address"] in side["manager"]["argv"]
+        assert side["api_address"] in side["workers"]["argv"]
 
 
-@pytest.mark.usefixtures("root")
-def test_rounds_need_namespaces(cluster, monkeypatch):
-    assert rounds.unsupported_reason(cluster, ["/opt/run/warren"], ["--inventory=/srv/run/hosts"]) == ""
-    monkeypatch.setattr(rounds, "ENTER", ["sh", "-c", "echo Operation not permitted >&2; exit 1"])
-    assert (
-        rounds.unsupported_reason(cluster, [], []) == "this machine cannot create namespaces (Operation not permitted)"
-    )
+def test_nodes_start_as_their_roles_start_them(round_spec):
+    spec = round_spec({"manager_flags": ["--log-level", "debug"]}, workers=4, repairs=["reconnect"])
+    for side in spec["sides"]:
+        assert side["manager"]["argv"][-2:] == ["--log-level", "debug"]
+        assert side["manager"]["retries"] == 2
+        assert " --count 4 " in " ".join(side["workers"]["argv"])
+        assert " --repair reconnect" in " ".join(side["workers"]["argv"])
 
 
-@pytest.mark.usefixtures("root")
-@pytest.mark.parametrize(
-    ("sources", "arguments"), [(["/run/media/warren"], []), ([], ["--vault-password-file=/run/secrets/vault"])]
-)
-def test_rounds_cannot_see_files_in_run(cluster, sources, arguments):
-    assert "a file in /run" in rounds.unsupported_reason(cluster, sources, arguments)
+def test_the_user_s_settings_stay(round_spec):
+    assert [round_spec()[key] for key in ("rate", "seconds")] == [100, 13]
+    spec = round_spec(latency_rate=20, latency_seconds=40, memory_profile_rate=1024)
+    assert [spec[key] for key in ("rate", "seconds")] == [20, 40]
+    assert spec["sides"][0]["manager"]["environment"]["GODEBUG"] == "memprofilerate=1024"
 
 
 def test_rounds_lock_the_sandbox(cluster):

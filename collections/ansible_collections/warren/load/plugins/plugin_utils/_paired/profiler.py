@@ -1,0 +1,107 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Read a manager's profiles and its allocation counter during a round. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import http.client
+import re
+import socket
+import time
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.node.profiler import download
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import prepare, write
+
+from .side import TIMEOUT, Side
+
+if t.TYPE_CHECKING:
+    from collections.abc import AsyncIterator
+
+MAX_CPU_SECONDS = 3600
+_ALLOCATED = re.compile(rb"^go_memstats_alloc_bytes_total (\S+)$", re.MULTILINE)
+_ERRORS = (OSError, http.client.HTTPException, download.CaptureError)
+
+
+class Profiler:
+    """Saves profiles in the side's results. ``captures`` lists them, and ``unavailable`` says why any is missing."""
+
+    def __init__(self, side: Side) -> None:
+        self._side = side
+        self.captures: list[Measurements] = []
+        self.unavailable: list[str] = []
+
+    async def allocated(self) -> float | None:
+        """Return the bytes that the manager has allocated since its start, or None if its metrics do not say."""
+        found = _ALLOCATED.search(await self.page("/metrics"))
+        return float(found[1]) if found else None
+
+    async def page(self, path: str) -> bytes:
+        """Return a page of the manager's HTTP server, or b"" if that fails."""
+        try:
+            return await self._side.inside(lambda: _body(self._ask(path)))
+        except _ERRORS:
+            return b""
+
+    async def heap(self, moment: str, profile: str) -> None:
+        """Save a heap profile, taken after a garbage collection. It also has all allocations since the start."""
+        began = time.time()
+        with self._saving(profile):
+            self._save(moment, profile, began, await self.page("/debug/pprof/heap?gc=1"))
+
+    @contextlib.asynccontextmanager
+    async def cpu(self) -> AsyncIterator[None]:
+        """Save a CPU profile of the block. Go ends a profile early, and sends it, when the client stops writing."""
+        began, connection = time.time(), None
+        with self._saving("cpu"):
+            connection = await self._side.inside(lambda: self._ask(f"/debug/pprof/profile?seconds={MAX_CPU_SECONDS}"))
+        with connection or contextlib.nullcontext():
+            yield
+            if connection:
+                with self._saving("cpu"):
+                    connection.shutdown(socket.SHUT_WR)
+                    self._save("load", "cpu", began, await self._side.inside(lambda: _body(connection)))
+
+    def _ask(self, path: str) -> socket.socket:
+        host, _colon, port = self._side.spec["http_address"].rpartition(":")
+        connection = socket.create_connection((host, int(port)), TIMEOUT)
+        connection.sendall(f"GET {path} HTTP/1.0\r\n\r\n".encode())
+        return connection
+
+    @contextlib.contextmanager
+    def _saving(self, profile: str) -> t.Iterator[None]:
+        try:
+            yield
+        except _ERRORS as error:
+            self.unavailable.append(f"{self._side.spec['manager']['name']} has no {profile} profile: {error}.")
+
+    def _save(self, moment: str, profile: str, began: float, content: bytes) -> None:
+        download.check(content)
+        process, folder = self._side.spec["manager"]["name"], Path(self._side.spec["folder"], "profiles")
+        file = f"{process}-{moment}-{profile}.pb.gz"
+        prepare(folder)
+        write(folder / file, content)
+        names: Measurements = {
+            "process": process,
+            "kind": "manager",
+            "moment": moment,
+            "profile": profile,
+            "file": file,
+        }
+        names |= {"from_start": True} if profile == "allocs" else {}
+        self.captures.append(
+            {**names, "began": began, "seconds": time.time() - began, "bytes": len(content), "top": None}
+        )
+
+
+def _body(connection: socket.socket) -> bytes:
+    with connection, http.client.HTTPResponse(connection) as response:
+        response.begin()
+        if response.status != 200:
+            raise download.CaptureError(f"the server answers {response.status}")
+        return response.read(download.MAX_PROFILE_BYTES)

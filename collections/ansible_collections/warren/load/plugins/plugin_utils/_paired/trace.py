@@ -1,0 +1,91 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Profile the RPCs that got slower, with no other calls. PRIVATE to the collection.
+
+A round has too few creates for a CPU profile, and no CPU profile shows a call that waits. So this sends only the slower
+RPCs, without pauses, while it takes a CPU profile and many goroutine dumps. Nothing is timed.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import itertools
+import time
+import typing as t
+from collections import Counter
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.call_traces import FILE, Trace
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
+
+from .load import NEED_CONTAINERS, Load, blaming, delete_request
+from .profiler import Profiler
+
+if t.TYPE_CHECKING:
+    from .side import Side
+    from .turns import Turns
+
+SECONDS = 8.0
+DUMP_PAUSE = 0.01  # seconds between goroutine dumps
+IDLE_DUMPS = 20
+_DUMP = "/debug/pprof/goroutine?debug=1"
+_WRITES = ("CreateService", "DeleteService")
+
+
+async def trace(load: Load, turns: Turns, methods: list[str]) -> None:
+    """Write a Trace of ``methods`` into each side's folder. Raises BrokeOffError."""
+    await load.create()
+    if set(methods) & set(NEED_CONTAINERS):
+        await load.await_containers()
+    await asyncio.gather(*(_trace_side(side, load, turns, methods) for side in turns.sides))
+
+
+async def _trace_side(side: Side, load: Load, turns: Turns, methods: list[str]) -> None:
+    profiler, stacks, dumps = Profiler(side), Counter[str](), 0
+    idle = {stack for _dump in range(IDLE_DUMPS) for stack in _stacks(await profiler.page(_DUMP))}
+    async with profiler.cpu():
+        began = time.monotonic()
+        calling = asyncio.ensure_future(_call(side, load, turns, methods, began + SECONDS))
+        while not calling.done():
+            stacks.update(_stacks(await profiler.page(_DUMP)))
+            dumps += 1
+            await asyncio.sleep(turns.random.uniform(0, 2 * DUMP_PAUSE))
+        seconds = time.monotonic() - began
+    found: Trace = {
+        "calls": await calling,
+        "cpu": next((str(one["file"]) for one in profiler.captures), ""),
+        "seconds_per_dump": seconds / dumps,
+        "stacks": {stack: count for stack, count in stacks.items() if stack not in idle},
+    }
+    prepare(Path(side.spec["folder"]))
+    write(Path(side.spec["folder"], FILE), encode(found))
+
+
+async def _call(side: Side, load: Load, turns: Turns, methods: list[str], end: float) -> int:
+    """Call the methods in a cycle until the monotonic time ``end``, and return how often each was called."""
+    kind = load.work.of(1)
+    for cycle in itertools.count(1):
+        if set(methods) & set(_WRITES):
+            request = kind.request(kind.name(side.run_id, len(side.services) + cycle)).SerializeToString()
+            with blaming(side):
+                service = decode_reply("CreateService", await turns.call(side, "CreateService", request)).service
+            await turns.call(side, "DeleteService", delete_request(service))
+        for method in (one for one in methods if one not in _WRITES):
+            await turns.call(side, method, load.request(method)(side))
+        if time.monotonic() > end:
+            break
+    return cycle
+
+
+def _stacks(dump: bytes) -> Counter[str]:
+    """Count the goroutines of a dump by stack. A stack has a line ``function file:line`` per frame, innermost first."""
+    found: Counter[str] = Counter()
+    for block in dump.decode(errors="replace").partition("\n")[2].split("\n\n"):
+        count, _at, rest = block.partition(" @ ")
+        frames = [line.split() for line in rest.splitlines() if line.startswith("#\t")]
+        if count.isdigit():
+            found["\n".join(f"{one[2].rpartition('+')[0]} {one[-1]}" for one in frames if len(one) > 3)] += int(count)
+    return found

@@ -1,0 +1,110 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Name the function that made an RPC slower, from profiles of that RPC alone. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import math
+import statistics
+import typing as t
+from collections import Counter
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame
+from ansible_collections.warren.load.plugins.module_utils.units import quantity
+
+from .profile_gains import Gain, display_name
+from .profile_owners import Owner, owner, stable_name
+from .profile_usage import CPU, Stack, read_stacks
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Sequence
+    from pathlib import Path
+
+    from .changes import Change
+
+FILE = "trace.json"
+WAITING = "waiting"
+MIN_DEVIATIONS = 3.5  # a gain must exceed the sampling error this many times
+_PHRASES = {CPU: "uses {} more CPU", WAITING: "takes {} longer"}
+
+
+class Trace(t.TypedDict):
+    """One side's trace. Each RPC was called ``calls`` times.
+
+    ``cpu`` names the CPU profile. ``stacks`` counts the goroutines in all dumps by stack, without the idle ones.
+    A stack has a line ``function file:line`` for each frame, innermost first.
+    """
+
+    calls: int
+    cpu: str
+    seconds_per_dump: float
+    stacks: dict[str, int]
+
+
+class _Samples(t.NamedTuple):
+    stacks: dict[Stack, float]  # the number of samples
+    weight: float  # the ms per call that one sample stands for
+
+
+def trace_gains(folder: Path, worse: Sequence[Change]) -> list[Gain]:
+    """Return the functions whose gain is certain, and explains at least a third of an RPC's slowdown.
+
+    The goroutine dumps are used only if the CPU profiles explain nothing, because a caller also waits for CPU work.
+    """
+    try:
+        base, new = (_read(folder / side) for side in ("base", "new"))
+    except (OSError, ValueError, LookupError):
+        return []
+    # Calls without pauses are faster than timed ones, because caches stay warm. So a true cause can explain only half.
+    # A slower tail says nothing about the mean, so any certain gain counts for it.
+    timed = [one for one in worse if one.measure.rpc and not one.measure.tail]
+    least = min((statistics.median(one.new) - statistics.median(one.base) for one in timed), default=0) / 3
+    for kind in (CPU, WAITING):
+        if gains := list(_gains(kind, base[kind], new[kind], least)):
+            return sorted(gains, key=lambda one: -one.share)
+    return []
+
+
+def _read(folder: Path) -> dict[str, _Samples]:
+    trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / FILE)))
+    stacks, period = read_stacks(folder / "profiles" / trace["cpu"], "cpu") if trace["cpu"] else ({}, 1.0)
+    dumped: dict[Stack, float] = {
+        tuple(map(_frame, reversed(text.splitlines()))): count for text, count in trace["stacks"].items()
+    }
+    return {
+        CPU: _Samples({stack: value / period for stack, value in stacks.items()}, period / 1e6 / trace["calls"]),
+        WAITING: _Samples(dumped, 1e3 * trace["seconds_per_dump"] / trace["calls"]),
+    }
+
+
+def _frame(text: str) -> Frame:
+    function, _space, location = text.partition(" ")
+    file, _colon, line = location.rpartition(":")
+    return Frame(function, file, int(line), 0)
+
+
+def _gains(kind: str, base: _Samples, new: _Samples, least: float) -> Iterator[Gain]:
+    """Yield the functions that gained at least ``least`` ms per call: in one callee, or else as a whole."""
+    names = [{stable_name(frame.function) for stack in side.stacks for frame in stack} for side in (base, new)]
+    owners = {stack: owner(stack, names[0] & names[1]) for side in (base, new) for stack in side.stacks}
+    before: dict[tuple[str, str], Counter[Owner]] = {}
+    after = dict(before)
+    for counts, side in ((before, base), (after, new)):
+        for stack, count in side.stacks.items():
+            found = owners[stack]
+            for callee in {found.callee, ""} if found.function else ():
+                counts.setdefault((found.function, callee), Counter[Owner]())[found] += round(count)
+    best: dict[str, Gain] = {}
+    for (function, callee), counts in sorted(after.items()):
+        old, now = before.get((function, callee), Counter()).total(), counts.total()
+        gain = now * new.weight - old * base.weight
+        error = math.sqrt((old + now) * base.weight * new.weight)
+        if gain >= max(least, MIN_DEVIATIONS * error) and (function not in best or gain > best[function].share / 2):
+            where = counts.most_common(1)[0][0].location if callee else ""
+            text = f"{display_name(function)} {_PHRASES[kind].format(quantity(gain, 'ms'))} per call"
+            text += f", in {display_name(callee)}" * bool(callee) + f" ({untrusted.sanitise_line(where)})" * bool(where)
+            best[function] = Gain(kind, "managers", display_name(function), f"{text}.", gain)
+    yield from best.values()
