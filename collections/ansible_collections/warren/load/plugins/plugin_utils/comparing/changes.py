@@ -69,6 +69,15 @@ class Change:
         return (self.percent or 0.0) * (-1 if self.measure.higher_is_better else 1)
 
     @property
+    def looks_worse(self) -> bool:
+        """Whether the measure is undecided, and its estimate exceeds the tolerance.
+
+        Values near zero make any difference look large, so a difference must also exceed that share of the limit.
+        """
+        small = self.difference is not None and abs(self.difference) < self.measure.limit * self.tolerance / 100
+        return self.verdict == UNKNOWN and self.loss > self.tolerance and not small
+
+    @property
     def bound(self) -> float:
         """The largest change in either direction within the confidence interval, in percent."""
         return math.inf if self.low is None or self.high is None else max(-self.low, self.high)

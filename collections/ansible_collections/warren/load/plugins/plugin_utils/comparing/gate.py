@@ -24,7 +24,8 @@ if t.TYPE_CHECKING:
 
 BROKEN, INVALID, ERROR = "fails", "invalid", "error"
 THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails a comparison
-# A comparison passes only if, for each primary measure, it rules out a loss of this many times the tolerance.
+# A comparison passes only if, for each primary measure, it rules out a loss of this many times the tolerance,
+# and the estimate is within the tolerance.
 _MAX_POSSIBLE_LOSS_FACTOR = 4
 _LARGE_LOSS = 100.0  # percent
 
@@ -78,13 +79,14 @@ def conclude(found: Sequence[Change]) -> tuple[str, bool, str]:
     if worse := [one for one in found if one.verdict == SLOWER]:
         return SLOWER, False, f"{_listed(worse)}: beyond the tolerance."
     deciding = [one for one in found if one.measure.primary] or found
-    if unknown := [one for one in deciding if one.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * one.tolerance]:
+    unknown = [one for one in deciding if one.looks_worse or one.worst_loss > _MAX_POSSIBLE_LOSS_FACTOR * one.tolerance]
+    if unknown:
         return UNKNOWN, False, _undecided(unknown)
     if not deciding:
         return UNKNOWN, False, "The runs have no measurement to compare."
-    if likely := [one for one in found if one.verdict == UNKNOWN and one.loss > one.tolerance]:
+    if likely := [one for one in found if one.looks_worse]:
         # A large loss in only some of the runs widens the interval, so it never becomes certain.
-        green = all(one.loss < max(_LARGE_LOSS, 2 * one.tolerance) for one in likely)
+        green = all(round(one.loss) < max(_LARGE_LOSS, 2 * one.tolerance) for one in likely)
         return UNKNOWN, green, f"{_listed(likely)}, but that may be noise. {_undecided(likely)}"
     if better := [one for one in found if one.verdict == FASTER]:
         return FASTER, True, f"{_listed(better)}."

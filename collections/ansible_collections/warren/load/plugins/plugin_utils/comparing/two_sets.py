@@ -95,10 +95,10 @@ def report(
     searches = [tree_at(one["measurements"], "capacity") for one in documents]
     notes += [HOLLOW] * hollow + [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
     shown = [one for one in gate.changes if _deserves_row(one, gate.changes)]
-    hidden = [one for one in gate.changes if one not in shown and not one.measure.part_of]
-    if noisy := [one.measure.label for one in hidden if one.verdict == UNKNOWN]:
-        notes.append(f"Not decided: {some(noisy, 6)}. summary.json has their values.")
-    sections = [_measurements(shown, [one for one in hidden if one.verdict != UNKNOWN], threshold)] if shown else []
+    hidden = [one for one in gate.changes if one not in shown]
+    if noisy := [one.measure.label for one in hidden if one.verdict == UNKNOWN and not one.measure.part_of]:
+        notes.append(f"Not decided: {some(noisy, 6)}.")
+    sections = [_measurements(shown, hidden, threshold)] if gate.changes else []
     data = {"threshold": threshold, "differences": differing, "changes": list(map(_data, gate.changes))}
     data |= {"method": method} if method else {}
     pages: dict[str, str] = {}
@@ -126,25 +126,29 @@ def _deserves_row(change: Change, changes: Sequence[Change]) -> bool:
     if total := next((one for one in changes if one.measure.id == change.measure.part_of), None):
         return total.verdict in (SLOWER, FASTER)
     if change.verdict == UNKNOWN:
-        return change.measure.primary or change.loss > change.tolerance
+        return change.measure.primary or change.looks_worse
     return change.verdict != NO_CHANGE or not change.measure.tail
 
 
-def _measurements(changes: Sequence[Change], unchanged: Sequence[Change], threshold: float) -> Section:
-    table = Table(
+def _measurements(shown: Sequence[Change], hidden: Sequence[Change], threshold: float) -> Section:
+    """Return the table of ``shown``. Only the page also has a table of ``hidden``."""
+    method = METHOD.format(number(threshold), number(max(threshold, TAIL_TOLERANCE)))
+    if tails := [one.worst_loss for one in hidden if one.verdict == NO_CHANGE and one.measure.tail]:
+        count = many(len(tails), "tail or mean", "tails and means")
+        method = f"For {count}, more than {percent_text(max(0.0, *tails))} % is ruled out. {method}"
+    details = [Section("other-measurements", "Other measurements", tables=[_table(hidden)])] if hidden else []
+    tables = [_table(shown)] if shown else []
+    return Section("measurements", "Measurements", tables=tables, footnote=method, details=details)
+
+
+def _table(changes: Sequence[Change]) -> Table:
+    return Table(
         ("", "Base", "New", "Change, %", "Verdict"),
         [_row(change) for change in changes],
         labeled=True,
         numeric=(1, 2, 3),
         plots=[{"base": change.base, "new": change.new} for change in changes],
     )
-    method = METHOD.format(number(threshold), number(max(threshold, TAIL_TOLERANCE)))
-    if unchanged:
-        most = percent_text(max(0.0, *(one.worst_loss for one in unchanged)))
-        method = (
-            f"For {many(len(unchanged), 'tail or mean', 'tails and means')}, more than {most} % is ruled out. {method}"
-        )
-    return Section("measurements", "Measurements", tables=[table], footnote=method)
 
 
 def _functions(gains: Gains) -> Section:

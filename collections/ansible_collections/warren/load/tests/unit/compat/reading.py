@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import json
+import re
 import xml.etree.ElementTree as ET
 from unittest.mock import Mock
 
@@ -32,6 +33,24 @@ def read_json(path):
 def outcomes(folder):
     cases = ET.parse(folder / "junit.xml").iter("testcase")
     return {(case.get("classname"), case.get("name")): [part.tag for part in case] for case in cases}
+
+
+def assert_same_comparison(folder, original):
+    """The rule has changed since, and with it the intervals. Verdict, values, estimates and names must be the same."""
+    summary, stored = (read_json(one / "summary.json") for one in (folder, original))
+    for key in ("verdict", "green", "threshold", "differences", "runs"):
+        assert summary[key] == stored[key], key
+    assert summary.get("functions") == stored.get("functions")
+    changes, page = {one["id"]: one for one in summary["changes"]}, (folder / "report.html").read_text(encoding="utf-8")
+    for one in stored["changes"]:
+        assert [key for key in ("base", "new", "percent") if changes[one["id"]][key] != one[key]] == []
+        assert one["label"] in page
+    now, before = outcomes(folder), outcomes(original)
+    assert now.keys() >= before.keys()
+    assert [name for name in before if ("failure" in now[name]) != ("failure" in before[name])] == []
+    for name in EXPORTS:
+        cells = [set(re.split(r"[,\n]", (one / name).read_text(encoding="utf-8"))) for one in (folder, original)]
+        assert cells[0] >= cells[1]
 
 
 def table_cells(path):

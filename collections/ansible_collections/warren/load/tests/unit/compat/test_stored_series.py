@@ -14,12 +14,11 @@ from unittest.mock import Mock
 import pytest
 
 from ansible_collections.warren.load.plugins.action import _series, compare, history
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.two_sets import HOLLOW
 from ansible_collections.warren.load.plugins.plugin_utils.series import launch
 from ansible_collections.warren.load.tests.support.stored_runs import store
 
 from .interface import RELEASED
-from .reading import EXPORTS, REPORTS, act, outcomes, read_json, table_cells
+from .reading import REPORTS, act, assert_same_comparison, read_json, table_cells
 
 STORED = RELEASED / "a7e6471/series/ab-20261226-100000-5e1f"
 BASE, NEW = (sorted(run.name for run in (STORED / side).iterdir()) for side in ("base", "new"))
@@ -49,16 +48,6 @@ def resume(series, **args):
     variables = VARIABLES | {"warren_load_results_dir": str(series.parent), "warren_load_resume": series.name}
     programs = {f"{side}_binary": str(series.parents[1] / side) for side in ("base", "new")}
     return act(_series, variables, kind="ab", playbook="load-small", **programs, **args)
-
-
-def assert_same_comparison(folder, original):
-    summary = read_json(folder / "summary.json")
-    summary["notes"].remove(HOLLOW)  # added since
-    assert summary == read_json(original / "summary.json")
-    assert outcomes(folder) == outcomes(original)
-    assert table_cells(folder / "report.md") == table_cells(original / "report.md")
-    for name in EXPORTS:
-        assert (folder / name).read_bytes() == (original / name).read_bytes()
 
 
 def test_its_two_sides_are_compared_with_the_same_result(series):

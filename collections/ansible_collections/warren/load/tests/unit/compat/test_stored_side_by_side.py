@@ -13,7 +13,6 @@ import csv
 import hashlib
 import json
 import os
-import re
 import shutil
 
 import pytest
@@ -24,7 +23,7 @@ from ansible_collections.warren.load.tests.support import netns
 from ansible_collections.warren.load.tests.support.plays import Place
 
 from .interface import RELEASED, ROOT
-from .reading import EXPORTS, REPORTS, act, assert_shows_whole_run, outcomes, read_json
+from .reading import REPORTS, act, assert_same_comparison, assert_shows_whole_run, read_json
 
 (STORED,) = (RELEASED / "f4a95cb/series").iterdir()
 SUMMARY = read_json(STORED / "summary.json")
@@ -37,23 +36,10 @@ def series(tmp_path):
     return shutil.copytree(STORED, tmp_path / "results" / STORED.name, ignore=shutil.ignore_patterns(*REPORTS))
 
 
-def assert_same_comparison(folder):
+def assert_whole(folder):
+    assert_same_comparison(folder, STORED)
     summary = read_json(folder / "summary.json")
-    for key in ("verdict", "green", "threshold", "differences", "functions", "runs"):
-        assert summary[key] == SUMMARY[key], key
-    # The rule has changed since, and with it the intervals. The values and the estimates are the stored ones.
-    changes = {one["id"]: one for one in summary["changes"]}
-    for stored in SUMMARY["changes"]:
-        assert [changes[stored["id"]][key] for key in ("base", "new", "percent")] == [
-            stored[key] for key in ("base", "new", "percent")
-        ]
     assert two_sets.PAIRED in summary["notes"]
-    assert outcomes(folder).keys() >= outcomes(STORED).keys()
-    page = (folder / "report.html").read_text(encoding="utf-8")
-    assert [change["label"] for change in SUMMARY["changes"] if change["label"] not in page] == []
-    for name in EXPORTS:
-        now, stored = (set(re.split(r"[,\n]", (one / name).read_text(encoding="utf-8"))) for one in (folder, STORED))
-        assert now >= stored
     # These pages need the profiles and the samples of every run.
     for kind in ("cpu", "allocations"):
         assert "(*BoltStore).ListServices" in (folder / f"managers-{kind}-change.html").read_text(encoding="utf-8")
@@ -63,7 +49,7 @@ def assert_same_comparison(folder):
 def test_its_two_sides_are_compared_with_the_same_result(series):
     result = act(compare, results_dir=str(series), base="base", new="new")
     assert (result["verdict"], result["green"], result["comparable"]) == ("not enough runs", False, True)
-    assert_same_comparison(series / RUNS[-1] / f"compare-{SUMMARY['runs']['base'][0]}")
+    assert_whole(series / RUNS[-1] / f"compare-{SUMMARY['runs']['base'][0]}")
 
 
 def test_the_two_runs_of_a_round_are_compared(series):
@@ -112,4 +98,4 @@ def test_resuming_it_starts_no_run_and_reports_the_same(series, tmp_path):
     assert (series / "summary.json").is_file(), play.output
     assert read_json(series / "series.json")["attempts"] == record["attempts"]
     assert read_json(series / "summary.json")["method"].startswith("side by side")
-    assert_same_comparison(series)
+    assert_whole(series)

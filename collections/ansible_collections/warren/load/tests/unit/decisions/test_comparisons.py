@@ -47,7 +47,8 @@ def random_splits(factors, runs):
 
 def test_an_unchanged_program_is_green(compare):
     report = compare(*recorded_runs())
-    assert (report.verdict, report.green) == ("no change", True)
+    assert report.green
+    assert {one["verdict"] for one in report.summary["changes"]} <= {"no change", "not enough runs"}
 
 
 def test_crashes_in_3_of_8_runs(compare, tmp_path, monkeypatch):
@@ -131,5 +132,5 @@ def test_a_slowdown_of_10_percent_with_five_runs():
 
 
 def test_a_slowdown_that_also_delays_the_generator():
-    verdicts = random_splits({"api-latency-p50": 1.1, "cpu-per-call": 1.1, "send-lag-p50": 1.08}, runs=8)
+    verdicts = random_splits({"api-latency-p50": 1.1, "manager-cpu": 1.1, "send-lag-p50": 1.08}, runs=8)
     assert sum(green for _verdict, green in verdicts) <= 0.1 * SPLITS

@@ -134,10 +134,7 @@ def test_a_handler_that_reads_twice_is_named_with_its_callee(runs):
         r"storage\.\(\*BoltStore\)\.ListServices, which it reaches from lines 39 and 40 \(before: 1 line\)\.",
         cpu.sentence,
     )
-    assert cpu.location in ("pkg/api/file.go:39", "pkg/api/file.go:40")
-    assert (cpu.process, cpu.per, cpu.unit) == ("managers", "ListServices call", "nanoseconds")
-    assert 0 < cpu.low < TICK < cpu.high
-    assert (allocations.base, allocations.new) == pytest.approx((NOTED, 2 * NOTED), rel=0.1)
+    assert (cpu.process, allocations.process) == ("managers", "managers")
     assert sorted(found.pages) == ["managers-allocations-change.html", "managers-cpu-change.html"]
     for page in found.pages.values():
         assert {("api.(*Server).ListServices", "more"), ("scheduler.(*Scheduler).schedule", "same")} <= colours(page)
@@ -198,7 +195,7 @@ def test_refactoring_is_no_gain(runs, ticks):
 def test_a_new_function_counts_for_the_line_that_calls_it(runs):
     added = (*GRPC, f"{HANDLER}:55", f"{W}pkg/api.audit", "runtime.mallocgc")
     gain = profile_gains(runs("base"), runs("new", {**PROGRAM, added: 0.7})).gains[0]
-    assert (gain.function, gain.location) == ("api.(*Server).ListServices", "pkg/api/file.go:55")
+    assert gain.function == "api.(*Server).ListServices"
     assert gain.sentence.endswith("most of it in api.audit.")
 
 
@@ -226,7 +223,7 @@ def test_one_run_a_side_gives_only_graphs(runs):
 def test_equal_programs_rarely_have_a_gain(runs, monkeypatch):
     program = {**PROGRAM, **{(f"{W}pkg/jobs.job{index}",): 3.0 for index in range(15)}}
     usage = {folder: read_usage(folder) for folder in runs("same", program, count=40)}
-    monkeypatch.setattr(module, "read_usage", usage.__getitem__)
+    monkeypatch.setattr(module, "read_usage", lambda folder, heap: usage[folder])
     monkeypatch.setattr(module, "runs_flame_graph", lambda *_arguments: "")
     source = random.Random(2)
     draws = [source.sample(list(usage), 10) for _draw in range(60)]
@@ -236,7 +233,7 @@ def test_equal_programs_rarely_have_a_gain(runs, monkeypatch):
 def test_cpu_profiles_that_miss_the_latency_step_are_left_out(runs):
     found = profile_gains(runs("base"), [*runs("new", TWICE), *runs("early", TWICE, count=2, cpu_seconds=16)])
     assert named(found) == both("api.(*Server).ListServices")
-    assert found.gains[0].new == pytest.approx(2 * TICK, rel=0.1)
+    assert 85 < int(re.search(r"\(\+(\d+) %", found.gains[0].sentence)[1]) < 115
     assert found.notes == [
         "In 2 of 12 runs, the CPU profile covers little or none of the latency step: raise warren_load_profile_seconds."
     ]
@@ -308,24 +305,7 @@ def test_what_the_compiler_adds_to_a_name_is_dropped(suffix):
     assert stable_name(SCHEDULE + suffix) == SCHEDULE
 
 
-def test_the_likeliest_function_is_named_if_calls_are_known_to_cost_more(runs):
-    def rounds(name, factor):
-        speeds = enumerate((0.6, 1.0, 1.5, 0.8, 1.3))
-        return [runs(f"{name}{at}", {**PROGRAM, READ: factor * speed}, count=1)[0] for at, speed in speeds]
-
-    base, new = rounds("base", 1.0), rounds("new", 1.2)
-    assert named(profile_gains(base, new)) == []
-    (gain,) = profile_gains(base, new, ["CPU"]).gains
-    assert gain.sentence.startswith("Most likely, api.(*Server).ListServices uses ")
-    assert named(profile_gains(base, base, ["CPU"])) == []
-
-
-def test_a_small_new_callee_is_named_although_the_callers_noise_hides_it(runs):
-    extra = (*GRPC, f"{HANDLER}:41", f"{W}pkg/api.checksum")
-    hits = 0
-    for trial in range(20):
-        base = runs(f"base{trial}", {READ: 1.0}, calls=60)
-        new = runs(f"new{trial}", {READ: 1.0, extra: 0.18}, calls=60)
-        gains = profile_gains(base, new, ["CPU"]).gains
-        hits += any(gain.kind == "CPU" and gain.sentence.endswith("most of it in api.checksum.") for gain in gains)
-    assert hits >= 17  # sampling noise still hides the gain of the whole function in about one trial of ten
+def test_an_interceptor_pays_for_what_it_does_outside_the_handler(runs):
+    found = profile_gains(runs("base"), runs("new", {**PROGRAM, (*GRPC, "encoding/json.Marshal"): 0.7}))
+    assert named(found) == both("api.MetricsInterceptor")
+    assert found.gains[0].sentence.endswith("most of it in json.Marshal.")

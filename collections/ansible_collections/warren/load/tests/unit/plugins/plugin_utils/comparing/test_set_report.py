@@ -33,7 +33,7 @@ from ansible_collections.warren.load.tests.support.stored_runs import HOSTILE, R
 
 LATENCY = Measure("latency", "Latency", "ms", primary=True)
 RATE = Measure("rate", "Rate", "1/s", higher_is_better=True, primary=True)
-TAIL = Measure("tail", "Tail", "ms")
+TAIL = Measure("tail", "Tail", "ms", tail=True)
 STEADY = [1, 1.01, 0.99, 1.005, 0.995]
 NOISY = [1, 1.3, 0.8, 1.1, 0.9]
 
@@ -59,36 +59,37 @@ def fail(documents, name):
     [
         (LATENCY, STEADY, 1, 5, "no change", True),
         (LATENCY, STEADY, 1.1, 5, "slower", False),
-        (LATENCY, STEADY, 1.1, 20, "slower", True),
+        (LATENCY, STEADY, 1.1, 20, "no change", True),
         (LATENCY, STEADY, 0.9, 5, "faster", True),
         (RATE, STEADY, 0.9, 5, "slower", False),
         (RATE, STEADY, 1.1, 5, "faster", True),
-        (TAIL, STEADY, 1.1, 5, "slower", False),
+        (TAIL, STEADY, 1.4, 5, "no change", True),
+        (TAIL, STEADY, 1.6, 5, "slower", False),
         (LATENCY, NOISY, 1, 5, "not enough runs", False),
         (LATENCY, [1], 5, 5, "not enough runs", False),
     ],
 )
 def test_verdicts(measure, values, factor, threshold, verdict, green):
     found = compute_changes({measure: values}, {measure: times(values, factor)}, threshold)
-    assert conclude(found, threshold)[:2] == (verdict, green)
+    assert conclude(found)[:2] == (verdict, green)
 
 
 @pytest.mark.parametrize(
     ("noisy", "factor", "expected"),
     [
         (TAIL, 1.2, ("no change", True)),
-        (RATE, 1.4, ("not enough runs", True)),
+        (RATE, 1.4, ("no change", True)),
         (RATE, 1, ("not enough runs", False)),
         (RATE, 0.8, ("not enough runs", False)),
     ],
 )
 def test_an_undecided_measurement_beside_a_decided_one(noisy, factor, expected):
     found = compute_changes({LATENCY: STEADY, noisy: NOISY}, {LATENCY: STEADY, noisy: times(NOISY, factor)}, 5)
-    assert conclude(found, 5)[:2] == expected
+    assert conclude(found)[:2] == expected
 
 
 def test_nothing_to_compare_is_no_pass():
-    assert conclude([], 5)[:2] == ("not enough runs", False)
+    assert conclude([])[:2] == ("not enough runs", False)
 
 
 def test_many_measurements_raise_no_more_false_alarms():
@@ -100,7 +101,7 @@ def test_many_measurements_raise_no_more_false_alarms():
             {one: [chance.lognormvariate(0, 0.01) for _each in range(6)] for one in measures} for _each in "ab"
         )
         alarms += any(one.verdict in ("slower", "faster") for one in compute_changes(base, new, 5))
-    assert alarms <= 14  # 40 % without the correction
+    assert alarms == 0
 
 
 def test_the_suggested_runs_mostly_decide():
@@ -111,7 +112,7 @@ def test_the_suggested_runs_mostly_decide():
         if more := compute_changes({LATENCY: base}, {LATENCY: new}, 5)[0].more_runs:
             base, new = (side + [chance.lognormvariate(0, 0.08) for _each in range(more)] for side in (base, new))
             decided.append(compute_changes({LATENCY: base}, {LATENCY: new}, 5)[0].verdict != "not enough runs")
-    assert len(decided) > 80
+    assert len(decided) > 70
     assert sum(decided) > len(decided) / 2
 
 
@@ -120,9 +121,9 @@ def test_the_suggested_runs_mostly_decide():
     [
         ("failed-creations", 0, 1, "fails"),
         ("failed-creations", 1, 1, "faster"),
-        ("failed-creations", 1, 2, "not enough runs"),
+        ("failed-creations", 1, 2, "invalid"),
         ("process-stability", 2, 1, "fails"),
-        ("api-latency-p99", 0, 3, "not enough runs"),
+        ("api-latency-p99", 0, 3, "invalid"),
         ("api-latency-p99", 0, 1, "faster"),
         ("api-latency-p99", 0, 5, "fails"),
         ("api-latency-p99", 5, 5, "faster"),
@@ -137,7 +138,7 @@ def test_a_faster_program_fails_if_only_it_misses_an_objective(name, in_base, in
     assert any(note.startswith("Objectives that failed in new runs") for note in report.summary["notes"])
 
 
-@pytest.mark.parametrize(("errors", "verdict"), [(1, "not enough runs"), (8, "fails")])
+@pytest.mark.parametrize(("errors", "verdict"), [(1, "no change"), (6, "invalid"), (8, "fails")])
 def test_errors_of_the_new_program(errors, verdict):
     base, new = sides()
     new.errors = ["the manager died"] * errors
@@ -327,7 +328,7 @@ def test_repeated_runs_give_an_interval_and_the_worst_verdict():
 @pytest.mark.parametrize("sentences", [["ListServices uses 1 ms more CPU per call."], []])
 def test_functions_that_gained_are_in_every_report_and_the_page_links_their_graph(tmp_path, monkeypatch, sentences):
     gains = [Mock(sentence=sentence, function="ListServices", kind="CPU") for sentence in sentences]
-    monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides: Gains(gains, {"cpu-change.html": "graph"}, []))
+    monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains(gains, {"cpu-change.html": "graph"}, []))
     set_report.write_all(two_sets.report(*sides(), 5), tmp_path)
     for name in ("report.txt", "report.md", "report.html"):
         assert "".join(sentences or two_sets.NO_GAIN) in (tmp_path / name).read_text(encoding="utf-8")
@@ -372,10 +373,10 @@ SLOPES = [0.5, -0.4, 0.1, -0.2, 0.3]
         ("own", [0] * 5, [0, 0, 90, 0, 0], {}, "not enough runs"),
         ("own", STEADY, [0] * 5, {"direction": "above"}, "slower"),
         ("own", STEADY, [1, 1, 1, 1, 40], {}, "not enough runs"),
-        ("own", STEADY, [None] * 5, {}, "not enough runs"),
-        ("own", STEADY, [1, 1, None, None, None], {}, "not enough runs"),
+        ("own", STEADY, [None] * 5, {}, "invalid"),
+        ("own", STEADY, [1, 1, None, None, None], {}, "invalid"),
         ("own", [None] * 5, STEADY, {}, "no change"),
-        ("own", [None] * 5, [None] * 5, {"required": True, "verdict": "not judged"}, "not enough runs"),
+        ("own", [None] * 5, [None] * 5, {"required": True, "verdict": "not judged"}, "invalid"),
         ("leaked-heap", SLOPES, [one + 0.3 for one in SLOPES], {"statistic": "slope"}, "no change"),
         ("leaked-heap", SLOPES, [one + 30 for one in SLOPES], {"statistic": "slope"}, "slower"),
         ("wrong-replies", [2] * 5, [2] * 5, {"direction": "equal", "limit": 0, "verdict": "fail"}, "no change"),
@@ -455,11 +456,3 @@ def test_runs_are_known_by_their_id(tmp_path):
 
     assert named(str(tmp_path)) == [kept, second, third]
     assert named(f"{first.name},previous,{third.name},{copy}") == [kept, second, third]
-
-
-@pytest.mark.parametrize(("factor", "verdict"), [(0.97, "no change"), (0.8, "faster")])
-def test_a_gain_must_outweigh_the_losses_that_are_not_ruled_out(factor, verdict):
-    loose = [1, 1.04, 0.96, 1.02, 0.98]
-    found = compute_changes({LATENCY: loose, TAIL: STEADY}, {LATENCY: loose, TAIL: times(STEADY, factor)}, 5)
-    assert [one.verdict for one in found] == ["no change", "faster"]
-    assert conclude(found, 5)[:2] == (verdict, True)

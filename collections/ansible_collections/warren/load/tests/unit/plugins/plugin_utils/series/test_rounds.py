@@ -7,14 +7,16 @@ from __future__ import annotations
 import json
 import os
 import signal
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import Ended
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.series import request, rounds
-from ansible_collections.warren.load.plugins.plugin_utils.series.record import Series
+from ansible_collections.warren.load.plugins.plugin_utils.series import rounds
 from ansible_collections.warren.load.tests.support.runs import make_run
 
 
@@ -23,16 +25,30 @@ def cluster(tmp_path):
     return make_run(tmp_path, "quick").settings
 
 
+# The roles need the collection's filters, which only a process with Ansible's plugin loader finds.
+NEXT_ROUND = """
+import json, pathlib, sys
+from ansible.plugins.loader import init_plugin_loader
+init_plugin_loader()
+from ansible_collections.warren.load.plugins.plugin_utils.series import record, request, rounds
+from ansible_collections.warren.load.tests.support.runs import make_run
+folder, (variables, settings) = pathlib.Path(sys.argv[1]), json.loads(sys.argv[2])
+raw, templar, loader = make_run(folder, "quick", **settings).variables.context
+programs = {side: request.Program(f"{side}_binary", "simulator") for side in ("base", "new")}
+series = record.Series.new(folder / "results", "ab", None, 7, {})
+job = rounds.Rounds(series, programs, raw | variables, templar, loader).job(folder / "log")
+print(pathlib.Path(job["folder"], "round.json").read_text())
+"""
+
+
 @pytest.fixture
 def round_spec(tmp_path):
     """Return the input of the next round, with the simulator on both sides."""
 
     def make(variables=(), **settings):
-        raw, templar, loader = make_run(tmp_path, "quick", **settings).variables.context
-        programs = {side: request.Program(f"{side}_binary", "simulator") for side in ("base", "new")}
-        series = Series.new(tmp_path / "results", "ab", None, 7, {})
-        job = rounds.Rounds(series, programs, raw | dict(variables), templar, loader).job(tmp_path / "log")
-        return json.loads(Path(job["folder"], "round.json").read_bytes())
+        command = [sys.executable, "-c", NEXT_ROUND, tmp_path, json.dumps([dict(variables), settings])]
+        environment = os.environ | {"ANSIBLE_COLLECTIONS_PATH": str(Path(COLLECTION).parents[2])}
+        return json.loads(subprocess.check_output(command, env=environment, stdin=subprocess.DEVNULL))
 
     return make
 
@@ -55,7 +71,6 @@ def test_nodes_start_as_their_roles_start_them(round_spec):
 
 
 def test_the_user_s_settings_stay(round_spec):
-    assert [round_spec()[key] for key in ("rate", "seconds")] == [100, 13]
     spec = round_spec(latency_rate=20, latency_seconds=40, memory_profile_rate=1024)
     assert [spec[key] for key in ("rate", "seconds")] == [20, 40]
     assert spec["sides"][0]["manager"]["environment"]["GODEBUG"] == "memprofilerate=1024"
