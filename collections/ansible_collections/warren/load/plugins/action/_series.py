@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, two_sets
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import SLOWER
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import SetReport, write_all
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, with_aborted_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
@@ -69,8 +70,8 @@ class ActionModule(ControllerAction):
         if kind == "ab" and (
             wrong := min(typed.keys() & {"warren_load_binary", "warren_load_binary_sha256"}, default="")
         ):
-            sides = all_of([wrong.replace("warren_load", side) for side in SIDES[kind]])
-            raise ResultsError(f"{wrong} has no effect here: give {sides} instead.")
+            options_instead = all_of([wrong.replace("warren_load", side) for side in SIDES[kind]])
+            raise ResultsError(f"{wrong} has no effect here: give {options_instead} instead.")
         runs, threshold = request.parse_runs(options["runs"]), gate.parse_threshold(options["threshold"])
         programs = {
             side: request.Program(f"{side}_binary", text_at(options, f"{side}_binary"), options[f"{side}_sha256"])
@@ -231,7 +232,7 @@ def _sides(series: Series) -> list[RunSet]:
 
 def _slower_methods(sides: list[RunSet], threshold: float) -> list[str]:
     changes = gate.decide(sides[0], sides[1], threshold).changes
-    return sorted({one.measure.rpc for one in changes if one.verdict == gate.SLOWER and one.measure.rpc})
+    return sorted({one.measure.rpc for one in changes if one.verdict == SLOWER and one.measure.rpc})
 
 
 def _build_report(series: Series, sides: list[RunSet], threshold: float, stopped: str) -> SetReport:

@@ -98,12 +98,12 @@ def _gains(kind: str, base: _Samples, new: _Samples, least: float) -> Iterator[G
             for callee in {found.callee, ""} if found.function else ():
                 counts.setdefault((found.function, callee), Counter[Owner]())[found] += round(count)
     best: dict[str, Gain] = {}
-    for (function, callee), counts in sorted(after.items()):
-        old, now = before.get((function, callee), Counter()).total(), counts.total()
+    for (function, callee), own in sorted(after.items()):
+        old, now = before.get((function, callee), Counter()).total(), own.total()
         gain = now * new.weight - old * base.weight
         error = math.sqrt((old + now) * base.weight * new.weight)
         if gain >= max(least, MIN_DEVIATIONS * error) and (function not in best or gain > best[function].share / 2):
-            where = counts.most_common(1)[0][0].location if callee else ""
+            where = own.most_common(1)[0][0].location if callee else ""
             text = f"{display_name(function)} {_PHRASES[kind].format(quantity(gain, 'ms'))} per call"
             text += f", in {display_name(callee)}" * bool(callee) + f" ({untrusted.sanitise_line(where)})" * bool(where)
             best[function] = Gain(kind, "managers", display_name(function), f"{text}.", gain)

@@ -22,20 +22,19 @@ from pathlib import Path
 
 import ansible
 
-from ansible_collections.warren.load.plugins.module_utils.node import host, programs, state_folder
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils._paired.spec import ADDRESSES, SideSpec, Spec
-from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
-from ansible_collections.warren.load.plugins.plugin_utils._run.controller import describe_controller
+from ansible_collections.warren.load.plugins.plugin_utils._paired.spec import SideSpec, Spec
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import raise_on_signals
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, plain
-from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import INTERNAL
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
-from . import nodes, supervisor
-from .request import QUICK, SIMULATOR
+from . import supervisor
+from .sides import side_spec
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Mapping, Sequence
@@ -58,6 +57,7 @@ ENTER = [
 ]
 TRACES = "traces"  # the folder of a series that has the profiles of the slower RPCs
 DEFAULTS = {
+    "profile": True,
     "latency_rate": 100.0,
     # With the start of the workers and the deletes, a manager then outlives the longest timer of v1.6.0, of 15 s.
     "latency_seconds": 13.0,
@@ -109,9 +109,8 @@ class Rounds:
         self._cluster = cluster = cluster_lookup.derive(*self._context)
         self._folder = f"{cluster['state_dir']}/{series.folder.name}"
         public = public_variables(templar, loader, variables)
-        defaults = DEFAULTS | {"profile": True}
-        self._settings = {
-            name: one if public.given(name) is None else public.get(name) for name, one in defaults.items()
+        self._settings: Measurements = {
+            name: one if public.given(name) is None else public.get(name) for name, one in DEFAULTS.items()
         }
 
     @property
@@ -137,8 +136,8 @@ class Rounds:
             "image": cluster["images"][0],
             "kinds": cluster["kinds"],
             "workers": cluster["hollow_workers"],
-            "rate": self._settings["latency_rate"],
-            "seconds": self._settings["latency_seconds"],
+            "rate": require(self._settings, "latency_rate"),
+            "seconds": require(self._settings, "latency_seconds"),
             "profile": self.profiles,
             "trace": list(trace),
             "objectives": [one for one in objectives if one["id"] in OBJECTIVES],
@@ -159,76 +158,9 @@ class Rounds:
 
     @functools.cached_property
     def _sides(self) -> list[SideSpec]:
-        return [self._side(name, program) for name, program in self._programs.items()]
-
-    def _side(self, name: str, program: Program) -> SideSpec:
-        variables, templar, loader = self._context
-        binary = program.local_binary(Path(self._cluster["programs_dir"]))
-        changes = {"state_dir": f"{self._folder}/{name}", "binary": binary, "binary_sha256": ""}
-        changes |= {"memory_profile_rate": self._settings["memory_profile_rate"]}
-        features, copy = None, ""
-        if binary != SIMULATOR:
-            try:
-                features = programs.detect_features(binary)
-            except programs.ProgramError as error:
-                raise ResultsError(f"{program.option}: {error}") from error
-            copy, changes["dialect"] = f"{self._folder}/{name}/bin/warren", features["dialect"]
-        on_manager = {**variables, "inventory_hostname": self._cluster["manager_hosts"][0]}
-        settings = cluster_lookup.derive(on_manager, templar, loader, changes)
-        port = settings["managers"][0]["api_address"].rpartition(":")[2]
-        manager = settings["managers"][0] | {"api_address": f"{ADDRESSES[name]}:{port}"}
-        own = {"me": manager, "managers": [manager], "python": self._cluster["python"], "fleet": self._cluster["fleet"]}
-        seen = {**settings, **own, "simulator": f"{self._folder}/simulator.pyz"}
-        for_manager = {"manager_cluster": seen, "binary_program": {**(features or {}), "path": copy}}
-        return {
-            "name": name,
-            "id": "",
-            "folder": "",
-            "binary": binary if copy else "",
-            "copy": copy,
-            "manager": nodes.start_arguments("manager", on_manager | for_manager, templar, loader),
-            "workers": nodes.start_arguments(
-                "hollow_workers", {**variables, "hollow_workers_cluster": seen}, templar, loader
-            ),
-            "api_address": manager["api_address"],
-            "http_address": manager["http_address"] or "",
-            "dialect": settings["dialect"],
-            "tls": settings["tls"],
-            "tls_name": settings["tls_name"],
-            "ca_file": settings["ca_file"],
-            "run": self._run(settings),
-            "environment": self._environment(settings, program, binary),
-            "marks": [*["simulator"] * (not copy), "hollow", "shared-host"],
-        }
-
-    def _run(self, settings: Settings) -> Measurements:
-        given = recorded.settings_and_digests(*self._context, self._cluster)
-        return {
-            **{key: settings[key] for key in ("scale", "services", "replicas", "containers", "dialect", "fail_at")},
-            "cluster": settings["name"],
-            "scenario": QUICK,
-            "image": plain(settings["image"]),
-            "profiling": bool(self._settings["profile"] and settings["binary"]),
-            "settings": given["settings"] | self._settings,
-            "digests": given["digests"],
-        }
-
-    def _environment(self, settings: Settings, program: Program, binary: str) -> Measurements:
-        facts = host.gather_facts(self._cluster["state_dir"], settings["generator"])[0]
-        simulated = binary == SIMULATOR
-        known = {} if simulated else {"path": binary, "sha256": program.identity(), "version": host.version(binary)}
-        return {
-            "program": {"name": SIMULATOR if simulated else settings["program"], "simulator": simulated, **known},
-            "hosts": [
-                {"name": settings["generator"], "kind": "generator"}
-                | {key: facts[key] for key in facts if key not in INTERNAL}
-            ],
-            "workers_ready": settings["hollow_workers"],
-            "hollow_workers": settings["hollow_workers"],
-            "costs": settings["costs"] if simulated else "real",
-            "clock_factor": settings["clock_factor"],
-            "controller": describe_controller(),
-        }
+        return [
+            side_spec(name, one, self._folder, self._settings, self._context) for name, one in self._programs.items()
+        ]
 
 
 _simulator = functools.cache(simulator_archive.build)
