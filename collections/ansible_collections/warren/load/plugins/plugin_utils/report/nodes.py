@@ -32,6 +32,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
 MIN_NODES = 3  # with fewer nodes, there is no median to compare a node with
+MAX_NODES = 100_000  # a document that claims more ready nodes is corrupt
 NEARLY_ALL = 0.9  # the share of the containers on one node at which a run offers global services
 
 
@@ -63,7 +64,7 @@ def containers_by_node(document: Results) -> list[int]:
     ready = count_at(document["measurements"], "await.nodes_ready")
     if ready is None:  # no manager answered at the end of the wait
         ready = count_at(document, "environment.workers_ready") or 0
-    return counts + [0] * (ready - len(counts))
+    return counts + [0] * (ready - len(counts)) if ready <= MAX_NODES else []
 
 
 def starts(document: Results) -> Starts | None:

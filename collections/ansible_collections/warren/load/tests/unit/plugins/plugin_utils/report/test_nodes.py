@@ -200,3 +200,8 @@ def test_the_charts_have_a_bar_for_each_node_and_mark_the_slow_ones(spread, tmp_
     assert (started["customdata"][0], started["y"][0], len(started["y"])) == ("worker-42", 31.0, 100)
     assert started["marker"]["color"].count(started["marker"]["color"][0]) == 1
     assert len(found["start-by-node"]["layout"]["xaxis"]["ticktext"]) == 10
+
+
+def test_an_absurd_number_of_nodes_gives_no_spread(piled):
+    piled["measurements"]["await"]["nodes_ready"] = 10**12
+    assert nodes.containers_by_node(assemble(piled)) == []
