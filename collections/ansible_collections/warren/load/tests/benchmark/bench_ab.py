@@ -5,7 +5,8 @@
 """How often ab.yml is right, on recorded comparisons of one Warren with itself.
 
 Side by side: 12 rounds are drawn with replacement from those of one comparison in aa-rounds.csv, and each round's sides
-are swapped at random. At most 2 % of such comparisons may be red. With one RPC 15 % slower, 90 % must be red for it.
+are swapped at random. At most 2 % of such comparisons may be red. With one RPC 15 % slower on an idle machine, or lists
+10 % slower on a busy one, 90 % must be red for it.
 
 One after the other: the runs in aa-runs.csv are split at random. At most 5 % of the splits may have a false change.
 With one measurement 10 % higher, the goal is `slower` in 90 %. Where that is missed, FLOORS guards today's figure.
@@ -61,7 +62,7 @@ def recorded_rounds():
 def print_rounds(paths):
     table = None
     for path in map(Path, paths):
-        changes = json.loads(path.read_bytes())["changes"]
+        changes = [one for one in json.loads(path.read_bytes())["changes"] if not measure_of(one["id"]).signed]
         if table is None:
             table = csv.DictWriter(sys.stdout, ["comparison", *(one["id"] for one in changes)], lineterminator="\n")
             table.writeheader()
@@ -70,10 +71,14 @@ def print_rounds(paths):
             table.writerow({"comparison": path.stem, **ratios})
 
 
-def resampled(rounds, chance, slower=""):
+def resampled(rounds, chance, slower="", factor=1.0):
     drawn = [(one, chance.choice((-1, 1))) for one in chance.choices(rounds, k=ROUNDS)]
-    new = {key: [one[key] ** sign * (1.15 if key.id == slower else 1) for one, sign in drawn] for key in rounds[0]}
-    return compute_changes({key: [1.0] * ROUNDS for key in new}, new, THRESHOLD, new)
+    # An outlier makes a side slower, so the side with the lower value gets 1.
+    base = {key: [max(1.0, one[key] ** -sign) for one, sign in drawn] for key in rounds[0]}
+    new = {
+        key: [max(1.0, one[key] ** sign) * (factor if key.id == slower else 1) for one, sign in drawn] for key in base
+    }
+    return compute_changes(base, new, THRESHOLD, new)
 
 
 def split(runs, chance, raised=""):
@@ -95,11 +100,10 @@ def side_by_side(chance):
         red[name] = sum(not conclude(resampled(rounds, chance))[1] for _trial in range(TRIALS)) / TRIALS
         print(f"  {name}: {red[name]:.1%} red")
     print(f"  unchanged: {sum(red.values()) / len(red):.1%} red (at most 2 %)")
-    for name in RPCS:
-        found = share_slower(
-            (resampled(chance.choice([*pools.values()]), chance, name) for _trial in range(TRIALS)), name
-        )
-        print(f"  {name} +15 %: slower in {found:.1%} (goal 90 %)")
+    for name, machine, factor in (*((one, "idle", 1.15) for one in RPCS), (RPCS[0], "busy", 1.1)):
+        own = [rounds for key, rounds in pools.items() if key.startswith(machine)]
+        found = share_slower((resampled(chance.choice(own), chance, name, factor) for _trial in range(TRIALS)), name)
+        print(f"  {name} {factor - 1:+.0%}, {machine}: slower in {found:.1%} (goal 90 %)")
         missed |= found < 0.9
     return missed or sum(red.values()) / len(red) > 0.02
 

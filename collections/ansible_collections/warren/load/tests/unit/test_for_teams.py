@@ -93,7 +93,7 @@ def test_a_workflow_has_minimal_permissions_and_no_expression_in_a_script(workfl
 
 @pytest.mark.parametrize("workflow", LOAD_TESTS, ids=lambda path: path.name)
 def test_a_workflow_gives_the_action_the_binaries_of_an_earlier_job(workflow: Path) -> None:
-    build, test = read(workflow)["jobs"].values()
+    build, test, *_others = read(workflow)["jobs"].values()
     upload = build["steps"][-1]["with"]
     sides = [entry["side"] for entry in build["strategy"]["matrix"]["include"]] if "strategy" in build else [""]
     downloads = [step["with"] for step in test["steps"] if "download-artifact" in step.get("uses", "")]

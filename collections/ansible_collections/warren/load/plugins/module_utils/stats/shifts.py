@@ -9,6 +9,7 @@ PRIVATE to the collection.
 
 from __future__ import annotations
 
+import functools
 import math
 import statistics
 import typing as t
@@ -70,6 +71,7 @@ def student_tail(value: float, freedom: float) -> float:
     return _incomplete_beta(freedom / (freedom + value * value), freedom / 2, 0.5)
 
 
+@functools.lru_cache(maxsize=1024)
 def student_critical_value(alpha: float, freedom: float) -> float:
     """Return the two-sided critical value of Student's t for ``alpha``. The inverse of student_tail()."""
     if alpha >= 1:

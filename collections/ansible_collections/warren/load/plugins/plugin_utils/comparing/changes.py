@@ -26,7 +26,8 @@ if t.TYPE_CHECKING:
 
 SLOWER, FASTER, NO_CHANGE, UNKNOWN = "slower", "faster", "no change", "not enough runs"
 ALPHA = 0.01  # intervals have 99 % confidence, because a comparison tests about twenty measures
-TAIL_TOLERANCE = 50.0  # percent
+# The noise of a tail exceeds any useful tolerance, so only its interval keeps it from raising false alarms.
+TAIL_TOLERANCE, TAIL_ALPHA = 50.0, 0.001
 MIN_SPREAD = 0.002  # lower bound on the standard deviation between runs, as rounded values can be identical
 MIN_RUNS = 2  # minimum runs per side
 MAX_SUGGESTED_RUNS = 200  # the maximum number of runs per side that a report recommends
@@ -132,18 +133,19 @@ def _test_change(
         shift = mean([two - one for one, two in zip(before, after, strict=True)], math.sqrt(2) * MIN_SPREAD)
     else:
         shift = welch(before, after, MIN_SPREAD)
-    low, high = shift.interval(ALPHA)
+    alpha = TAIL_ALPHA if measure.tail else ALPHA
+    low, high = shift.interval(alpha)
     estimate, least, most = (100 * one if scale else to_percent(one) for one in (shift.estimate, low, high))
     change = Change(measure, base, new, UNKNOWN, tolerance, estimate, least, most, scale=scale, paired=paired)
     if (low > 0 or high < 0) and abs(change.loss) > tolerance:
         return dataclasses.replace(change, verdict=SLOWER if change.loss > 0 else FASTER)
     if change.worst_loss <= 2 * tolerance:
         return dataclasses.replace(change, verdict=NO_CHANGE)
-    more_runs = _extra_runs_needed(shift, min(len(base), len(new)), tolerance, paired=paired)
+    more_runs = _extra_runs_needed(shift, min(len(base), len(new)), tolerance, alpha, paired=paired)
     return dataclasses.replace(change, more_runs=more_runs)
 
 
-def _extra_runs_needed(shift: Shift, current_runs: int, tolerance: float, *, paired: bool) -> int | None:
+def _extra_runs_needed(shift: Shift, current_runs: int, tolerance: float, alpha: float, *, paired: bool) -> int | None:
     """Estimate how many more runs per side are needed for a verdict, assuming that the measured change is real.
 
     The estimate includes a safety margin. Return None if the total would exceed MAX_SUGGESTED_RUNS.
@@ -151,9 +153,9 @@ def _extra_runs_needed(shift: Shift, current_runs: int, tolerance: float, *, pai
     size = abs(shift.estimate)
     wanted = 0.8 * max(size, math.log1p(tolerance / 50) - size)
     variance = shift.error**2 * current_runs
-    normal = statistics.NormalDist().inv_cdf(1 - ALPHA / 2)
+    normal = statistics.NormalDist().inv_cdf(1 - alpha / 2)
     for runs in range(max(current_runs + 1, math.ceil(variance * (normal / wanted) ** 2)), MAX_SUGGESTED_RUNS + 1):
-        if student_critical_value(ALPHA, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= wanted:
+        if student_critical_value(alpha, (runs - 1) * (1 if paired else 2)) * math.sqrt(variance / runs) <= wanted:
             return runs - current_runs
     return None
 

@@ -85,13 +85,21 @@ def conclude(found: Sequence[Change]) -> tuple[str, bool, str]:
     if not deciding:
         return UNKNOWN, False, "The runs have no measurement to compare."
     if likely := [one for one in found if one.looks_worse]:
-        # A large loss in only some of the runs widens the interval, so it never becomes certain.
-        green = all(round(one.loss) < max(_LARGE_LOSS, 2 * one.tolerance) for one in likely)
+        green = not any(map(_is_large_loss, likely))
         return UNKNOWN, green, f"{_listed(likely)}, but that may be noise. {_undecided(likely)}"
     if better := [one for one in found if one.verdict == FASTER]:
         return FASTER, True, f"{_listed(better)}."
     bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding]
     return NO_CHANGE, True, f"No change beyond {all_of(bounds)}."
+
+
+def _is_large_loss(change: Change) -> bool:
+    """Return whether an undecided loss is too large to pass. A loss in only some runs never becomes certain.
+
+    Outliers hit both sides, so the new side's worst run must stand out too.
+    """
+    beyond = change.measure.higher_is_better or max(change.new) >= 2 * max(change.base)
+    return beyond and round(change.loss) >= max(_LARGE_LOSS, 2 * change.tolerance)
 
 
 def size_text(change: Change) -> str:

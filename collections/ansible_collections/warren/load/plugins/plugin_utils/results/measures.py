@@ -18,12 +18,6 @@ class Measure:
     higher_is_better: bool = dataclasses.field(default=False, compare=False)
     primary: bool = dataclasses.field(default=False, compare=False)
     """Whether a comparison needs evidence on this measure before it can pass."""
-    tail: bool = dataclasses.field(default=False, compare=False)
-    """Whether the slowest calls determine the value. Such a value is noisy, so it has a wider tolerance."""
-    part_of: str = dataclasses.field(default="", compare=False)
-    """The id of the total that this measure helps to explain. It counts as changed only if the total changed."""
-    rpc: str = dataclasses.field(default="", compare=False)
-    """The RPC that a side-by-side comparison profiles if this measure gets worse."""
     paths: tuple[str, ...] = dataclasses.field(default=(), compare=False)
     """The paths to try in the measurements. The first path with a value is used."""
     row: int = dataclasses.field(default=1000, compare=False)
@@ -32,3 +26,9 @@ class Measure:
     """The size of the objective's limit, if known. It gives a scale to changes of values near zero."""
     signed: bool = dataclasses.field(default=False, compare=False)
     """Whether the value scatters around zero, as a slope does. Ratios of such values are meaningless."""
+    tail: bool = dataclasses.field(default=False, compare=False)
+    """Whether the value is noisy by nature, as the tail of a latency is, and so has a wider tolerance."""
+    part_of: str = dataclasses.field(default="", compare=False)
+    """The id of the total that this measure helps to explain. It counts as changed only if the total changed."""
+    rpc: str = dataclasses.field(default="", compare=False)
+    """The RPC that a side-by-side comparison profiles if this measure gets worse."""

@@ -31,8 +31,8 @@ SIDES = {"ab": ("base", "new"), "repeat": ("",)}
 SEED_LIMIT = 10**9  # exclusive upper bound of warren_load_seed
 DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
 MAX_RUNS, BUDGET = 12, 19.5 * 60  # ab.yml's default limits: runs per side, and total seconds
-# Default limits of a side-by-side comparison. The budget leaves 38 of 300 s for set-up, tracing and the report.
-MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 6, 20, 262.0
+# Default limits of a side-by-side comparison. The budget leaves 30 of 300 s for set-up, tracing and the report.
+MIN_ROUNDS, MAX_ROUNDS, ROUNDS_BUDGET = 6, 20, 270.0
 SIDE_BY_SIDE, SEQUENTIAL = "side by side", "sequential"
 
 

@@ -59,8 +59,8 @@ TRACES = "traces"  # the folder of a series that has the profiles of the slower 
 DEFAULTS = {
     "profile": True,
     "latency_rate": 100.0,
-    # With the start of the workers and the deletes, a manager then outlives the longest timer of v1.6.0, of 15 s.
-    "latency_seconds": 13.0,
+    # From the managers' start. With the deletes, a manager then outlives the longest timer of v1.6.0, of 15 s.
+    "latency_seconds": 14.0,
     "memory_profile_rate": 65536,  # Go's default yields too few samples to detect a small increase
 }
 # The objectives for which a round has measurements.

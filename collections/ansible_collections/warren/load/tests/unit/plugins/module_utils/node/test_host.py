@@ -84,7 +84,7 @@ def test_a_version_without_the_words_before_it(printed: str, version: str, tmp_p
     program = tmp_path / "warren"
     program.write_text(f"#!/bin/sh\nprintf '%s\\n' '{printed}'\n", encoding="utf-8")
     os.chmod(program, 0o755)
-    assert host._version(str(program)) == version
+    assert host.version(str(program)) == version
 
 
 def test_a_clock_is_known_within_the_time_of_the_question() -> None:

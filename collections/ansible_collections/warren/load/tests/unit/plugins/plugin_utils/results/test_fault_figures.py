@@ -201,7 +201,7 @@ def test_what_a_lost_worker_cost():
     assert found["faults"]["faults"][0]["end"] is None  # to be dead is not undone
     loss = found["loss"]
     shape: t.Any = MEASUREMENTS.of["loss"]
-    assert set(loss) == set(shape.of)
+    assert set(loss) == set(shape.of) - {"cpu_shortage"}  # only a busy host adds that
     assert (loss["down"], loss["replaced"], loss["missing"], loss["placed_on_lost"]) == (1, 15, 0, 3)
     assert (loss["detection"]["value"], loss["detection"]["low"]) == (34.5, 33.5)
     assert (loss["replacement"]["value"], loss["restored"]["value"]) == (38.0, 45.0)

@@ -15,6 +15,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
+from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import series_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     LIMIT,
     ResultsError,
@@ -354,3 +355,13 @@ def test_what_was_written_is_read(tmp_path, small):
     document = assemble(small)
     write(tmp_path / "results.json", encode(document))
     assert load(tmp_path / "results.json") == document
+
+
+def test_a_copy_of_a_latest_link_does_not_hide_newer_results(tmp_path):
+    for name in ("20261129-000001-aaaa", "20261130-000001-bbbb", "latest"):
+        (tmp_path / name).mkdir()
+        (tmp_path / name / "results.json").write_text("{}")
+    for name in ("ab-20261129-000001-aaaa", "ab-20261130-000001-bbbb", "latest-ab"):
+        (tmp_path / name).mkdir()
+    assert find_run(str(tmp_path), "latest").parent.name == "20261130-000001-bbbb"
+    assert series_folder(tmp_path, "latest-ab").name == "ab-20261130-000001-bbbb"
