@@ -33,6 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
@@ -254,6 +255,7 @@ def _publish(series: Series, report: SetReport) -> dict[str, object]:
     """Print and write the report, and return the task's result."""
     show(report_lines(report, display_path(series.folder / PAGE)))
     write_all(report, series.folder)
+    sudo_owner.hand_over(series.folder)
     if not (junit.MISSING or junit.callback_writes()):
         write(series.folder.parent / "junit.xml", junit.render(report.suite))
     found = {"verdict": report.verdict, "green": report.green, "summary": report.sentence, "path": str(series.folder)}

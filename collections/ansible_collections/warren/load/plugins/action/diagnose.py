@@ -22,6 +22,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.diagnosis imp
     journald_notes,
     missing_data,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain
 
@@ -61,11 +62,13 @@ class ActionModule(ControllerAction):
         if self._task.check_mode:
             return result
         try:
-            folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            sudo_owner.make_folder(folder, 0o700)
             (folder / "diagnosis.txt").write_text(report + "\n", encoding="utf-8")
             private = os.open(archive, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
             with open(private, "wb") as raw, tarfile.open(fileobj=raw, mode="w:gz") as packed:
                 packed.add(folder, arcname=folder.name)
         except OSError as error:
             return {"failed": True, "msg": f"{error.filename or folder} cannot be written: {error.strerror}."}
+        sudo_owner.hand_over(folder)
+        sudo_owner.hand_over(Path(archive))
         return result

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node.state_folder import NAME
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import ReachingAction
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
 
 # Maximum size of an unpacked archive. An archive holds only the last 8 MB of each log.
@@ -34,10 +35,11 @@ class ActionModule(ReachingAction):
             return result
         target = Path(str(self._task.args["fetch_to"])).expanduser()
         try:
-            target.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+            sudo_owner.make_folder(target.parent, 0o700)
             target.touch(mode=0o600)
             fetch(self, archive, target)
             _mask_archive(target, collect_secrets(task_vars, self._templar.template))
+            sudo_owner.hand_over(target)
             result["fetched"] = str(target)
         except (AnsibleError, OSError, EOFError, ValueError, tarfile.TarError, zlib.error) as error:
             target.unlink(missing_ok=True)

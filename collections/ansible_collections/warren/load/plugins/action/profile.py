@@ -15,6 +15,7 @@ from ansible.plugins.action import ActionBase
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import fetch
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 
 
 class ActionModule(ActionBase):
@@ -34,7 +35,7 @@ class ActionModule(ActionBase):
         descriptor, copy = tempfile.mkstemp(prefix="warren-load-", suffix=".tar")
         os.close(descriptor)
         try:
-            folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+            sudo_owner.make_folder(folder, 0o700)
             fetch(self, archive, Path(copy))
             result["rows"], notes = profiles.unpack(Path(copy), folder, result["rows"])
         except (AnsibleError, OSError) as error:

@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report import pending_
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import settings
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import MISSING, callback_writes
 from ansible_collections.warren.load.plugins.plugin_utils.report.screen import show
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record, Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
@@ -95,6 +96,7 @@ class ActionModule(ControllerAction):
                 show(reports.printed_lines(document, folder, files))
         except ResultsError as error:
             problem = problem or str(error)
+        sudo_owner.hand_over(folder)
         judgement = document["judgement"]
         result: dict[str, object] = {
             "changed": not self._task.check_mode,

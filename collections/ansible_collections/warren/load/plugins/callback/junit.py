@@ -90,6 +90,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     suite_name,
     suite_properties,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, run_folder
 
@@ -424,8 +425,9 @@ class CallbackModule(CallbackBase):
         )
         for target in dict.fromkeys(os.path.abspath(os.path.expanduser(target)) for target in targets):
             path = Path(target)
-            path.parent.mkdir(parents=True, exist_ok=True)
+            sudo_owner.make_folder(path.parent)
             write_whole(path, content)
+            sudo_owner.hand_over(path)
 
 
 def _no_verdict_message() -> str:

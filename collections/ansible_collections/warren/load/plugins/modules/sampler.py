@@ -182,6 +182,12 @@ image_at_hand:
   returned: when it was started
   type: bool
   sample: true
+sync_times:
+  description: The median time in ms of a sync on the data disk of each manager, before the load.
+  returned: when it was started
+  type: dict
+  sample: {manager-1: 0.8}
+  version_added: 0.4.0
 ended:
   description: The id of the run whose sampler was stopped. Empty if no sampler was running.
   returned: always
@@ -375,7 +381,8 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
         peers=peers,
         **timing,
     )
-    return {"changed": True, "pid": pid, "ended": replaced, "image_at_hand": at_hand}
+    syncs = sampler.sync_times(params["dir"])
+    return {"changed": True, "pid": pid, "ended": replaced, "image_at_hand": at_hand, "sync_times": syncs}
 
 
 def main() -> None:

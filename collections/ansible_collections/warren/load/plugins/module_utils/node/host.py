@@ -68,19 +68,7 @@ def open_files_limit(pid: int) -> int | None:
     return int(found.group(1)) if found else None
 
 
-def data_dir(pid: int) -> str | None:
-    """Return the absolute path of a process's --data-dir argument, or None if it has none or it cannot be read."""
-    words = process_table.command_line(pid)
-    for word, following in zip(words, [*words[1:], ""], strict=False):
-        name, equals, value = word.partition("=")
-        if name == "--data-dir":
-            try:
-                base = os.readlink(os.path.join(process_table.PROC, str(pid), "cwd"))
-            except OSError:
-                base = ""
-            path = os.path.join(base, value if equals else following)
-            return path if os.path.isabs(path) else None
-    return None
+data_dir = process_table.data_dir
 
 
 def identify_program(pid: int) -> tuple[ProgramFacts | None, str]:

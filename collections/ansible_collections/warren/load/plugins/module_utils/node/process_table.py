@@ -171,6 +171,21 @@ def command_line(pid: int) -> list[str]:
     return row.split() if row else []
 
 
+def data_dir(pid: int) -> str | None:
+    """Return the absolute path of a process's --data-dir argument, or None if it has none or it cannot be read."""
+    words = command_line(pid)
+    for word, following in zip(words, [*words[1:], ""], strict=False):
+        name, equals, value = word.partition("=")
+        if name == "--data-dir":
+            try:
+                base = os.readlink(os.path.join(PROC, str(pid), "cwd"))
+            except OSError:
+                base = ""
+            path = os.path.join(base, value if equals else following)
+            return path if os.path.isabs(path) else None
+    return None
+
+
 def command_lines() -> dict[int, str]:
     """Return the command line of every process, by pid. Without /proc, this runs ps once."""
     if has_proc():

@@ -15,6 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
 from . import causes
 from .limits import deciding_limit_text
 from .model import Conclusion, Judgement
+from .type_narrowing import as_dict
 from .validity import audit_reasons
 
 VERDICTS = ("pass", "fail", "inconclusive", "invalid", "not judged")
@@ -37,7 +38,7 @@ def conclude(
 
     The verdict is the first of these that applies: ``fail``, ``error``, ``invalid``, ``not judged``,
     ``inconclusive``, ``pass``. A run is ``not judged`` if a required objective, or every objective, could not be
-    judged.
+    judged. If the test bed broke, a run that does not fail is ``invalid``.
 
     ``green`` is true if the playbook should exit with 0. For that, the verdict must be ``pass`` or ``inconclusive``,
     at least one objective must have passed, and no inconclusive objective's measured value may violate its limit.
@@ -58,6 +59,8 @@ def conclude(
     )
     if verdict == "pass" and audit_reasons(audit):
         summary = summary.replace("pass:", "pass, but the generator was not fit to measure:", 1)
+    if (bed := as_dict(as_dict(audit).get("test_bed"))) and verdict != "fail":
+        return {"verdict": "invalid", "green": False, "counts": counts, "summary": f"invalid: {bed['failure']}"}
     if broken:
         # A run with a failed phase cannot pass, because the part that was not measured might have been worse.
         failed = f"the phase{'s' if len(broken) > 1 else ''} {' and '.join(broken)} failed"

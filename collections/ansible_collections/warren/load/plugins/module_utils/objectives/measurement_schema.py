@@ -131,6 +131,8 @@ _PROCESS = Fields(
                 "place": Leaf(),
                 "lost": Leaf(),
                 "crash": Items(Leaf()),
+                "size": Leaf("KB"),
+                "longest": Fields({"bytes": Leaf("B"), "text": Leaf()}),
                 **{level: Leaf("1") for level in ("error", "warning", "refused")},
                 **{f"first_{level}": Leaf() for level in ("error", "warning", "refused")},
             }
@@ -148,9 +150,10 @@ _PROCESS = Fields(
         "disk": Fields(
             {
                 **dict.fromkeys(("sync_p50", "sync_max"), Leaf("ms")),
-                **dict.fromkeys(("free", "written", "database", "raft_log"), Leaf("MB")),
+                **dict.fromkeys(("free", "written", "database", "raft_log", "folder_growth"), Leaf("MB")),
             }
         ),
+        "grown_files": Each(Leaf("MB")),
         "round_trips": Each(Leaf("ms")),
         "rises": Each(Fields({"first": Leaf("1"), "last": Leaf("1")})),
         "metrics": Each(Fields({"start": Leaf("1"), "end": Leaf("1"), "max": Leaf("1")})),
@@ -159,9 +162,11 @@ _PROCESS = Fields(
         ),
     }
 )
+_WASTE = ("process", "what", "used", "allowed", "calls", "listed", "commits", "records")
 _SAMPLER = Fields(
     {
         "host": Leaf(),
+        "free": Leaf("MB"),
         "samples": Leaf("1"),
         "began": Leaf(),
         "ended": Leaf(),
@@ -698,6 +703,13 @@ MEASUREMENTS = Fields(
         "cost": Fields(
             {
                 "manager_cpu": Leaf("%"),
+                **{
+                    f"{kind}_{name}": Leaf("MB")
+                    for kind in ("manager", "worker")
+                    for name in ("written", "folder_growth")
+                },
+                **dict.fromkeys(("manager_log", "worker_log"), Leaf("KB")),
+                "waste": Items(Fields({name: Leaf() for name in _WASTE})),
                 "cpu_per_call": Leaf("ms"),
                 "allocated_per_call": Leaf("KB"),
                 "unknown": Each(Leaf()),

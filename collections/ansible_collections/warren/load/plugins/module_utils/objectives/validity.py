@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
     dimension,
 )
 
+from .causes import family, is_root_cause
 from .limits import LimitCheck
 from .measured import Measured, format_value, parse_measurement, percentile_to_maximum
 from .rows import Row, search
@@ -66,6 +67,14 @@ def why_invalid(
 
     The load generator may have added delay or sent less load than planned, or a host may have been short of CPU.
     """
+    bed = as_dict(as_dict(audit).get("test_bed"))
+    # A full disk can break anything. If hollow workers exit, only what rests on them is in doubt.
+    if (
+        verdict != "pass"
+        and bed
+        and (bed["kind"] == "disk" or ("hollow" in row.marks and not is_root_cause({"id": row.id})))
+    ):
+        return str(bed["failure"])
     if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
         return excuse
     if not (row.timed or row.best):
@@ -101,6 +110,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
     waited = managers.get("disturbed") if starved is None else starved
     if not waited or not isinstance(waited, (int, float)):
         return ""
+    waited = min(waited, 1 - _sleeping_share(row, measurements))
     if counts_answers:
         explained = are_all_timeouts(search("latency.errors", measurements)) and (
             starved is None or waited >= _TIMEOUT_EXCUSE_SHARE
@@ -112,6 +122,22 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
     if starved is None:
         return str(managers["disturbance"])
     return f"for {waited:.0%} of that time, a manager waited for a CPU that other programs or the hypervisor took"
+
+
+def _sleeping_share(row: Row, measurements: Tree) -> float:
+    """Return the fraction of their time that the row's calls slept in Warren. Waiting for a CPU cannot explain that."""
+    name, sites = family({"id": row.id}), measurements.get("sites")
+    timed = {
+        "calls": as_dict(search("latency.mix", measurements)),
+        "reads": ("ListServices",),
+        "creates": ("CreateService",),
+    }
+    shares = (
+        float(str(site["share"])) / 100
+        for site in map(as_dict, sites if isinstance(sites, list) else ())
+        if site.get("state") == "sleeping" and site.get("rpc") in timed.get(name, ())
+    )
+    return max(shares, default=0.0)
 
 
 def are_all_timeouts(errors: object) -> bool:

@@ -45,7 +45,8 @@ class FinalChecks:
     Call before_deletes() just before the services are deleted, and measurements() afterwards.
     """
 
-    def __init__(self, cluster: Cluster, reporter: Reporter) -> None:
+    def __init__(self, cluster: Cluster, reporter: Reporter, reads: int = read_checks.CALLS) -> None:
+        self._reads = reads
         self._cluster = cluster
         self._reporter = reporter
         self._wanted: Counter[str] = Counter()
@@ -78,7 +79,7 @@ class FinalChecks:
             self._reporter.problems.append(f"the read RPCs were not checked ({error})")
         else:
             kept = [one for one in records if one.service_id in listed]
-            self._replies = await read_checks.check(leader, self._reporter, services, kept)
+            self._replies = await read_checks.check(leader, self._reporter, services, kept, self._reads)
 
     async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
         """Find out where the containers of the global services are, and give them time to follow the ready nodes."""

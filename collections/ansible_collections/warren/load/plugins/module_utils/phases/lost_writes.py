@@ -77,6 +77,16 @@ async def record_lost_writes(cluster: Cluster, reporter: Reporter, listed: Colle
             reporter.event(kind, services=names)
 
 
+async def find_gone(cluster: Cluster, reporter: Reporter, service_ids: Collection[str]) -> set[str]:
+    """Return the services that the leader's GetService does not find. Stop at the first call that fails."""
+    gone = set()
+    with contextlib.suppress(WarrenError):
+        for service_id in service_ids:
+            if not (reporter.stopped() or await _exists(cluster, service_id)):
+                gone.add(service_id)
+    return gone
+
+
 async def _exists(cluster: Cluster, service_id: str) -> bool:
     _name, leader = await cluster.leader(LEADER_TIMEOUT)
     try:

@@ -150,6 +150,7 @@ class Cleanup:
         self.services: dict[str, ServiceRecord] = {}  # every service selected for cleanup so far, by id
         self.containers: dict[str, ContainerRef] = {}  # every container record selected for cleanup so far, by id
         self.services_left: set[str] = set()
+        self._confirmed_gone: set[str] = set()
         self.claims: set[str] = set()  # ids of the placeholder services that reserve the cluster for a run
         self.containers_left: dict[str, ContainerRecord] = {}
         self.claim_records = 0  # container records of the reservation placeholder services; should stay 0
@@ -214,6 +215,10 @@ class Cleanup:
 
     async def _read(self, observer: Observer) -> None:
         services = [service for service in await observer.services() if self._options.owns(service.name)]
+        # A stale list still has services that are gone. That is a wrong reply, and not a delete that failed.
+        listed = {one.id for one in services} & self._acknowledged - self._confirmed_gone
+        self._confirmed_gone |= await lost_writes.find_gone(self._cluster, self._reporter, listed)
+        services = [service for service in services if service.id not in self._confirmed_gone]
         services += await self._find_unlisted({service.id for service in services})
         self.retries.answered()
         self.claims = {service.id for service in services if run_id_of_claim(service.name)}

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Call each read RPC a few times, so that a broken one is noticed in every run. PRIVATE to the collection.
+"""Call each read RPC often enough to notice a defect in one reply of ten. PRIVATE to the collection.
 
 Every field of a reply is compared with the same record in the unfiltered list. The record may have changed since it was
 listed, so a difference counts only if a later list confirms it. Failed calls are counted by api/call_times.py.
@@ -9,6 +9,8 @@ listed, so a difference counts only if a later list confirms it. Failed calls ar
 
 from __future__ import annotations
 
+import asyncio
+import contextlib
 import time
 import typing as t
 
@@ -22,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 
+from . import node_states
 from .observing import is_running
 from .reply_checks import MAX_EXAMPLES, ReplySummary
 
@@ -33,11 +36,14 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.client import Client
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
-    from .messages import ContainerRecord, ServiceRecord
+    from .messages import ContainerRecord, NodeRecord, ServiceRecord
 
     Fields = dict[str, object]  # the fields of a record that are set, by name
 
-ROUNDS = 3
+ROUNDS = 3  # of one call at a time
+# If those find nothing, all RPCs go on at once, up to this many calls each. They show a defect of 10 % of the replies
+# with a chance of 96 %.
+CALLS = 30
 ROUNDS_TIME_LIMIT = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
 TIMEOUT = 5.0  # seconds for one call
 LIVENESS_TIMEOUT = 1.0  # timeout in seconds for the call that tests whether the manager still responds
@@ -78,7 +84,11 @@ class _Read(t.NamedTuple):
 
 
 async def check(
-    leader: Client, reporter: Reporter, services: Sequence[ServiceRecord], containers: Sequence[ContainerRecord]
+    leader: Client,
+    reporter: Reporter,
+    services: Sequence[ServiceRecord],
+    containers: Sequence[ContainerRecord],
+    calls: int = CALLS,
 ) -> ReplySummary:
     """Read some of the run's ``services`` and ``containers`` back, and return how many replies were wrong."""
     lists: dict[str, Sequence[object]] = {
@@ -87,6 +97,7 @@ async def check(
     }
     answered, checked, in_a_row, defects = 0, 0, 0, []
     silent: set[tuple[str, str]] = set()
+    end, passed = time.monotonic() + ROUNDS_TIME_LIMIT, dict[tuple[str, str], _Read]()
     for read in _reads(lists):
         if not leader.dialect.supports(read.method) or (read.method, read.key) in silent:
             continue
@@ -105,8 +116,14 @@ async def check(
             continue
         checked += 1
         defects += [f"{read.method} {defect}"] if defect else []
+        passed[f"{read.method} {read.key}", str(read.listed is None)] = read
         if not read.key:
             lists[read.method] = records or ()
+    if not (defects or silent):
+        for count, found in await asyncio.gather(
+            *(_repeat(leader, one, calls - ROUNDS, end) for one in passed.values())
+        ):
+            answered, checked, defects = answered + count, checked + count, defects + found
     return {
         "answered": answered,
         "checked": checked,
@@ -114,6 +131,24 @@ async def check(
         "lag_allowed": 0.0,
         "examples": list(dict.fromkeys(defects))[:MAX_EXAMPLES],
     }
+
+
+async def _repeat(leader: Client, read: _Read, calls: int, end: float) -> tuple[int, list[str]]:
+    """Repeat a read until it fails, or until the monotonic time ``end``. Return (replies, their defects)."""
+    replies: list[Sequence[object]] = []
+    defects: list[str] = []
+    with contextlib.suppress(WarrenError):  # api/call_times.py counts it
+        while len(replies) < calls and time.monotonic() < end and not defects:
+            records = await _call(leader, read)
+            defects += filter(None, [await _describe_defect(leader, read, records)])
+            replies.append(records or ())
+    if read.method in ("ListNodes", "GetNode"):
+        defects += node_states.defects(t.cast("list[Sequence[NodeRecord]]", replies))
+    if read.method.startswith("List"):
+        ids = [{getattr(one, "id", "") for one in reply} for reply in replies]
+        gaps = (before & after - now for before, now, after in zip(ids, ids[1:], ids[2:], strict=False))
+        defects += [f"lacks {min(gap)}, which it listed before and after" for gap in gaps if gap]
+    return len(replies), [f"{read.method} {one}" for one in defects]
 
 
 def _reads(lists: dict[str, Sequence[object]]) -> Iterator[_Read]:

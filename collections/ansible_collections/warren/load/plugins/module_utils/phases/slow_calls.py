@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import open_loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 
 from .calling import describe
@@ -40,6 +41,8 @@ if t.TYPE_CHECKING:
     from .probe_services import ProbeServices
 
 MAX_ROUNDS = 3  # maximum profiling rounds; enough to catch a stall that recurs every 30 s
+# Calls whose median exceeds this are profiled even within their limits, because they may waste CPU.
+COSTLY_MS, COSTLY_MS_PER_BYTE = 10.0, 0.0005
 MIN_SLOW_CALLS = 3  # minimum number of slow calls that triggers profiling
 MIN_SIGMAS = 3  # profile only if the slow call count exceeds the allowed count by this many standard deviations
 
@@ -109,12 +112,15 @@ async def profile_if_slow(
     limit = _exceeded_limit(timed, calls, reporter.limits)
     by_probes, slow_create = _probe_violations(probed, reporter)
     families = [*([] if limit is None else ["calls"]), *by_probes]
+    usual = statistics.median(timed.answered().service_time() or [0.0])
+    if not families and usual > COSTLY_MS + calls.reply_bytes * COSTLY_MS_PER_BYTE:
+        families = [COST]
     measured = len(calls.plan) / rate
     seconds = min(CAPTURE_SECONDS, max(2.0, measured))
     for _round in range(min(MAX_ROUNDS, math.ceil(measured / (CAPTURE_LEAD + seconds))) if families else 0):
         if reporter.stopped() or reporter.time_left() < CAPTURE_LEAD + seconds + 2 * options.timeout:
             return
-        reporter.progress(0, 0, "calls", "a limit was missed: repeating the calls to capture profiles")
+        reporter.progress(0, 0, "calls", "the calls were slow: repeating them to capture profiles")
         reporter.request_capture(*families, seconds=seconds)
         end = time.monotonic() + CAPTURE_LEAD + seconds
         slowest, longest_wait = await asyncio.gather(

@@ -48,6 +48,7 @@ async def run_round(spec: Spec) -> None:
     async with contextlib.AsyncExitStack() as stack:
         with contextlib.suppress(BrokeOffError):
             await _each(sides, lambda side: asyncio.to_thread(side.start_manager))
+            end = time.monotonic() + spec["seconds"]
             await _each(sides, lambda side: asyncio.to_thread(side.start_workers))
             await _each(sides, lambda side: side.connect(stack))
             turns = Turns(sides, spec["rate"], spec["seed"])
@@ -55,7 +56,7 @@ async def run_round(spec: Spec) -> None:
             if spec["trace"]:
                 await trace.trace(load, turns, spec["trace"])
             else:
-                usage = await _measure(spec, load, turns, profilers)
+                usage = await _measure(spec, load, turns, profilers, end)
         for side in (one for one in sides if one.error):
             _say(*side.log_tail(), f"{side.name}: {side.error}")
         for side in (one for one in sides if not spec["trace"] and (usage or one.error)):
@@ -70,10 +71,13 @@ async def run_round(spec: Spec) -> None:
             results.write_results(spec, side, started, measured)
 
 
-async def _measure(spec: Spec, load: Load, turns: Turns, profilers: dict[str, Profiler]) -> dict[str, results.Usage]:
+async def _measure(
+    spec: Spec, load: Load, turns: Turns, profilers: dict[str, Profiler], end: float
+) -> dict[str, results.Usage]:
     sides = turns.sides
     profiled = sides if spec["profile"] else []
     allocated_before = await _each(sides, lambda side: profilers[side.name].allocated())
+    disk_before = [side.disk_bytes() for side in sides]
     async with contextlib.AsyncExitStack() as stack:
         await _each(profiled, lambda side: stack.enter_async_context(profilers[side.name].cpu()))
         stack.enter_context(loop.frozen_gc())
@@ -81,7 +85,7 @@ async def _measure(spec: Spec, load: Load, turns: Turns, profilers: dict[str, Pr
         _say("create     running")
         await load.create()
         _say("latency    running")
-        await load.call_until(began + spec["seconds"])
+        await load.call_until(end)
         peaks = [_peak_memory(side) for side in sides]
         await _each(profiled, lambda side: profilers[side.name].heap("load", "heap"))
         await _each(sides, load.check_containers)
@@ -99,6 +103,7 @@ async def _measure(spec: Spec, load: Load, turns: Turns, profilers: dict[str, Pr
             idle_share=turns.idle_cpu[side.name] / turns.idle_seconds[side.name],
             allocated=after - before if before and after else None,
             peak_memory=peaks[at],
+            disk={name: max(0, one - disk_before[at].get(name, 0)) for name, one in side.disk_bytes().items()},
         )
     return found
 

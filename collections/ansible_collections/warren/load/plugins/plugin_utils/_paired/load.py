@@ -56,7 +56,8 @@ class Load:
         self.parts: dict[str, range] = {}
         self.polls: dict[str, list[tuple[float, list[ContainerRecord]]]] = {side.name: [] for side in self._sides}
         self._heartbeats: dict[str, bytes] = {}
-        self._checks = {side.name: FinalChecks(side.cluster, side.reporter) for side in self._sides}
+        # The other reads get only a few calls, because a comparison has many rounds and little time.
+        self._checks = {side.name: FinalChecks(side.cluster, side.reporter, 0) for side in self._sides}
         self._times: dict[str, call_times.CallTimes] = {}
 
     @contextlib.contextmanager

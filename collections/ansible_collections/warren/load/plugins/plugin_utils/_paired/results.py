@@ -41,8 +41,8 @@ LIST = "ListServices"
 class Usage:
     """What a manager used from the first create to the last delete.
 
-    ``idle_share`` is the share of a core that it used during the other side's turns. ``allocated`` and ``peak_memory``
-    are in bytes.
+    ``idle_share`` is the share of a core that it used during the other side's turns. ``allocated``, ``peak_memory``
+    and the values of ``disk`` are in bytes.
     """
 
     seconds: float
@@ -50,6 +50,7 @@ class Usage:
     idle_share: float
     allocated: float | None
     peak_memory: float | None
+    disk: dict[str, int]
 
 
 def write_results(spec: Spec, side: Side, started: str, measured: Measurements) -> None:
@@ -113,6 +114,10 @@ def measurements(spec: Spec, side: Side, load: Load, usage: Usage | None) -> Mea
             "cpu_per_call": number(1e3 * usage.cpu_seconds / count, "ms", count),
             "allocated_per_call": number(usage.allocated and usage.allocated / 1024 / count, "KB", count),
             "unknown": {} if usage.allocated else {"allocated_per_call": "the metrics have no allocation counter"},
+            **{
+                f"manager_{name}": number(size / 2**10, "KB") if name == "log" else number(size / 2**20, "MB")
+                for name, size in usage.disk.items()
+            },
         }
         found["resources"] = {"manager_rss_max": number(usage.peak_memory and usage.peak_memory / 2**20, "MB")}
     found["invariants"] = invariants.invariant_metrics([record], found)

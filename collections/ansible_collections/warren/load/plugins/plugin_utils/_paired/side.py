@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.cluster import Clu
 from ansible_collections.warren.load.plugins.module_utils.engine.recording import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table, supervision
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import data_folder, disk_and_network
 
 from .spec import ADDRESSES, SideSpec, Start
 
@@ -70,6 +71,17 @@ class Side:
 
     def cpu_seconds(self) -> float:
         return process_table.cpu_clock(self.pid) or 0.0
+
+    def disk_bytes(self) -> dict[str, int]:
+        """Return the bytes that the manager has written, and the sizes of its folder and its log, as far as known."""
+        found = {}
+        if (written := disk_and_network.usage(self.pid, {}).get(disk_and_network.WRITTEN)) is not None:
+            found["written"] = written
+        if folder := data_folder.find(self.pid, {}):
+            found["folder_growth"] = data_folder.sizes(folder).total()
+        with contextlib.suppress(OSError):
+            found["log"] = os.path.getsize(self.spec["manager"]["log_file"])
+        return found
 
     def inside(self, function: Callable[[], T]) -> asyncio.Future[T]:
         """Run a function in a thread that sees the manager's loopback interface."""

@@ -200,7 +200,7 @@ class Faults(FaultPhase):
         resources = tree_at(run.measurements, "resources")
         if ended := tree_at(resources, "ended"):
             killed = {one["target"] for one in rows_at(found, "faults.faults") if one["kind"] in FATAL}
-            processes = (row for kind in ("managers", "workers", "others") for row in rows_at(resources, kind))
+            processes = (row for kind in ("managers", "workers") for row in rows_at(resources, kind))
             crashed = sum(bool(row["ended"] or row["restarts"]) for row in processes if row["name"] not in killed)
             found["resources"] = resources | {"crashed": ended | {"value": crashed}}
         return found

@@ -37,6 +37,8 @@ class Observations:
     foreign: bool = False  # True if the cluster was not started by these playbooks
     managers: int = 0  # the number of managers in the inventory or the sandbox
     capture_errors: Sequence[str] = ()  # errors from sending profiling requests to the samplers
+    simulated: bool = False
+    profiles_dir: str = ""  # where the profiles that the user asked for are stored
 
     @property
     def clocks(self) -> dict[str, tuple[float, float]]:

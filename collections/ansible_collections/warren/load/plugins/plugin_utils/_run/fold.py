@@ -10,11 +10,14 @@ from __future__ import annotations
 
 import itertools
 from collections.abc import Mapping, Sequence
+from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import FoldInput, Observations
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured
 from ansible_collections.warren.load.plugins.plugin_utils.results import (
+    bed_failures,
     container_lives,
     cost,
     cpu_shortage,
@@ -24,6 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     published_targets,
     replies,
     rpcs,
+    waste,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     rows_at,
@@ -70,8 +74,13 @@ def fold(
         or "capacity" in results
         or value_at(observations.resources, "ended")
     )
+    sites, site_errors = captured.with_shared_profiles(
+        [site for result in observations.samplers for site in rows_at(result, "sites")],
+        rows_at(observations.profiles, "profiles.captures"),
+        Path(observations.profiles_dir),
+    )
     found = {
-        "cost": _cost(folding),
+        "cost": _cost(folding) | waste.costs(observations.resources),
         "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
         "rpcs": rpcs.rpc_totals(
             records.values(), observations.hollow, faults=bool(observations.fault_target), strict=not disturbed
@@ -81,8 +90,9 @@ def fold(
         "replies": replies.reply_totals(records.values()),
         "published": published_targets.published_target_metrics(measurements),
         "profiles": observations.profiles.get("profiles"),
-        "sites": [site for result in observations.samplers for site in rows_at(result, "sites")],
+        "sites": sites,
         "capture_errors": [
+            *site_errors,
             *observations.capture_errors,
             *(error for result in observations.samplers for error in texts_at(result, "capture_errors")),
         ],
@@ -100,16 +110,22 @@ def fold(
         | tree_at(measurements, "steps"),
     }
     measurements |= {name: value for name, value in found.items() if value}
+    # Faults and searches overload the cluster on purpose, and the simulator's cost says nothing about Warren.
+    if not (observations.simulated or observations.fault_target or "capacity" in results) and (
+        wasted := waste.find_waste(observations.resources, measurements, observations.clocks)
+    ):
+        measurements["cost"] = tree_at(measurements, "cost") | {"waste": wasted}
+    problems = [text for result in results.values() for text in result.get("problems") or []]
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
     audits = {
         "managers": process_figures.disturbance(observations.resources),
+        "test_bed": bed_failures.find_failure(measurements, [*problems, *broken.values()]),
         "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
     }
     clocks = observations.clocks
     waits = cpu_waits.manager_waits(observations.resources, clocks)
     measurements = cpu_waits.with_starved_fractions(measurements, waits, busy=bool(audits["managers"]))
     measurements = cpu_shortage.mark_cpu_shortages(measurements, observations.resources, clocks)
-    problems = [text for result in results.values() for text in result.get("problems") or []]
     return {
         "measurements": measurements,
         "audit": audit | {name: part for name, part in audits.items() if part},

@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+from ansible_collections.warren.load.plugins.module_utils.units import many, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import sync_limit_ms
+
 from .run import Run
 
 
@@ -16,6 +19,20 @@ def resume_notes(run: Run) -> list[str]:
     return [
         f"The run was killed after `{finished[-1]}` had finished, and resumed at {run.state.started[:19]} UTC. "
         "Resource use was sampled only after the run resumed."
+    ]
+
+
+def slow_disk_notes(run: Run) -> list[str]:
+    """Return a warning if a manager's disk is too slow for the heartbeats of the planned load."""
+    started = (one for watched in run.state.watched.values() for one in watched["samplers"])
+    sync, name = max(((ms, name) for one in started for name, ms in one.get("sync_times", {}).items()), default=(0, ""))
+    containers = run.settings["containers"]
+    limit = sync_limit_ms(containers)
+    if sync <= limit or run.settings["simulated"]:
+        return []
+    return [
+        f"A sync on the disk of {name} takes {quantity(sync, 'ms')}. With {many(containers, 'container')}, "
+        f"v1.6.0 misses heartbeats above {quantity(limit, 'ms')}: use a faster disk, or a smaller load."
     ]
 
 

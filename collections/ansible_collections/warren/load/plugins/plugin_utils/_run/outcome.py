@@ -123,6 +123,8 @@ class Outcome:
             foreign=not run.settings["ours"],
             managers=len(run.settings["managers"]),
             capture_errors=list(state.capture_errors.values()),
+            simulated="simulator" in run.marks,
+            profiles_dir=str(run.profiles_dir),
         )
         return fold.fold(run.scenario["steps"], self.records, run.broken, seen)
 

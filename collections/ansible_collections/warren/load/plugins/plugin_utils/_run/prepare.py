@@ -149,7 +149,12 @@ def _profiling(run: Run) -> Profiling:
 
 def _notes(run: Run) -> list[str]:
     settings, preflight = run.settings, run.state.preflight
-    found = [*settings.get("_notes", []), *notes.resume_notes(run), *preflight.get("findings", [])]
+    found = [
+        *settings.get("_notes", []),
+        *notes.resume_notes(run),
+        *notes.slow_disk_notes(run),
+        *preflight.get("findings", []),
+    ]
     if settings["profile"] and settings["profile_note"]:
         found.append(settings["profile_note"])
     if "msg" in preflight:

@@ -31,6 +31,8 @@ if t.TYPE_CHECKING:
 # The generator's send lag shows how busy the host was. It appears in histories and exports, but not in comparisons.
 SEND_LAG = Measure("send-lag-p50", "Send lag p50", "ms", paths=("latency.send_lag.p50",), row=2000)
 _DELETE_P50 = ("settle.delete_time.p50", "cleanup.delete_time.p50")
+# (name, label, unit, the least value that counts as 100 %). One more log line must not count as twice the log.
+_DISK_COSTS = (("written", "writes", "MB", 10), ("folder_growth", "folder growth", "MB", 10), ("log", "log", "KB", 200))
 # The measures that belong to no particular phase.
 _COMMON_MEASURES = (
     Measure(
@@ -41,6 +43,20 @@ _COMMON_MEASURES = (
     Measure("manager-memory", "Manager memory", "MB", paths=("resources.manager_rss_max",), row=110),
     Measure("worker-memory", "Worker memory", "MB", paths=("resources.worker_rss_max",), row=120),
     Measure("worker-cpu", "Worker CPU", "%", paths=("published.worker_cpu",), row=125),
+    *(
+        Measure(
+            f"{kind}-{name.replace('_', '-')}",
+            f"{kind.capitalize()} {label}",
+            unit,
+            signed=True,
+            limit=least,
+            tail=True,
+            paths=(f"cost.{kind}_{name}",),
+            row=126,
+        )
+        for kind in ("manager", "worker")
+        for name, label, unit, least in _DISK_COSTS
+    ),
 )
 _PHASE_MEASURES = [measure for phase in PHASES.values() for measure in phase.comparable]
 CATALOG = {one: one.paths for one in sorted((*_PHASE_MEASURES, *_COMMON_MEASURES, SEND_LAG), key=lambda one: one.row)}
@@ -61,7 +77,9 @@ def readings(document: Results) -> dict[Measure, float]:
     measured = document.get("measurements")
     searched = lookup(measured, "capacity") is not None
     for measure, paths in CATALOG.items():
-        if searched and paths[-1].startswith(("resources.", "published.")):  # these depend on the load reached
+        if searched and paths[-1].startswith(
+            ("resources.", "published.", "cost.manager_", "cost.worker_")
+        ):  # these depend on the load reached
             continue
         values = (_in_unit(lookup(measured, path), measure.unit) for path in paths)
         if (value := next((one for one in values if one is not None and one >= 0), None)) is not None:

@@ -42,7 +42,8 @@ if t.TYPE_CHECKING:
 CHANGES = "warren.load.changes"
 METHOD = (
     "Values are geometric means, or arithmetic means if a change is given as a difference. A measurement is worse if "
-    "its 99 % interval excludes zero and it grew by more than {} %, or {} % for tails and means."
+    "its 99 % interval excludes zero and it grew by more than {} %. For tails, means, disk and log, those are 99.9 % "
+    "and {} %."
 )
 HOLLOW = "Changed worker code did not run, because the workers were hollow."
 AT_LEAST = "Some searches ended before they found Warren's limit, so their largest size held is only a lower bound."
@@ -104,7 +105,7 @@ def report(
     pages: dict[str, str] = {}
     if any(document["run"].get("profiling") for document in documents):
         worse = [one for one in gate.changes if one.verdict == SLOWER]
-        gains = profile_gains(base.folders, new.folders, heap=any(one.measure.unit == "MB" for one in worse))
+        gains = profile_gains(base.folders, new.folders, heap=any(one.measure.id.endswith("memory") for one in worse))
         gains = gains.after(trace_gains(traces, worse) if traces else [])
         pages = gains.pages
         sections += [_functions(gains)] if gains.gains or pages else []
@@ -134,7 +135,7 @@ def _measurements(shown: Sequence[Change], hidden: Sequence[Change], threshold: 
     """Return the table of ``shown``. Only the page also has a table of ``hidden``."""
     method = METHOD.format(number(threshold), number(max(threshold, TAIL_TOLERANCE)))
     if tails := [one.worst_loss for one in hidden if one.verdict == NO_CHANGE and one.measure.tail]:
-        count = many(len(tails), "tail or mean", "tails and means")
+        count = many(len(tails), "more measurement")
         method = f"For {count}, more than {percent_text(max(0.0, *tails))} % is ruled out. {method}"
     details = [Section("other-measurements", "Other measurements", tables=[_table(hidden)])] if hidden else []
     tables = [_table(shown)] if shown else []

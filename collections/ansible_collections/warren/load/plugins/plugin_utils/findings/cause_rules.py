@@ -6,10 +6,12 @@
 from __future__ import annotations
 
 import json
+import math
 import re
 import shlex
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times
@@ -46,6 +48,12 @@ _RPCS = {"reads": "ListServices", "creates": "CreateService", "cleanup": "Delete
 def disk(evidence: Evidence) -> Iterator[Finding]:
     syncing = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
     slow: list[tuple[float, str]] = []
+    fullest = max(evidence.counts("await.placement").values(), default=0)
+    # The limit assumes a commit for each container of a heartbeat, so it counts only if heartbeats were late.
+    late = evidence.count("hollow.missed_deadlines") or "containers" in {
+        causes.family({"id": one}) for one in evidence.missed
+    }
+    limit = raft_times.sync_limit_ms(fullest) if late else math.inf
     for row in evidence.processes("managers"):
         name, sync, apply = (
             row.get("name"),
@@ -53,13 +61,19 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             raft_times.histogram_mean_ms(row, raft_times.APPLY),
         )
         share = value_at(syncing.get(str(name)), "share") or 0.0
-        if sync and sync > SLOW_SYNC:
-            measured = f"a sync took {quantity(sync, 'ms')} before the load (limit {SLOW_SYNC:g} ms)"
+        if sync and sync > min(SLOW_SYNC, limit):
+            why = f"for {many(fullest, 'container')} on a worker, " * (limit < SLOW_SYNC)
+            why += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
+            measured = f"a sync took {quantity(sync, 'ms')} before the load ({why})"
             slow.append((sync, f"The disk of {name} is slow: {measured}{_commit_time(row)}"))
         elif apply and apply > SLOW_APPLY and share >= 50:
             measured = f"Warren was syncing in {share:.0f} % of the samples"
             slow.append((apply / 2, f"The disk of {name} was slow under load: {measured}{_commit_time(row)}"))
-        if (free := value_at(row, "disk.free")) is not None and free < MIN_FREE_DISK_MB:
+        if (
+            (free := value_at(row, "disk.free")) is not None
+            and free < MIN_FREE_DISK_MB
+            and "test_bed" not in evidence.audit
+        ):
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
             yield Finding("disk-full", "warning", sentence, "Free space in the manager's data directory.")
     if slow:
@@ -96,12 +110,13 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         return
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
     for site in evidence.table("sites"):
-        weights = {family: _cause_score(site, family, evidence) for family in texts_at(site, "families")}
+        served = (family for family in texts_at(site, "families") if family != COST)  # waste_rules.py reads those
+        weights = {family: _cause_score(site, family, evidence) for family in served}
         if families := {family for family, weight in weights.items() if weight}:
             key = (site["kind"], site["function"], site.get("rpc"))
             known = best.get(key, (0.0, site, set()))
             weight = max(weights.values())
-            better = (weight, _amount(site)) >= (known[0], _amount(known[1]))
+            better = (weight, amount(site)) >= (known[0], amount(known[1]))
             best[key] = (max(weight, known[0]), site if better else known[1], families | known[2])
     ranked = sorted(best.values(), key=lambda one: -one[0])
     for place, (weight, site, families) in enumerate(ranked):
@@ -113,7 +128,7 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         severity = "problem" if families & missed else "warning" if families & {"memory", "leaks"} else "note"
         state = text_at(site, "holder.state") or text_at(site, "state")
         name = "-".join(filter(None, ("cause", "+".join(sorted(families)), str(site["kind"]), state)))
-        yield Finding(name, severity, _sentence(site), _profile_view_advice(site))
+        yield Finding(name, severity, _sentence(site), profile_view_advice(site))
     for error in texts_at(evidence.measurements, "capture_errors")[:MAX_CAUSES] if missed else ():
         yield Finding("capture-failed", "note", error)
 
@@ -136,7 +151,7 @@ def _scheduling_outlier(evidence: Evidence) -> tuple[float, float] | None:
     )
 
 
-def _amount(site: Measurements) -> float:
+def amount(site: Measurements) -> float:
     return (value_at(site, "share") or 0.0) / 100 * (value_at(site, "total") or 0.0)
 
 
@@ -183,19 +198,19 @@ def _is_scheduling_blocked(evidence: Evidence) -> bool:
 
 
 def _sentence(site: Measurements) -> str:
-    process, total, where = site["process"], value_at(site, "total") or 0.0, _where(site)
+    process, total, place = site["process"], value_at(site, "total") or 0.0, where(site)
     share, state = f"{value_at(site, 'share') or 0:.0f} %", _STATES.get(text_at(site, "state"), "")
     if site["kind"] == "cpu":
-        return f"{share} of the CPU time of {process}, which used {number(total)} cores, is spent in {where}"
+        return f"{share} of the CPU time of {process}, which used {number(total)} cores, is spent in {place}"
     if site["kind"] == "heap":
-        return f"{share} of the {quantity(total, 'MB')} heap of {process} was allocated in {where}"
+        return f"{share} of the {quantity(total, 'MB')} heap of {process} was allocated in {place}"
     if site["kind"] == "goroutines":
-        return f"{share} of the {many(round(total), 'goroutine')} of {process} are in {where}"
-    sentence = f"{share} of the {site.get('rpc')} calls in progress on {process} were {state} in {where}"
+        return f"{share} of the {many(round(total), 'goroutine')} of {process} are in {place}"
+    sentence = f"{share} of the {site.get('rpc')} calls in progress on {process} were {state} in {place}"
     if site["kind"] == "scheduler":
-        sentence = f"In {share} of the samples, the scheduler of {process} was {state} in {where}"
+        sentence = f"In {share} of the samples, the scheduler of {process} was {state} in {place}"
     elif site["kind"] == "worker":
-        sentence = f"{share} of the active goroutines of {process} were {state} in {where}"
+        sentence = f"{share} of the active goroutines of {process} were {state} in {place}"
     if holder := tree_at(site, "holder"):
         doing = _STATES.get(text_at(holder, "state"), "")
         role = "Commits wait for" if site.get("state") == "raft" else "The likely holder is"
@@ -204,12 +219,12 @@ def _sentence(site: Measurements) -> str:
     return sentence
 
 
-def _where(site: Measurements) -> str:
+def where(site: Measurements) -> str:
     function, *callers = texts_at(site, "frames")
     return function + "".join(f", {word} {frame}" for word, frame in zip(("called by", "from"), callers, strict=False))
 
 
-def _profile_view_advice(site: Measurements) -> str:
+def profile_view_advice(site: Measurements) -> str:
     """Return advice with the profile_view command that shows the suspected function's source lines or stacks."""
     frame = (texts_at(site, "holder.frames") or texts_at(site, "frames"))[0]
     function = _function_regex(frame.rpartition(" (")[0])

@@ -205,14 +205,16 @@ def heartbeats(evidence: Evidence) -> Iterator[Finding]:
     if evidence.get("capacity"):
         return
     silenced = any(one["kind"] in UNRESPONSIVE_KINDS for one in evidence.table("faults.faults"))
+    errors = evidence.counts("hollow.errors")
     if missed := evidence.count("hollow.missed_deadlines"):
+        errors = {text: count for text, count in errors.items() if "DEADLINE_EXCEEDED" not in text}
         yield Finding(
             "heartbeats-missed",
             "note" if silenced else "problem" if evidence.missed else "warning",
             f"Hollow workers missed {many(missed, 'heartbeat deadline')}",
             "A hollow worker's heartbeat times out after 5 s.",
         )
-    if errors := evidence.counts("hollow.errors"):
+    if errors:
         yield Finding(
             "worker-errors",
             "note" if silenced else "warning",

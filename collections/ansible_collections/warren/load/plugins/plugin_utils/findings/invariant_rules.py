@@ -75,7 +75,8 @@ def failed_or_slow_rpcs(evidence: Evidence) -> Iterator[Finding]:
             )
             sentence = f"{method} failed in {row['failed']} of {calls}{errors}"
             yield Finding(f"rpc-refused-{method}", "problem" if row["refused"] else "note", sentence)
-        if not (own and method in judged) and (slow := _describe_slow_latency(row, tail=not overloaded)):
+        told = method in judged if own else method == "Heartbeat" and evidence.count("hollow.missed_deadlines")
+        if not told and (slow := _describe_slow_latency(row, tail=not overloaded)):
             answered = many((count_at(row, "calls") or 0) - (count_at(row, "failed") or 0), "answered call")
             sentence = f"{method} took {slow} of {answered + caller if row['failed'] else calls}"
             yield Finding(f"rpc-slow-{method}", "warning", sentence)

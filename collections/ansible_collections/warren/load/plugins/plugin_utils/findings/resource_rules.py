@@ -26,7 +26,7 @@ BOUNDED, PLATEAU = 4.0, 1.0
 
 def crashes(evidence: Evidence) -> Iterator[Finding]:
     hit = {one.get("target") for one in evidence.table("faults.faults") if one.get("kind") in FATAL}
-    for row in evidence.processes():
+    for row in evidence.processes("managers", "workers"):
         if row.get("name") in hit:
             continue  # the process did not crash: an injected fault killed it
         stack = texts_at(row, "log.crash")

@@ -27,6 +27,7 @@ from . import (
     leftover_rules,
     resource_rules,
     rollout_rules,
+    waste_rules,
     worker_limit_rules,
 )
 from .evidence import Evidence, Finding
@@ -87,6 +88,7 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     cause_rules.suspect_functions,
     cause_rules.scheduler_stalls,
     resource_rules.mapped_files,
+    waste_rules.waste,
     call_rules.audit_void,
     unreadable_records,
     invariant_rules.writes,

@@ -8,24 +8,28 @@ node/sampler/captures.py describes the archive.
 
 from __future__ import annotations
 
+import contextlib
 import re
 import tarfile
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
-from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import LEAKS, MAX_PROFILE_BYTES
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import LEAKS, MAX_PROFILE_BYTES, SHARED
 from ansible_collections.warren.load.plugins.module_utils.pprof import reading
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import ProfileError
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import make_private
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, text_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
 from . import sites
 
-MEMBER = re.compile(r"captures/([\w-]{1,200})/([a-z+]{1,80})-(\d{1,3})/(cpu|heap|goroutine)(?:-\d+)?\.pb\.gz", re.ASCII)
+MEMBER = re.compile(
+    r"captures/([\w-]{1,200})/([a-z+]{1,80})-(\d{1,3})/(cpu|heap|goroutine|busy)(?:(?:-\d+)?\.pb\.gz)?", re.ASCII
+)
 MOST_FILES = 2000
 
 
@@ -37,6 +41,10 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
     rows: list[Measurements] = []
     errors: list[str] = []
     for (process, reason, number, kind), contents in _read(archive).items():
+        if kind == SHARED:
+            at = float(contents[0]) if re.fullmatch(rb"\d+\.\d+", contents[0]) else 0.0
+            rows.append({"kind": SHARED, "function": "", "process": process, "families": reason.split("+"), "at": at})
+            continue
         try:
             for site, content in _sites(reason, kind, contents):
                 suffix = f"-{site.pop('dump') + 1}" if "dump" in site else ""
@@ -52,6 +60,26 @@ def analyze(archive: Path, folder: Path) -> tuple[list[Measurements], list[str]]
         except ProfileError as error:
             errors.append(f"A {kind} profile of {process} cannot be read. {error}")
     return rows, errors
+
+
+def with_shared_profiles(
+    rows: Sequence[Measurements], captures: Sequence[Measurements], folder: Path
+) -> tuple[list[Measurements], list[str]]:
+    """Replace each row of a CPU profile that was refused with the hot spots of the profile that ran at the time.
+
+    ``captures`` lists the profiles that the user asked for, which are in ``folder``. Return (rows, error messages).
+    """
+    found, errors = [row for row in rows if row["kind"] != SHARED], []
+    for row in (one for one in rows if one["kind"] == SHARED):
+        own = (one for one in captures if (one["process"], one["profile"]) == (row["process"], "cpu") and one["file"])
+        running = [one for one in own if -1 < require(row, "at") - require(one, "began") < require(one, "seconds") + 1]
+        if not running:
+            errors.append(f"A profile of {row['process']} could not be captured: another program was profiling it.")
+        for path in (folder / text_at(one, "file") for one in running[:1]):
+            with contextlib.suppress(ProfileError):  # the report on that profile says that it is damaged
+                names = {"process": row["process"], "families": row["families"], "profile": display_path(path)}
+                found += [untrusted.clean({**site, **names}) for site in sites.cpu_sites(reading.read(path))]
+    return found, errors
 
 
 def _sites(reason: str, kind: str, contents: list[bytes]) -> Iterator[tuple[sites.Site, bytes]]:

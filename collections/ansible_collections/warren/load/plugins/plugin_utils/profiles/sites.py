@@ -140,7 +140,7 @@ def _most_common_site(
         holder = _raft_applier([dump for dump, count in zip(dumps, counts, strict=True) if count])
     # Also look for a lock holder if RPC calls are blocked, because a Go channel can serve as a lock.
     elif site["state"] == LOCK or (site["state"], kind) == (IDLE, "calls"):
-        holder = _guess_lock_holder(dumps, counts, usual.key)
+        holder = _find_lock_holder(dumps, counts, usual)
     if holder:
         site["holder"] = holder
     yield site
@@ -166,25 +166,32 @@ def _raft_applier(dumps: Sequence[Counter[_Stack]]) -> Holder | None:
     }
 
 
-def _guess_lock_holder(
-    dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiters: tuple[str, str]
-) -> Holder | None:
-    """Guess which goroutine holds a lock: the one that appears mainly in dumps where others are waiting for it."""
+def _find_lock_holder(dumps: Sequence[Counter[_Stack]], waiting: Sequence[int], waiter: _Stack) -> Holder | None:
+    """Find the goroutine that holds a lock: the one that appears mainly in dumps where others are waiting for it.
+
+    Without an uncontended dump, nothing clears a bystander. Then only a call of the waiters' own RPC counts, which has
+    got past the lock. With few such dumps, the holder must be active, and in nearly all other dumps.
+    """
     locked = [dump for dump, count in zip(dumps, waiting, strict=True) if count]
     free = [dump for dump, count in zip(dumps, waiting, strict=True) if not count]
 
     def presence(key: tuple[str, str], among: Sequence[Counter[_Stack]]) -> float:
         return sum(any(stack.key == key for stack in dump) for dump in among) / len(among) if among else 0.0
 
-    # An idle goroutine can be identified as the lock holder only if enough dumps show no contention, for comparison.
-    passive = (LOCK,) if len(free) >= MIN_UNCONTENDED_DUMPS else (LOCK, IDLE)
+    few = len(free) < MIN_UNCONTENDED_DUMPS
+
+    def may_hold(stack: _Stack) -> bool:
+        if not stack.own or stack.state == LOCK:
+            return False
+        return not few or "" != stack.rpc == waiter.rpc or bool(free and stack.state != IDLE)
+
     candidates = Counter[_Stack]()
     for dump in locked:
-        candidates.update({stack: count for stack, count in dump.items() if stack.own and stack.state not in passive})
+        candidates.update({stack: count for stack, count in dump.items() if may_hold(stack)})
     groups = {next(iter(group)).key: group for group in _group_stacks(candidates, lambda stack: stack.key)}
-    contrast = {key: presence(key, locked) - presence(key, free) for key in groups if key != waiters}
+    contrast = {key: presence(key, locked) - presence(key, free) for key in groups if key != waiter.key}
     best = max(contrast, key=contrast.__getitem__, default=None)
-    if best is None or contrast[best] < 0.5:
+    if best is None or contrast[best] < (0.8 if few else 0.5):
         return None
     return {"frames": _format_frames(groups[best]), "state": best[1], "share": _percent(presence(best, locked), 1)}
 

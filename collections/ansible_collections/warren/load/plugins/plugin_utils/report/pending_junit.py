@@ -16,6 +16,7 @@ from ansible import context
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, text_at
 
 from .junit import MISSING, PLAYBOOK, Case, callback_writes, current_suite, render
@@ -58,5 +59,6 @@ def _write(path: Path, kind: str, text: str) -> None:
     case = Case(PLAYBOOK, f"{name} runs to its end", "error", kind=kind, message=" ".join(text.split()), text=text)
     # Ignore write errors here, because the preflight module `beforehand` reports an unwritable results folder.
     with contextlib.suppress(OSError):
-        path.parent.mkdir(parents=True, exist_ok=True)
+        sudo_owner.make_folder(path.parent)
         write_whole(path, render(current_suite([case])))
+        sudo_owner.hand_over(path)

@@ -14,6 +14,7 @@ from collections import Counter
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 from .model import Finding, Problem
@@ -94,6 +95,22 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
     if judgement["verdict"] == "pass":
         return ()
     rows = judgement["objectives"]
+    if (bed := tree_at(document, "audit.test_bed")) and judgement["verdict"] == "invalid":
+        # Whatever else went wrong may follow from this, so it gets no problem and no advice of its own.
+        missed = [entry for entry in rows if entry["verdict"] in ("invalid", "inconclusive")]
+        told = tuple(one for one in findings if one.severity == "problem")
+        names, remedy = tuple(entry["id"] for entry in missed), (text_at(bed, "remedy"),)
+        return (
+            Problem(
+                text_at(bed, "failure"),
+                "invalid",
+                tuple(map(_miss_text, missed)),
+                (),
+                remedy,
+                objectives=names,
+                findings=told,
+            ),
+        )
     left = [finding for finding in findings if finding.severity != "note"]
     found: dict[str, list[Problem]] = {}
     groups = [

@@ -43,17 +43,30 @@ if t.TYPE_CHECKING:
 
 # The metrics that are shown for a built-in step. A custom step shows all of its metrics.
 STEP_FIGURES = ("created", "running", "deleted", "duration")
+_COSTS = (
+    ("CPU ", "cpu_share", "%"),
+    ("written ", "disk.written", "MB"),
+    ("folder +", "disk.folder_growth", "MB"),
+    ("log ", "log.size", "KB"),
+)
 
 
 def sections(document: Results) -> tuple[Section, ...]:
     """Return the report sections for which the run has data."""
     sources: dict[str, Callable[[Results], Iterator[Entry]]]
     if standalone := standalone_phase(document):  # a phase that varies the load itself supplies its own sections
-        sources = {**standalone.sections, "steps": _steps, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
+        sources = {
+            **standalone.sections,
+            "cost": _costs,
+            "steps": _steps,
+            "disks": _disks,
+            "rpcs": _rpcs,
+            "profiles": _profiles,
+        }
     else:
         sources = {"configuration": _configuration, "results": _results, "nodes": nodes.section, "steps": _steps}
         sources |= {name: source for phase in PHASES.values() for name, source in phase.sections.items()}
-        sources |= {"memory": _memory, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
+        sources |= {"cost": _costs, "memory": _memory, "disks": _disks, "rpcs": _rpcs, "profiles": _profiles}
     return tuple(
         Section(
             name,
@@ -231,6 +244,21 @@ def _steps(document: Results) -> Iterator[Entry]:
             if value is not None
         )
         yield fact(key, ", ".join(texts))
+
+
+def _costs(document: Results) -> Iterator[Entry]:
+    """Yield a line with the cost of the manager that used the most CPU, and one for the worker that did."""
+    lines = []
+    for kind in ("manager", "worker"):
+        rows = rows_at(document["measurements"], f"resources.{kind}s")
+        row = max(rows, key=lambda one: value_at(one, "cpu_share") or 0.0, default={})
+        known = [(name, value, unit) for name, path, unit in _COSTS if (value := value_at(row, path)) is not None]
+        if known:
+            text = ", ".join(name + quantity(value, unit).replace(" ", "") for name, value, unit in known)
+            lines.append(fact(f"{kind.capitalize()} Cost", text))
+    if lines:
+        yield "Cost"
+        yield from lines
 
 
 def _memory(document: Results) -> Iterator[Entry]:

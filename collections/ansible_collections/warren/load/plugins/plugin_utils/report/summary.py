@@ -40,6 +40,7 @@ CELL_WIDTH = (WIDTH - 2) // 2  # width in characters of one objective when two s
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
+    "cost": ("",),
     "memory": ("Manager", "Worker"),
     **{section: ("",) for phase in PHASES.values() if phase.standalone for section in phase.sections},
 }
@@ -130,7 +131,7 @@ def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> 
         if facts and section.id == "nodes":  # one line after the results, so that it fits with real workers too
             yield from _text("; slowest: ".join(fact.text for fact in facts), "  ", columns, below="    ")
             continue
-        if facts:
+        if facts and section.id != "cost":  # its lines continue the results
             yield [(f"{section.title}:", "")]
         for fact in facts:
             text = fact.text.partition("; ")[0] if section.id == "memory" else fact.text
@@ -195,6 +196,9 @@ def _findings(report: Report, columns: int, room: int) -> list[Line]:
     # In a run that passed, list the findings about a busy host last, because they did not change the verdict.
     if report.verdict == "pass":
         wanted.sort(key=lambda one: one.id.startswith(DISTURBANCE_EVIDENCE))
+    # Waste is shown even if the summary then outgrows the screen: in a run that passed, nothing else tells of it.
+    waste = [line for one in wanted if one.id.startswith("waste-") for line in _finding(one, columns)]
+    wanted, room = [one for one in wanted if not one.id.startswith("waste-")], room - len(waste)
     most = min(len(wanted), MAX_FINDINGS_ON_FAILURE) if report.verdict == "fail" else len(wanted)
     choices = [wanted[:count] for count in range(most, 0, -1)]
     choices.append([dataclasses.replace(one, command="") for one in wanted[:1]])
@@ -204,13 +208,18 @@ def _findings(report: Report, columns: int, room: int) -> list[Line]:
             lines.append([(f"  and {len(wanted) - len(shown)} more in the report", "dim")])
         if len(lines) <= room:
             break
-    return lines
+    return waste + lines
 
 
 def _remaining_findings(report: Report) -> list[Finding]:
     """Return the actionable findings that are not already listed as part of a problem."""
     shown = [text for problem in report.problems for text in (problem.title, *problem.evidence[:MAX_EVIDENCE_LINES])]
-    shown += [one.sentence for problem in report.problems for one in problem.findings if one.id.startswith("phase-")]
+    shown += [
+        one.sentence
+        for problem in report.problems
+        for one in problem.findings
+        if one.id.startswith("phase-") or not problem.evidence
+    ]
     return [one for one in report.findings if one.needs_action and not any(one.sentence in text for text in shown)]
 
 

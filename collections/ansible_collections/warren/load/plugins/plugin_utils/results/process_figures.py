@@ -76,7 +76,7 @@ def merge_sampler_results(
     for kind, count in expected.items():
         resources[f"{kind}_rss_max"] = _highest_memory_peak(found[f"{kind}s"], count, kind, share)
     resources["container_memory"] = _container_memory_peak(found["workers"])
-    gone = sum(bool(row["ended"] or row["restarts"]) for row in own + found["others"])
+    gone = sum(bool(row["ended"] or row["restarts"]) for row in own)
     coverage = _coverage(len(own), sum(expected.values()), "process", share)
     resources["ended"] = {"value": gone, "unit": "processes", **coverage} if own else None
     for level in ("error", "warning"):

@@ -5,6 +5,10 @@
 
 from __future__ import annotations
 
+import math
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+
 from .measurement import tree_at, value_at
 from .model import Measurements
 
@@ -25,3 +29,11 @@ def histogram_mean_ms(manager: Measurements, histogram: str) -> float | None:
             return None
         gained.append(end - start)
     return 1e3 * gained[0] / gained[1] if gained[1] > 0 else None
+
+
+def sync_limit_ms(containers: int) -> float:
+    """Return the slowest disk sync at which a worker with this many containers still meets its heartbeat's deadline.
+
+    Warren v1.6.0 commits each container of a heartbeat in turn, and syncs twice for the log and twice for the database.
+    """
+    return 1e3 * HEARTBEAT / (4 * containers) if containers else math.inf

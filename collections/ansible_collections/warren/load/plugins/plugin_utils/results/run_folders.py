@@ -15,6 +15,7 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
+from . import sudo_owner
 from .errors import ResultsError
 from .loader import load, parse_timestamp
 
@@ -115,7 +116,7 @@ def series_folder(home: Path, name: str) -> Path:
 def prepare(folder: Path) -> None:
     """Create a results folder. Raises ResultsError."""
     try:
-        folder.mkdir(parents=True, exist_ok=True)
+        sudo_owner.make_folder(folder)
     except OSError as error:
         raise ResultsError(
             f"The results folder {folder} cannot be created ({error.strerror}): set warren_load_results_dir to a "
@@ -128,9 +129,11 @@ def write(path: Path, content: bytes) -> None:
     try:
         write_whole(path, content)
     except OSError as error:
+        remedy = f"run `sudo chown -R $USER {path.parent}`" if isinstance(error, PermissionError) else "free space"
         raise ResultsError(
-            f"{path} cannot be written ({error.strerror}): free space or set warren_load_results_dir."
+            f"{path} cannot be written ({error.strerror}): {remedy} or set warren_load_results_dir."
         ) from error
+    sudo_owner.hand_over(path)
 
 
 def unlink_previous_results(home: Path, *, junit: bool) -> list[str]:
@@ -169,6 +172,7 @@ def point_latest(folder: Path, name: str = "latest") -> bool:
             return False
         part.symlink_to(folder.name)
         os.replace(part, latest)
+        sudo_owner.hand_over(latest)
     except OSError:
         return False
     return True

@@ -36,6 +36,7 @@ if TYPE_CHECKING:
 
 READY = "Profiling"
 ROWS = "profiles.jsonl"
+BUSY_TIMEOUT = 35.0  # seconds to wait for another CPU profile to end; the sampler's take at most 30
 LOAD_STARTED_FILE = "load"  # name of the file that is created to signal the start of the load
 STEADY = "steady"  # name of the file that is created to signal that all containers are running
 METRICS_TIMEOUT = 1.0  # timeout in seconds for fetching the service and container counts from the metrics endpoint
@@ -216,7 +217,11 @@ class ProfileCapturer:
         for profile in profiles:
             if profile == "cpu" and not self.seconds:
                 continue
-            row = self._capture_one(target, profile, moment, (pid, why), idle)
+            row, end = self._capture_one(target, profile, moment, (pid, why), idle), time.monotonic() + BUSY_TIMEOUT
+            # Go serves one CPU profile at a time, and the sampler may be taking one.
+            while row and profile == "cpu" and "already in use" in row["error"] and time.monotonic() < end:
+                time.sleep(1.0)
+                row = self._capture_one(target, profile, moment, (pid, why), idle)
             if row is None:
                 continue
             silent = row.pop("silent", False)

@@ -29,7 +29,8 @@ from . import metrics_page
 REQUESTS_FILE = "capture-requests"  # the file to which the controller appends "<reason> <seconds>" to request profiles
 FOLDER = "captures"
 ERRORS = "errors"
-MEMORY, LEAKS = "memory", "leaks"  # reason labels for the captures that the sampler starts by itself
+SHARED = "busy"  # stands for a CPU profile that another one was in the way of; it holds the Unix time
+MEMORY, LEAKS, COST = "memory", "leaks", "cost"  # reason labels for the captures that the sampler starts by itself
 CONTAINERS = "containers"  # the capture reason for which workers are profiled as well as managers
 TIMEOUT = 10.0  # timeout in seconds for fetching a profile, in addition to the profile's own duration
 MAX_PROFILE_BYTES = 16 << 20  # maximum size of one profile, in bytes
@@ -103,9 +104,9 @@ class Captures:
             if profile != "goroutine" and thread.is_alive():
                 self.record_error(process, f"the run ended before its {profile} profile was complete")
 
-    def take(self, process: str, url: str, reason: str, profile: str) -> None:
-        """Capture one heap or goroutine profile now."""
-        self._save(process, url, self._new_folder(process, reason), profile)
+    def take(self, process: str, url: str, reason: str, profile: str, seconds: int = 0) -> None:
+        """Capture one profile now. Only a CPU profile takes ``seconds``."""
+        self._save(process, url, self._new_folder(process, reason), profile, seconds)
 
     def record_error(self, process: str, error: object) -> None:
         """Record why a profile is missing."""
@@ -183,6 +184,10 @@ class Captures:
             with replacing(path) as stream:
                 stream.write(content)
         except (OSError, ValueError) as error:
-            self.record_error(process, error)
+            if name == "cpu" and " 500 " in str(error):  # Go serves one CPU profile at a time
+                with contextlib.suppress(OSError), replacing(os.path.join(folder, SHARED)) as stream:
+                    stream.write(repr(time.time()).encode())
+            else:
+                self.record_error(process, error)
             return False
         return True

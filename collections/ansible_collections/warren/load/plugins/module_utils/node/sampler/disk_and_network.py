@@ -21,13 +21,15 @@ from typing import TYPE_CHECKING
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.number_formats import measurement, megabytes
 
+from . import data_folder
+
 if TYPE_CHECKING:
     from .row_types import Measurement
 
 # The metrics that the sampler records for a manager's disk, all in bytes.
 FREE, WRITTEN = "disk_free_bytes", "disk_written_bytes"
 SIZES = {"warren.db": "database_bytes", "raft-log.db": "raft_log_bytes"}
-METRICS = (FREE, WRITTEN, *SIZES.values())
+METRICS = (FREE, WRITTEN, *SIZES.values(), data_folder.GROWTH)
 SYNCS = 30
 PAGE = b"\x01" * 4096
 CONNECTS = 5
@@ -48,7 +50,7 @@ def data_files(pid: int) -> dict[str, str]:
 
 
 def usage(pid: int, files: Mapping[str, str]) -> dict[str, int]:
-    """Return a manager's free disk space, bytes written and database sizes, omitting any that cannot be read."""
+    """Return a process's free disk space, bytes written and database sizes, omitting any that cannot be read."""
     found = {}
     for name, path in files.items():
         with contextlib.suppress(OSError):
@@ -56,7 +58,7 @@ def usage(pid: int, files: Mapping[str, str]) -> dict[str, int]:
             disk = os.statvfs(path)
             found[FREE] = disk.f_bavail * disk.f_frsize
     counters = process_table.read_text(os.path.join(process_table.PROC, str(pid), "io"))
-    if files and (written := re.search(r"^write_bytes: (\d+)$", counters, re.MULTILINE)):
+    if written := re.search(r"^write_bytes: (\d+)$", counters, re.MULTILINE):
         found[WRITTEN] = int(written[1])
     return found
 
@@ -105,7 +107,7 @@ def measure_round_trip(address: str) -> float | None:
 
 
 def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], restarts: int) -> dict[str, Measurement]:
-    """Summarize a manager's disk sync times and disk usage during a run as a result row."""
+    """Summarize a process's disk sync times and disk usage during a run as a result row."""
     found = {}
     if syncs:
         times = {"sync_p50": statistics.median(syncs), "sync_max": max(syncs)}
@@ -114,7 +116,23 @@ def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], res
         found["free"] = megabytes(metrics[FREE]["end"], 1)
     if WRITTEN in metrics and not restarts:  # a restart resets the counter
         found["written"] = megabytes(metrics[WRITTEN]["end"] - metrics[WRITTEN]["start"], 1)
-    for name in SIZES.values():
+    for name in (*SIZES.values(), data_folder.GROWTH):
         if name in metrics:
             found[name.removesuffix("_bytes")] = megabytes(metrics[name]["max"], 1)
     return found
+
+
+def grown_files(metrics: Mapping[str, Mapping[str, float]]) -> dict[str, Measurement]:
+    """Return the files of a data folder that grew most, with their largest growth."""
+    prefix = f"{data_folder.GROWTH}:"
+    sizes = sorted(((one["max"], name[len(prefix) :]) for name, one in metrics.items() if name.startswith(prefix)))
+    return {name: megabytes(size, 1) for size, name in reversed(sizes[-data_folder.FILES_SHOWN :])}
+
+
+def free_megabytes(path: str) -> Measurement | None:
+    """Return the space that is free now on the disk of ``path``."""
+    try:
+        disk = os.statvfs(path)
+    except OSError:
+        return None
+    return megabytes(disk.f_bavail * disk.f_frsize, 1)

@@ -31,6 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table
 
 from .crashes import CrashParser
+from .number_formats import measurement
 
 MAX_LINE_CHARS = 240  # maximum characters of a log line to display
 CHUNK = 1 << 20
@@ -111,10 +112,13 @@ class Counts:
     first: dict[str, str] = field(default_factory=dict)
     lost: bool = False
     unreadable: int = 0
+    size: int = 0  # bytes
+    longest: bytes = b""
     crash: CrashParser = field(default_factory=CrashParser)
 
     def add(self, line: bytes) -> None:
         """Classify a log line by level, and count it."""
+        self.longest = max(self.longest, line, key=len)
         line = COLOURS.sub(b"", line)
         level = "error" if ERROR.search(line) else "warning" if WARNING.search(line) else None
         if self.crash.needs_more_frames or (level == "error" and not self.crash.lines):
@@ -133,7 +137,12 @@ class Counts:
         """Return the line count and the first line of each log level, as a dict for the run's results."""
         first = {f"first_{level}": self.first.get(level) for level in LEVELS}
         crash = {"crash": [format_line(line) for line in self.crash.lines]} if self.crash.lines else {}
-        return {"place": self.place, **self.counts, **first, **crash}
+        longest = format_line(COLOURS.sub(b"", self.longest).decode("utf-8", "replace"))
+        volume = {
+            "size": measurement(self.size / 1024, "KB", 1, 1),
+            "longest": {"bytes": len(self.longest), "text": longest},
+        }
+        return {"place": self.place, **self.counts, **first, **crash, **volume}
 
 
 def find_log(log_file: str | None, pid: int | None, kind: str) -> str | None:
@@ -268,8 +277,9 @@ def _count(stream: IO[bytes], counts: Counts) -> None:
         chunk = stream.read(CHUNK)
         if not chunk:
             break
-        # A log that was truncated while open without O_APPEND starts with NUL bytes.
-        lines = (rest + chunk.replace(b"\0", b"")).split(b"\n")
+        chunk = chunk.replace(b"\0", b"")  # a log that was truncated while open without O_APPEND starts with NUL bytes
+        counts.size += len(chunk)
+        lines = (rest + chunk).split(b"\n")
         rest = lines.pop()[:CHUNK]  # carry over the incomplete last line, truncated to limit memory use
         for line in lines:
             counts.add(line)

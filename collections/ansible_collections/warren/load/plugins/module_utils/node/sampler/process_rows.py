@@ -94,7 +94,8 @@ def row_from_samples(
         row["metrics"] = {
             name: values
             for name, values in pages.items()
-            if name not in (sampling.CPU_WAITED, sampling.CPU_IDLE, sampling.CPU_USED, *disk_and_network.METRICS)
+            if name.partition(":")[0]
+            not in (sampling.CPU_WAITED, sampling.CPU_IDLE, sampling.CPU_USED, *disk_and_network.METRICS)
         }
     if target.kind == "worker":
         row["containers"] = summarise_containers(pages)
@@ -177,15 +178,13 @@ def cpu_use(series: Series) -> tuple[float | None, float | None, float | None]:
 
 
 def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -> None:
-    """Add a ``counters`` entry to each manager's row, with series of its CPU time, allocations, RSS and commits."""
-    managers = [row for row in rows if row["kind"] == "manager"]
-    if not managers:
-        return
-    used, page_cpu, allocated = (
-        read_metric(path, name) for name in (sampling.CPU_USED, sampling.PAGE_CPU, sampling.ALLOCATED)
+    """Add a ``counters`` entry to each row of Warren, with series of its CPU time, memory, writes and commits."""
+    used, page_cpu, allocated, written = (
+        read_metric(path, name)
+        for name in (sampling.CPU_USED, sampling.PAGE_CPU, sampling.ALLOCATED, disk_and_network.WRITTEN)
     )
     commits, commit_time = (read_metric(path, f"{RAFT_COMMITS}_{part}") for part in ("count", "sum"))
-    for row in managers:
+    for row in (one for one in rows if one["kind"] != "other"):
         name = row["name"]
         own = series.get(name, Series())
         restarts = sorted(
@@ -196,6 +195,7 @@ def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -
             "cpu": counters.encode(cpu, restarts),
             "allocated": counters.encode(allocated.get(name, {}), restarts),
             "rss": counters.encode(dict(zip(own.times, own.rss)), restarts),
+            "written": counters.encode(written.get(name, {}), restarts),
             "commits": counters.encode(commits.get(name, {}), restarts),
             "commit_time": counters.encode(commit_time.get(name, {}), restarts),
         }

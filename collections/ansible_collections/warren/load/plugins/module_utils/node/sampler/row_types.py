@@ -83,6 +83,7 @@ class ProcessRow(_ProcessFields, total=False):
     counters: dict[str, str]
     rises: dict[str, dict[str, float]]
     disk: dict[str, Measurement]
+    grown_files: dict[str, Measurement]
     round_trips: dict[str, float]
     disturbed: Measurement | None
     stolen: Measurement | None
@@ -96,6 +97,7 @@ class SamplerRow(TypedDict, total=False):
     """
 
     host: str
+    free: Measurement | None
     samples: int
     began: float
     ended: float

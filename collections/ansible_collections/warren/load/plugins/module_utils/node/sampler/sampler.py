@@ -13,6 +13,7 @@ import json
 import os
 import platform
 import shutil
+import statistics
 import sys
 import time
 from collections.abc import Mapping, Sequence
@@ -46,6 +47,8 @@ FILES = {"resources": "resources.csv", "metrics": "metrics.csv"}
 LOG_SOURCE = "the log"  # the source name shown in warnings about log lines that cannot be parsed
 STALE_SECONDS = 60.0  # if a sample is overdue by this long, assume that the sampler cannot write its files
 READY_TIMEOUT = 15.0
+BUSY_PERCENT = 25.0  # a process that used more of a core gets a CPU profile at the end, in case that proves too much
+COST_PROFILE_SECONDS = 11  # longer than the periods of the scheduler and the reconciler
 KINDS = ("manager", "worker", "other")
 IN_MANAGER = (
     "{} runs inside its host's manager (Warren's hybrid mode), so the manager's memory and CPU figures cover both."
@@ -111,6 +114,12 @@ def start(
     return record.pid, replaced
 
 
+def sync_times(folder: str) -> dict[str, float]:
+    """Return the median time in ms of a disk sync, by manager, as start() measured it."""
+    syncs = sampling.load(os.path.join(folder, "settings.json"))[1]["syncs"]
+    return {name: statistics.median(times) for name, times in syncs.items() if times}
+
+
 def stop(folder: str) -> str:
     """Stop the sampler that writes to ``folder``. Return its run id, or "" if no sampler was running."""
     record = identity.running_record(os.path.join(folder, "pid.json"))
@@ -168,13 +177,14 @@ def collect(
                 result["unavailable"].append(IN_MANAGER.format(target.name) if hybrid else no_data_message(target))
             continue
         row["host"] = platform.node()
+        if target.kind != "other":
+            syncs = settings.get("syncs", {}).get(target.name, [])
+            row["disk"] = disk_and_network.disk_row(syncs, pages, row["restarts"])
+            row["grown_files"] = disk_and_network.grown_files(pages)
         if target.kind == "manager":
-            row["disk"] = disk_and_network.disk_row(
-                settings.get("syncs", {}).get(target.name, []), pages, row["restarts"]
-            )
             row["round_trips"] = settings.get("round_trips", {})
         if settings.get("memory_limits"):
-            _capture_growth(captured, target, row)
+            _capture_suspects(captured, target, row)
         begin = marks.get(target.name)
         counts = log_lines.count_since(begin) if begin is not None else None
         row["log"] = counts.row() if counts is not None else None
@@ -199,6 +209,7 @@ def collect(
         )
     result["sampler"] = sampler_row(own, metrics.get(sampling.OWN, {}), settings["interval"])
     if result["sampler"]:
+        result["sampler"]["free"] = disk_and_network.free_megabytes(folder)
         result["sampler"]["missed"] = 0.0 if ran else round(now - own.times[-1], 1)
     result["files"] = [_compress(folder, name) for name in FILES.values()]
     result["unreadable"] = unreadable.rows()
@@ -220,11 +231,16 @@ def collect(
     return result
 
 
-def _capture_growth(captured: captures.Captures, target: sampling.Target, row: ProcessRow) -> None:
-    """Capture a goroutine profile if a process's goroutine count kept rising, and a heap profile if its memory did."""
-    rose, pid = row.get("rises", {}), row["pid"]
-    if not (rose and pid and target.profiles_url) or row["ended"] or not sampling.serves_metrics_page(target, pid):
+def _capture_suspects(captured: captures.Captures, target: sampling.Target, row: ProcessRow) -> None:
+    """Profile what a process may have used too much of. No call is timed any more, so this disturbs nothing."""
+    rose, pid, cpu = row.get("rises", {}), row["pid"], row["cpu_share"]
+    busy = target.kind != "other" and cpu is not None and (cpu["value"] or 0) > BUSY_PERCENT
+    if not ((rose or busy) and pid and target.profiles_url) or row["ended"]:
         return
+    if not sampling.serves_metrics_page(target, pid):
+        return
+    if busy:
+        captured.take(target.name, target.profiles_url, captures.COST, "cpu", COST_PROFILE_SECONDS)
     if "goroutines" in rose:
         captured.take(target.name, target.profiles_url, captures.LEAKS, "goroutine")
     if "memory" in rose:

@@ -37,7 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     state_folder,
 )
 
-from . import captures, disk_and_network, metrics_page
+from . import captures, data_folder, disk_and_network, metrics_page
 
 if TYPE_CHECKING:
     from types import FrameType
@@ -165,6 +165,7 @@ class TargetState:
     told: dict[str, float] = field(default_factory=dict)
     rss: int = 0
     data_files: dict[str, str] = field(default_factory=dict)  # the paths of a manager's databases
+    growth: data_folder.Growth | None = None
     # The required metrics that this target has reported at least once.
     expected: set[str] = field(default_factory=set)
 
@@ -318,12 +319,15 @@ class Sampler:
 
     @staticmethod
     def _disk_lines(watch: TargetState, now: float) -> str:
-        """Return the lines for metrics.csv that record a manager's disk usage."""
-        if watch.target.kind != "manager" or watch.pid is None:
+        """Return the lines for metrics.csv that record the disk usage of a manager or worker."""
+        if watch.target.kind == "other" or watch.pid is None:
             return ""
-        if len(watch.data_files) < len(disk_and_network.SIZES):
+        if watch.target.kind == "manager" and len(watch.data_files) < len(disk_and_network.SIZES):
             watch.data_files = disk_and_network.data_files(watch.pid)
-        values = disk_and_network.usage(watch.pid, watch.data_files).items()
+        if watch.growth is None and (folder := data_folder.find(watch.pid, watch.data_files)):
+            watch.growth = data_folder.Growth(folder)
+        found = disk_and_network.usage(watch.pid, watch.data_files) | (watch.growth.metrics() if watch.growth else {})
+        values = ((csv_cells.format_cell(name), value) for name, value in found.items())
         return "".join(
             f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{name},{value}\n" for name, value in values
         )
@@ -348,7 +352,7 @@ class Sampler:
                 watch.search_at = clock + SEARCH_INTERVAL
             watch.pid, _why = find(watch.target, everywhere=everywhere)
             usage = process_table.parse_usage(watch.pid) if watch.pid is not None else None
-            watch.start, watch.data_files = usage.start if usage is not None else "", {}
+            watch.start, watch.data_files, watch.growth = usage.start if usage is not None else "", {}, None
         if usage is None:
             watch.pid = None
             if watch.absent:

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import errno
 import json
 import os
 import resource
@@ -386,8 +387,12 @@ class Fleet:
     def write_stats(self) -> None:
         """Write the stats file atomically, so that readers never see a partial file."""
         if self.options.stats_file:
-            with replacing(self.options.stats_file) as file:
-                file.write(json.dumps(self.stats()).encode())
+            try:
+                with replacing(self.options.stats_file) as file:
+                    file.write(json.dumps(self.stats()).encode())
+            except OSError as error:
+                if error.errno not in (errno.ENOSPC, errno.EDQUOT):  # on a full disk, the workers must go on
+                    raise
 
 
 def _allow_open_files(workers: int) -> None:

@@ -801,3 +801,12 @@ def test_a_busy_host_explains_late_answers_but_no_refusals(errors, verdict):
     audit = {"managers": {"disturbed": 0.9, "disturbance": "manager-1 waited"}}
     assert built_in("calls-answered", measurements, audit) == verdict
     assert built_in("calls-answered", measurements, {}) == "fail"
+
+
+@pytest.mark.parametrize(("state", "verdict"), [("sleeping", "fail"), ("running", "invalid")])
+def test_waiting_for_a_cpu_cannot_explain_a_sleep(state, verdict):
+    measured = latency(900, 800, 950, 5000)
+    measured["latency"]["mix"] = {"ListServices": 1}
+    measured["sites"] = [{"kind": "calls", "rpc": "ListServices", "state": state, "share": 95.0}]
+    audit = {"managers": {"disturbed": 0.9, "disturbance": "manager-1 waited for a CPU"}}
+    assert one(measured, [LATENCY | {"id": "api-latency-p99"}], audit=audit)["verdict"] == verdict

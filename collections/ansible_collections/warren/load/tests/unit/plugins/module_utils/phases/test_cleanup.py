@@ -412,3 +412,13 @@ def test_late_records_are_no_progress_if_there_is_nothing_to_delete(
 
     loop.run(main)
     assert bool(extended) == extends
+
+
+def test_a_stale_list_is_not_a_delete_that_failed(run_phase, cluster):
+    fill(cluster)
+    ticking(cluster)
+    stale, answer = cluster.answer("ListServices"), cluster.answer
+    cluster.answer = lambda method: stale if method == "ListServices" else answer(method)
+    ran = run_phase(cleanup, OPTIONS, 5)
+    assert (ran.measurements["services_deleted"], ran.measurements["services_left"]) == (4, 0)
+    assert not any("could not be deleted" in text for text in ran.reporter.problems)

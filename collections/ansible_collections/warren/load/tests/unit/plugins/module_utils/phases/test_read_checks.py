@@ -146,4 +146,46 @@ def test_a_slow_manager_gets_each_read_only_once(monkeypatch):
     answered = Leader().check()["answered"]
     monkeypatch.setattr(read_checks, "ROUNDS_TIME_LIMIT", 0.0)
     leader = Leader()
-    assert (leader.check()["answered"], leader.problems) == (answered / read_checks.ROUNDS, [])
+    assert (leader.check()["answered"], leader.problems) == (answered / read_checks.CALLS, [])
+
+
+class Flaky(Leader):
+    """Edits every tenth reply of one RPC."""
+
+    def __init__(self, method, edit, first):
+        super().__init__()
+        self.records["Node"] = [message("Node")(id=f"n{at}", role="worker", status="ready") for at in (1, 2)]
+        self.method, self.edit, self.calls = method, edit, itertools.count(first)
+
+    async def call(self, method, request, timeout):
+        reply = await super().call(method, request, timeout)
+        if method == self.method and next(self.calls) % 10 == 0:
+            self.edit(reply)
+        return reply
+
+
+@pytest.mark.parametrize("first", range(1, 10, 2))
+@pytest.mark.parametrize(
+    ("method", "edit"),
+    [
+        ("ListNodes", lambda reply: setattr(reply.nodes[0], "status", "down")),
+        ("ListNodes", lambda reply: reply.nodes.pop()),
+        ("GetNode", lambda reply: reply.node.ClearField("role")),
+        ("GetService", lambda reply: reply.service.ClearField("mode")),
+        ("GetContainer", lambda reply: reply.container.ClearField("node_id")),
+    ],
+)
+def test_a_defect_in_one_reply_of_ten_is_seen(method, edit, first):
+    found = Flaky(method, edit, first).check()
+    assert found["wrong"]
+    assert found["examples"][0].startswith(method)
+
+
+@pytest.mark.parametrize(("down_beat", "wrong"), [(100, False), (300, True)])
+def test_a_node_is_not_down_while_one_with_an_older_heartbeat_is_ready(down_beat, wrong):
+    leader = Leader()
+    leader.records["Node"] = [
+        message("Node")(id=status, role="worker", status=status, last_heartbeat={"seconds": beat})
+        for status, beat in (("ready", 200), ("down", down_beat))
+    ]
+    assert bool(leader.check()["wrong"]) == wrong

@@ -102,7 +102,7 @@ def test_a_slow_disk_comes_before_the_code_that_waits_for_it(small):
     waiting = site(kind="scheduler", state="raft", families=["containers"])
     (problem,) = report(small, [waiting], disk={"sync_p50": 40.0}, metrics=metrics).problems
     assert problem.evidence[0].endswith(
-        "a sync took 40 ms before the load (limit 10 ms), and a Raft commit took 100 ms on average."
+        "(for 150 containers on a worker, limit 8.33 ms), and a Raft commit took 100 ms on average."
     )
     assert problem.next_steps == ("Put the managers' data on a faster disk.",)
 
@@ -238,3 +238,25 @@ def test_the_cause_of_the_first_miss_precedes_that_of_a_consequence(small):
     (problem,) = report(small, [waiting, site("api.scan", ["containers"], kind="cpu")]).problems
     assert "api.scan" in problem.evidence[0]
     assert "api.wait" in problem.evidence[1]
+
+
+@pytest.mark.parametrize(("sync", "late", "named"), [(5.0, 3, True), (5.0, 0, False), (1.0, 3, False)])
+def test_a_disk_of_middling_speed_is_named_if_heartbeats_were_late(small, sync, late, named):
+    small["measurements"]["await"]["placement"] = {"worker-1": 600}
+    small["measurements"]["hollow"]["missed_deadlines"] = late
+    found = report(small, disk={"sync_p50": sync}).findings
+    assert any("The disk of manager-1 is slow" in one.sentence for one in found) == named
+
+
+def test_a_late_heartbeat_is_one_finding(small):
+    small["measurements"]["hollow"] |= {"missed_deadlines": 1, "errors": {"Heartbeat DEADLINE_EXCEEDED": 1}}
+    times = {"p50": {"value": 900.0}, "p99": {"value": 5000.0}, "max": {"value": 5000.0}}
+    row = {"caller": "hollow", "method": "Heartbeat", "calls": 40, "failed": 1, "refused": 0, **times}
+    small["measurements"]["rpcs"] = {"rows": [row | {"errors": {"DEADLINE_EXCEEDED": 1}}]}
+    assert [one.id for one in report(small).findings if "eartbeat" in one.sentence] == ["heartbeats-missed"]
+
+
+def test_the_summary_has_the_cost_of_the_manager_in_one_line(small):
+    disk = {"written": {"value": 120.0, "unit": "MB"}, "folder_growth": {"value": 3.0, "unit": "MB"}}
+    found = report(small, cpu_share={"value": 12.0, "unit": "%"}, disk=disk, log={"size": {"value": 40, "unit": "KB"}})
+    assert "CPU 12%, written 120MB, folder +3MB, log 40KB" in render(summary(found))

@@ -195,3 +195,25 @@ def test_a_blocked_goroutine_is_the_holder_only_if_several_dumps_lack_it(free, n
     blocked = (PARKED, "runtime.selectgo", f"{PKG}manager.(*Manager).Apply")
     site = next(sites.goroutine_dump_sites([dump(LOCKED, LOCKED, LOCKED, blocked), *[dump(TICKING)] * free]))
     assert ("holder" in site) == named
+
+
+def test_a_lock_that_is_always_contended_blames_no_bystander():
+    assert "holder" not in next(sites.goroutine_dump_sites([dump(LOCKED, LOCKED, HOLDING)] * 8))
+
+
+def test_a_call_that_got_past_a_contended_lock_holds_it():
+    inside = (PARKED, "time.Sleep", f"{PKG}storage.scan", *LIST)
+    site = next(sites.goroutine_dump_sites([dump(LOCKED, LOCKED, LOCKED, inside, HOLDING)] * 8))
+    assert site["holder"]["frames"][0].startswith("storage.scan")
+
+
+@pytest.mark.parametrize(("began", "named"), [(990.0, True), (900.0, False)])
+def test_the_user_s_profile_stands_in_for_one_that_it_prevented(tmp_path, began, named):
+    rows, _errors = captured.analyze(archive(tmp_path, {"captures/manager-1/calls-1/busy": b"1000.5"}), tmp_path)
+    (tmp_path / "cpu.pb.gz").write_bytes(
+        gzip.compress(gzip.decompress(made.encoded(cpu({LIST: 150}))) + made.field(10, 2 * 10**9))
+    )
+    own = {"process": "manager-1", "profile": "cpu", "file": "cpu.pb.gz", "began": began, "seconds": 30.0}
+    found, errors = captured.with_shared_profiles(rows, [own], tmp_path)
+    assert [(one["function"], one["families"]) for one in found] == [("api.(*Server).List", ["calls"])] * named
+    assert bool(errors) != named

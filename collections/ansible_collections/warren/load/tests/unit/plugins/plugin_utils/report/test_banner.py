@@ -109,7 +109,7 @@ def burst(options, ticks=2):
 
 def test_a_burst_is_shown_tick_by_tick(small):
     text = text_of(burst(small))
-    section = text[text.index("Scheduler Burst:") : text.index("Memory Usage:")]
+    section = text[text.index("Scheduler Burst:") : text.index("Cost:")]
     assert section.splitlines()[1:] == [
         "  Burst: 50 creates, 100 at a time, took 0.233s",
         "  Scheduled: 150 of 150 containers after 7.91s, in 2 scheduler ticks",

@@ -192,7 +192,7 @@ def test_nothing_was_asked():
 
 def test_what_ended_and_what_was_started_again_is_counted():
     rows = [process("a", ended=True), process("b", restarts=2), process("c"), process("hollow", "other", ended=True)]
-    assert merge_sampler_results([answer(*rows)])["ended"]["value"] == 3
+    assert merge_sampler_results([answer(*rows)])["ended"]["value"] == 2  # hollow workers are not Warren
     assert merge_sampler_results([answer(process("engine", "other"))])["ended"] is None
 
 

@@ -400,3 +400,11 @@ def until(condition, seconds=10.0):
     while not condition():
         assert time.monotonic() < deadline, "it did not happen"
         time.sleep(0.05)
+
+
+def test_a_cpu_profile_waits_for_one_that_the_sampler_is_taking(listener, folder):
+    listener.answers[path("profile")] = (500, b"Could not enable CPU profiling: cpu profiling already in use\n", None)
+    threading.Timer(0.5, listener.answers.clear).start()
+    take(listener, folder)
+    rows = [json.loads(line) for line in Path(folder, profiling.ROWS).read_text().splitlines()]
+    assert [row["error"] for row in rows if row["profile"] == "cpu"] == [""]

@@ -131,8 +131,8 @@ def test_captures_are_bounded(tmp_path, pprof, monkeypatch, limit, value, kept):
 
 @pytest.mark.parametrize(("ended", "paths"), [(False, ["goroutine", "heap"]), (True, [])])
 def test_what_kept_rising_is_captured_after_the_run(tmp_path, pprof, ended, paths):
-    row = {"pid": os.getpid(), "ended": ended, "rises": {"goroutines": {}, "memory": {}}}
-    sampler._capture_growth(captures.Captures(str(tmp_path), {}), pprof.target, row)
+    row = {"pid": os.getpid(), "ended": ended, "cpu_share": None, "rises": {"goroutines": {}, "memory": {}}}
+    sampler._capture_suspects(captures.Captures(str(tmp_path), {}), pprof.target, row)
     assert pprof.paths == paths
 
 
@@ -165,3 +165,16 @@ def test_a_worker_has_rises():
     series = Series(times=times, identities=[(1, "a")] * 20, rss=sizes, private=sizes, cpu=times, open_files=[9] * 20)
     row = process_rows.row_from_samples(sampling.Target("w", "worker"), series, {}, (None, None), {0.0: 30, 5.0: 90})
     assert row["rises"] == {"goroutines": {"first": 30, "last": 90}}
+
+
+def test_a_cpu_profile_that_another_one_prevents_is_no_error(tmp_path, pprof):
+    pprof.status = 500
+    captures.Captures(str(tmp_path), {}).take("manager-1", pprof.url, "calls", "cpu", 1)
+    assert [one.name for one in tmp_path.rglob("*") if one.is_file()] == [captures.SHARED]
+
+
+@pytest.mark.parametrize(("cpu", "paths"), [(5.0, []), (100.0, [f"profile?seconds={sampler.COST_PROFILE_SECONDS}"])])
+def test_only_a_busy_process_is_profiled_after_the_run(tmp_path, pprof, cpu, paths):
+    row = {"pid": os.getpid(), "ended": False, "cpu_share": {"value": cpu}}
+    sampler._capture_suspects(captures.Captures(str(tmp_path), {}), pprof.target, row)
+    assert pprof.paths == paths

@@ -96,6 +96,8 @@ def test_since_the_mark(tmp_path):
         "first_error": "Scheduler error: one",
         "first_warning": "2026 [WARN] raft: x",
         "first_refused": None,
+        "longest": {"bytes": 20, "text": "Scheduler error: one"},
+        "size": {"value": 0.1, "unit": "KB", "low": None, "high": None, "n": 1},
     }
 
 

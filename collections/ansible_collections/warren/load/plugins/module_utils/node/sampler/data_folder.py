@@ -1,0 +1,57 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Measures how a process's data folder grows, and which files make it grow.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import os
+import re
+from collections import Counter
+from collections.abc import Mapping
+
+from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+
+GROWTH = "folder_growth_bytes"  # a metric; followed by ":NAME", it is the growth of the files NAME
+MAX_FILES = 20_000
+FILES_SHOWN = 3
+# Files whose names differ only in numbers or ids count as one.
+_NUMBERS = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*(?:-[0-9a-f]*\d[0-9a-f]*)*\b|\d+")
+
+
+def find(pid: int, databases: Mapping[str, str]) -> str:
+    """Return a process's data folder, valid from any mount namespace, or "" if it is unknown."""
+    given = process_table.data_dir(pid)
+    return f"{process_table.PROC}/{pid}/root{given}" if given else os.path.dirname(min(databases.values(), default=""))
+
+
+def sizes(folder: str) -> Counter[str]:
+    """Return the bytes that the files in a folder take on its disk, by name pattern, such as ``snapshots/*/state``."""
+    found: Counter[str] = Counter()
+    paths = (os.path.join(parent, name) for parent, _folders, names in os.walk(folder) for name in names)
+    for path in itertools.islice(paths, MAX_FILES):
+        with contextlib.suppress(OSError):
+            found[_NUMBERS.sub("*", path[len(folder) :].lstrip("/"))] += os.lstat(path).st_blocks * 512
+    return found
+
+
+class Growth:
+    """Compares a folder with its state when this object was created."""
+
+    def __init__(self, folder: str) -> None:
+        self.folder = folder
+        self._before = sizes(folder)
+
+    def metrics(self) -> dict[str, int]:
+        """Return the growth of the folder and of the files that grew most, in bytes."""
+        now = sizes(self.folder)
+        grown = (now - self._before).most_common(FILES_SHOWN)
+        files = {f"{GROWTH}:{untrusted.sanitise_line(name)[:100]}": size for name, size in grown}
+        return {GROWTH: max(0, sum(now.values()) - sum(self._before.values())), **files}

@@ -1,0 +1,79 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Findings for a cost that is out of proportion to the load."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
+    require,
+    text_at,
+    tree_at,
+    value_at,
+)
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
+from . import cause_rules
+from .evidence import Evidence, Finding
+
+# The second of each pair says nothing new after the first.
+_IMPLIED = (("idle_cpu", "cpu"), ("folder_growth", "written"), ("log", "written"))
+
+
+def waste(evidence: Evidence) -> Iterator[Finding]:
+    """Report each kind of waste once, for the process that has the most of it."""
+    worst = {
+        text_at(one, "what"): one for one in sorted(evidence.table("cost.waste"), key=lambda one: require(one, "used"))
+    }
+    processes = {row["name"]: row for row in evidence.processes()}
+    for what, one in worst.items():
+        if not any(first in worst and second == what for first, second in _IMPLIED):
+            row = processes[one["process"]]
+            if what.endswith("cpu"):
+                yield from _cpu(one, evidence)
+            elif what == "log":
+                yield Finding("waste-log", "warning", f"{row['name']} logged {_amounts(one)}.{_longest_line(row)}")
+            else:
+                did = f"{row['name']} wrote" if what == "written" else f"The data folder of {row['name']} grew by"
+                yield Finding(f"waste-{what.replace('_', '-')}", "warning", f"{did} {_amounts(one)}.{_files(row)}")
+
+
+def _cpu(one: Measurements, evidence: Evidence) -> Iterator[Finding]:
+    sites = [site for site in evidence.table("sites") if (site["kind"], site["process"]) == ("cpu", one["process"])]
+    if any(site["families"] != ["cost"] for site in sites) and evidence.missed:
+        return  # a missed objective has this cause already
+    used = f"{one['process']} used {number(round(require(one, 'used')))} % of a core"
+    sentence = f"{used} before the load began"
+    if one["what"] == "cpu":
+        sentence = f"{used}, where {_work(one)} justify at most {number(round(require(one, 'allowed')))} %"
+    # A profile explains the cost only if the process was still that busy while it was taken.
+    busy = [site for site in sites if 100 * cause_rules.amount(site) >= require(one, "used") / 4]
+    if site := max(busy, key=cause_rules.amount, default=None):
+        sentence += f". {require(site, 'share'):.0f} % of its CPU time is spent in {cause_rules.where(site)}"
+    advice = cause_rules.profile_view_advice(site) if site else "To find the function, run with -e profile=true."
+    yield Finding("waste-cpu", "warning", sentence, advice)
+
+
+def _work(one: Measurements) -> str:
+    return f"{many(count_at(one, 'calls') or 0, 'call')} and {many(count_at(one, 'records') or 0, 'record')}"
+
+
+def _amounts(one: Measurements) -> str:
+    used, allowed = (quantity(require(one, name), "MB") for name in ("used", "allowed"))
+    return f"{used}, where {_work(one)} justify at most {allowed}"
+
+
+def _files(row: Measurements) -> str:
+    sizes = [(name, size) for name, one in tree_at(row, "grown_files").items() if (size := value_at(one))]
+    files = ", ".join(f"{name} ({quantity(size, 'MB')})" for name, size in sizes)
+    return f" What grew most: {files}" if files else ""
+
+
+def _longest_line(row: Measurements) -> str:
+    size, text = (value_at(row, "log.longest.bytes") or 0.0) / 1024, text_at(row, "log.longest.text")
+    return f" The longest line of {text_at(row, 'log.place')} has {quantity(size, 'KB')}: {text[:60]}"

@@ -1,0 +1,152 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Compare what Warren's processes cost with what the run's calls and records justify. PRIVATE to the collection.
+
+The allowances are generous prices for units of work on a slow machine. They scale with the work that this run counted.
+"""
+
+from __future__ import annotations
+
+import bisect
+import itertools
+import statistics
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
+
+from .measurement import count_at, rows_at, text_at, tree_at, value_at
+from .model import Measurements
+
+if t.TYPE_CHECKING:
+    from collections.abc import Iterator, Mapping
+
+Series = list[tuple[float, float]]
+KB, MB = 1 << 10, 1 << 20
+IDLE_CORES = 0.1  # for a process that has nothing to do
+CPU_PER_CALL, CPU_PER_COMMIT = 0.001, 0.002  # seconds
+CPU_PER_LISTED = 0.00002  # seconds for each record that a list returns
+CORES_PER_RECORD = 0.001  # for timers that look at each record
+FOLDER_SLACK, FOLDER_PER_COMMIT = 20 * MB, 4 * KB
+WRITTEN_SLACK, MAX_WRITTEN_PER_COMMIT = 64 * MB, 1 * MB
+WRITTEN_FACTOR = 3  # a commit may write this many times as much as in the run's usual commit
+LOG_SLACK, LOG_PER_EVENT = 1 * MB, 1 * KB
+_RECORD_GAUGES = ("warren_services_total", "warren_containers_total", "warren_tasks_total", "warren_nodes_total")
+MIN_SECONDS = 1.5  # the shortest period that gives a CPU rate
+
+
+class _Work(t.NamedTuple):
+    """What the load asked of one process in a run."""
+
+    calls: float
+    listed: float
+    commits: float
+    records: float
+
+
+def costs(resources: Measurements) -> Measurements:
+    """Return the highest cost of any manager and of any worker, under keys such as ``manager_written``."""
+    paths = {"written": "disk.written", "folder_growth": "disk.folder_growth", "log": "log.size"}
+    found: Measurements = {}
+    for kind, (name, path) in itertools.product(("manager", "worker"), paths.items()):
+        known = [one for row in rows_at(resources, f"{kind}s") if (one := tree_at(row, path))]
+        found |= {f"{kind}_{name}": max(known, key=lambda one: value_at(one) or 0.0)} if known else {}
+    return found
+
+
+def find_waste(
+    resources: Measurements, measurements: Measurements, clocks: Mapping[str, tuple[float, float]]
+) -> list[Measurements]:
+    """Return a row for each cost of a process that exceeds its allowance. ``resources`` must have its counters."""
+    began = value_at(measurements, "create.first_sent")
+    found: list[Measurements] = []
+    for row in (*rows_at(resources, "managers"), *rows_at(resources, "workers")) if began else ():
+        cpu, start = _series(row, "cpu"), (began or 0.0) + clocks.get(text_at(row, "host"), (0.0, 0.0))[0]
+        if cpu and not row["restarts"]:
+            work = _work(row, measurements, max(0.0, cpu[-1][0] - start))
+            for what, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, work)):
+                if used > allowed:
+                    amounts = {"used": number(used, unit), "allowed": number(allowed, unit)}
+                    counts = {name: round(one) for name, one in work._asdict().items()}
+                    found.append({"process": row["name"], "what": what, **amounts, **counts})
+    return found
+
+
+def _series(row: Measurements, name: str) -> Series:
+    return next(iter(counters.decode(text_at(row, f"counters.{name}"))), [])
+
+
+def _work(row: Measurements, measurements: Measurements, seconds: float) -> _Work:
+    services = count_at(measurements, "create.created") or 0
+    containers = max(
+        count_at(measurements, "await.expected") or 0, count_at(measurements, "cleanup.containers_found") or 0
+    )
+    if row["kind"] == "worker":
+        own = count_at(row, "containers.count_peak") or containers
+        return _Work(seconds, 0, own, own)
+    calls = {(one["caller"], one["method"]): count_at(one, "calls") or 0 for one in rows_at(measurements, "rpcs.rows")}
+    # A manager may scan all containers to answer one worker's poll.
+    sizes = {"ListServices": services, "ListContainers": containers}
+    listed = sum(count * sizes.get(str(method), 0) for (_caller, method), count in calls.items())
+    commits = _series(row, "commits")
+    # Without that metric, assume a commit for each container in each heartbeat.
+    committed = commits[-1][1] - commits[0][1] if commits[1:] else containers * seconds / HEARTBEAT
+    return _Work(sum(calls.values()), listed, committed, services + containers)
+
+
+def _cpu(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
+    """Yield the CPU use before the load, and what the load added to it. Both are in percent of a core."""
+    split = max(1, bisect.bisect(cpu, (start, 0.0)))
+    before, during = _rate(cpu[:split]), _rate(cpu[split - 1 :])
+    if before is not None:
+        # A cluster that is not empty has records and heartbeats already.
+        metrics = tree_at(row, "metrics").items()
+        held = sum(value_at(one, "start") or 0.0 for name, one in metrics if name.partition("{")[0] in _RECORD_GAUGES)
+        nodes = (_rate([one for one in _series(row, "commits") if one[0] <= start]) or 0.0) * CPU_PER_COMMIT
+        yield "idle_cpu", 100 * before, 100 * (3 * IDLE_CORES + nodes + held * CORES_PER_RECORD), "%"
+    if during is not None:
+        priced = work.calls * CPU_PER_CALL + work.listed * CPU_PER_LISTED + work.commits * CPU_PER_COMMIT
+        allowed = (
+            max(IDLE_CORES, before or 0.0) + work.records * CORES_PER_RECORD + priced / (cpu[-1][0] - cpu[split - 1][0])
+        )
+        yield "cpu", 100 * during, 100 * allowed, "%"
+
+
+def _rate(points: Series) -> float | None:
+    seconds = points[-1][0] - points[0][0] if points else 0.0
+    return (points[-1][1] - points[0][1]) / seconds if seconds >= MIN_SECONDS else None
+
+
+def _disk_and_log(row: Measurements, work: _Work) -> Iterator[tuple[str, float, float, str]]:
+    if (grown := value_at(row, "disk.folder_growth")) is not None:
+        yield "folder_growth", grown, (FOLDER_SLACK + work.commits * FOLDER_PER_COMMIT) / MB, "MB"
+    if (written := value_at(row, "disk.written")) is not None:
+        usual = min(MAX_WRITTEN_PER_COMMIT, WRITTEN_FACTOR * _usual_write(row))
+        yield "written", written, written - (_excess_writes(row, work, usual) - WRITTEN_SLACK) / MB, "MB"
+    if (logged := value_at(row, "log.size")) is not None:
+        yield "log", logged * KB / MB, (LOG_SLACK + (work.calls + work.commits) * LOG_PER_EVENT) / MB, "MB"
+
+
+def _intervals(row: Measurements) -> list[tuple[float, float]]:
+    """Return the (bytes written, commits) between each two scrapes, or [] if commits were not counted."""
+    commits = _series(row, "commits")
+    totals = [
+        (written, commits[max(0, bisect.bisect(commits, (when + 0.5, 0.0)) - 1)][1])
+        for when, written in (_series(row, "written") if commits[1:] else ())
+    ]
+    return [(two[0] - one[0], two[1] - one[1]) for one, two in itertools.pairwise(totals)]
+
+
+def _usual_write(row: Measurements) -> float:
+    """Return the bytes that a commit usually wrote. That depends on the file system, so it is measured."""
+    return statistics.median(
+        [size / commits for size, commits in _intervals(row) if commits] or [MAX_WRITTEN_PER_COMMIT]
+    )
+
+
+def _excess_writes(row: Measurements, work: _Work, per_commit: float) -> float:
+    whole = [((value_at(row, "disk.written") or 0.0) * MB, work.commits)]
+    return sum(max(0.0, size - commits * per_commit) for size, commits in _intervals(row) or whole)
