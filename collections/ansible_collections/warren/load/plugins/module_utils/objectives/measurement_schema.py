@@ -153,7 +153,7 @@ _PROCESS = Fields(
                 **dict.fromkeys(("free", "written", "database", "raft_log", "folder_growth"), Leaf("MB")),
             }
         ),
-        "grown_files": Each(Leaf("MB")),
+        **dict.fromkeys(("grown_files", "rewritten_files"), Each(Leaf("MB"))),
         "round_trips": Each(Leaf("ms")),
         "rises": Each(Fields({"first": Leaf("1"), "last": Leaf("1")})),
         "metrics": Each(Fields({"start": Leaf("1"), "end": Leaf("1"), "max": Leaf("1")})),

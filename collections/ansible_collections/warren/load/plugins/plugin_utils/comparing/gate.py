@@ -28,6 +28,7 @@ THRESHOLD = 5.0  # the default for the smallest slowdown, in percent, that fails
 # and the estimate is within the tolerance.
 _MAX_POSSIBLE_LOSS_FACTOR = 4
 _LARGE_LOSS = 100.0  # percent
+_STALL_FACTOR = 10
 
 
 @dataclasses.dataclass(frozen=True)
@@ -96,9 +97,10 @@ def conclude(found: Sequence[Change]) -> tuple[str, bool, str]:
 def _is_large_loss(change: Change) -> bool:
     """Return whether an undecided loss is too large to pass. A loss in only some runs never becomes certain.
 
-    Outliers hit both sides, so the new side's worst run must stand out too.
+    Outliers can double a noisy value, so every new run must be worse than every base run, or one far worse.
     """
-    beyond = change.measure.higher_is_better or max(change.new) >= 2 * max(change.base)
+    worst = max(change.base)
+    beyond = change.measure.higher_is_better or min(change.new) > worst or max(change.new) >= _STALL_FACTOR * worst
     return beyond and round(change.loss) >= max(_LARGE_LOSS, 2 * change.tolerance)
 
 

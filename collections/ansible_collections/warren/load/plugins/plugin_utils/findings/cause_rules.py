@@ -110,7 +110,9 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
         return
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
     for site in evidence.table("sites"):
-        served = (family for family in texts_at(site, "families") if family != COST)  # waste_rules.py reads those
+        served = [family for family in texts_at(site, "families") if family != COST]  # waste_rules.py reads those
+        # What delays the timed lists also delays the reads during writes, which may end too soon to be profiled.
+        served += ["reads"] * ("calls" in served and "reads" in missed and site["kind"] == "calls")
         weights = {family: _cause_score(site, family, evidence) for family in served}
         if families := {family for family, weight in weights.items() if weight}:
             key = (site["kind"], site["function"], site.get("rpc"))

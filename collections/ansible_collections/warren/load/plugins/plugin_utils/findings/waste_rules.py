@@ -40,7 +40,9 @@ def waste(evidence: Evidence) -> Iterator[Finding]:
                 yield Finding("waste-log", "warning", f"{row['name']} logged {_amounts(one)}.{_longest_line(row)}")
             else:
                 did = f"{row['name']} wrote" if what == "written" else f"The data folder of {row['name']} grew by"
-                yield Finding(f"waste-{what.replace('_', '-')}", "warning", f"{did} {_amounts(one)}.{_files(row)}")
+                yield Finding(
+                    f"waste-{what.replace('_', '-')}", "warning", f"{did} {_amounts(one)}.{_files(row, what)}"
+                )
 
 
 def _cpu(one: Measurements, evidence: Evidence) -> Iterator[Finding]:
@@ -68,10 +70,15 @@ def _amounts(one: Measurements) -> str:
     return f"{used}, where {_work(one)} justify at most {allowed}"
 
 
-def _files(row: Measurements) -> str:
-    sizes = [(name, size) for name, one in tree_at(row, "grown_files").items() if (size := value_at(one))]
-    files = ", ".join(f"{name} ({quantity(size, 'MB')})" for name, size in sizes)
-    return f" What grew most: {files}" if files else ""
+def _files(row: Measurements, what: str) -> str:
+    """Name the files that grew. Writes can also go to files that do not grow."""
+    grown = {name: value_at(one) for name, one in tree_at(row, "grown_files").items()}
+    rewritten = {name: value_at(one) for name, one in tree_at(row, "rewritten_files").items() if name not in grown}
+    groups = (("Rewritten in place", rewritten if what == "written" else {}), ("What grew most", grown))
+    lists = (
+        (title, [f"{name} ({quantity(size, 'MB')})" for name, size in files.items() if size]) for title, files in groups
+    )
+    return "".join(f" {title}: {', '.join(files)}." for title, files in lists if files).removesuffix(".")
 
 
 def _longest_line(row: Measurements) -> str:

@@ -254,6 +254,10 @@ def _costs(document: Results) -> Iterator[Entry]:
         row = max(rows, key=lambda one: value_at(one, "cpu_share") or 0.0, default={})
         known = [(name, value, unit) for name, path, unit in _COSTS if (value := value_at(row, path)) is not None]
         if known:
+            known = [
+                (name, one / 1024, "MB") if unit == "KB" and one >= 1024 else (name, one, unit)
+                for name, one, unit in known
+            ]
             text = ", ".join(name + quantity(value, unit).replace(" ", "") for name, value, unit in known)
             lines.append(fact(f"{kind.capitalize()} Cost", text))
     if lines:

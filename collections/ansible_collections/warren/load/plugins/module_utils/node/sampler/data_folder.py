@@ -13,6 +13,7 @@ import contextlib
 import itertools
 import os
 import re
+import time
 from collections import Counter
 from collections.abc import Mapping
 
@@ -20,6 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
 GROWTH = "folder_growth_bytes"  # a metric; followed by ":NAME", it is the growth of the files NAME
+REWRITTEN = "rewritten_bytes"  # followed by ":NAME", the size of the files NAME, if they changed without growing
 MAX_FILES = 20_000
 FILES_SHOWN = 3
 # Files whose names differ only in numbers or ids count as one.
@@ -32,13 +34,18 @@ def find(pid: int, databases: Mapping[str, str]) -> str:
     return f"{process_table.PROC}/{pid}/root{given}" if given else os.path.dirname(min(databases.values(), default=""))
 
 
-def sizes(folder: str) -> Counter[str]:
-    """Return the bytes that the files in a folder take on its disk, by name pattern, such as ``snapshots/*/state``."""
+def sizes(folder: str, since: float = 0.0) -> Counter[str]:
+    """Return the bytes that the files in a folder take on its disk, by name pattern, such as ``snapshots/*/state``.
+
+    Only files that were modified since the Unix time ``since`` count.
+    """
     found: Counter[str] = Counter()
     paths = (os.path.join(parent, name) for parent, _folders, names in os.walk(folder) for name in names)
     for path in itertools.islice(paths, MAX_FILES):
         with contextlib.suppress(OSError):
-            found[_NUMBERS.sub("*", path[len(folder) :].lstrip("/"))] += os.lstat(path).st_blocks * 512
+            status = os.lstat(path)
+            if status.st_mtime >= since:
+                found[_NUMBERS.sub("*", path[len(folder) :].lstrip("/"))] += status.st_blocks * 512
     return found
 
 
@@ -47,11 +54,15 @@ class Growth:
 
     def __init__(self, folder: str) -> None:
         self.folder = folder
-        self._before = sizes(folder)
+        self._began, self._before = time.time(), sizes(folder)
 
     def metrics(self) -> dict[str, int]:
-        """Return the growth of the folder and of the files that grew most, in bytes."""
+        """Return the growth of the folder and of the files that grew most, and the sizes of rewritten files."""
         now = sizes(self.folder)
-        grown = (now - self._before).most_common(FILES_SHOWN)
-        files = {f"{GROWTH}:{untrusted.sanitise_line(name)[:100]}": size for name, size in grown}
-        return {GROWTH: max(0, sum(now.values()) - sum(self._before.values())), **files}
+        grown = now - self._before
+        rewritten = Counter({name: one for name, one in sizes(self.folder, self._began).items() if name not in grown})
+        found = {GROWTH: max(0, sum(now.values()) - sum(self._before.values()))}
+        for metric, files in ((GROWTH, grown), (REWRITTEN, +rewritten)):
+            for name, size in files.most_common(FILES_SHOWN):
+                found[f"{metric}:{untrusted.sanitise_line(name)[:100]}"] = size
+        return found

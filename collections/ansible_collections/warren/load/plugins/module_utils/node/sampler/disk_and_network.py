@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 # The metrics that the sampler records for a manager's disk, all in bytes.
 FREE, WRITTEN = "disk_free_bytes", "disk_written_bytes"
 SIZES = {"warren.db": "database_bytes", "raft-log.db": "raft_log_bytes"}
-METRICS = (FREE, WRITTEN, *SIZES.values(), data_folder.GROWTH)
+METRICS = (FREE, WRITTEN, *SIZES.values(), data_folder.GROWTH, data_folder.REWRITTEN)
 SYNCS = 30
 PAGE = b"\x01" * 4096
 CONNECTS = 5
@@ -122,9 +122,9 @@ def disk_row(syncs: list[float], metrics: Mapping[str, Mapping[str, float]], res
     return found
 
 
-def grown_files(metrics: Mapping[str, Mapping[str, float]]) -> dict[str, Measurement]:
-    """Return the files of a data folder that grew most, with their largest growth."""
-    prefix = f"{data_folder.GROWTH}:"
+def largest_files(metrics: Mapping[str, Mapping[str, float]], metric: str) -> dict[str, Measurement]:
+    """Return the files of a data folder that have the highest values of a metric of data_folder.py."""
+    prefix = f"{metric}:"
     sizes = sorted(((one["max"], name[len(prefix) :]) for name, one in metrics.items() if name.startswith(prefix)))
     return {name: megabytes(size, 1) for size, name in reversed(sizes[-data_folder.FILES_SHOWN :])}
 

@@ -34,6 +34,7 @@ from .crashes import CrashParser
 from .number_formats import measurement
 
 MAX_LINE_CHARS = 240  # maximum characters of a log line to display
+MAX_SEARCHED_BYTES = 4096  # of one line; searching a flood of long lines in full would take minutes
 CHUNK = 1 << 20
 FINGERPRINT_BYTES = 1024  # number of leading bytes that identify a log file after rotation
 MIN_LINE_BYTES = 64  # assumed minimum size of a journal line; used to convert a byte limit into a line limit
@@ -119,6 +120,8 @@ class Counts:
     def add(self, line: bytes) -> None:
         """Classify a log line by level, and count it."""
         self.longest = max(self.longest, line, key=len)
+        if len(line) > MAX_SEARCHED_BYTES:
+            line = line[:MAX_SEARCHED_BYTES].rstrip(bytes(range(0x80, 0x100)))  # leave no half of a character
         line = COLOURS.sub(b"", line)
         level = "error" if ERROR.search(line) else "warning" if WARNING.search(line) else None
         if self.crash.needs_more_frames or (level == "error" and not self.crash.lines):

@@ -84,6 +84,7 @@ class ProcessRow(_ProcessFields, total=False):
     rises: dict[str, dict[str, float]]
     disk: dict[str, Measurement]
     grown_files: dict[str, Measurement]
+    rewritten_files: dict[str, Measurement]
     round_trips: dict[str, float]
     disturbed: Measurement | None
     stolen: Measurement | None

@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import captures, disk_and_network, fleet_stats, log_lines, sampling
+from . import captures, data_folder, disk_and_network, fleet_stats, log_lines, sampling
 from .cpu_contention import add_contention
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message
 from .growth_rates import MIN_MEMORY_WINDOW
@@ -180,7 +180,8 @@ def collect(
         if target.kind != "other":
             syncs = settings.get("syncs", {}).get(target.name, [])
             row["disk"] = disk_and_network.disk_row(syncs, pages, row["restarts"])
-            row["grown_files"] = disk_and_network.grown_files(pages)
+            row["grown_files"] = disk_and_network.largest_files(pages, data_folder.GROWTH)
+            row["rewritten_files"] = disk_and_network.largest_files(pages, data_folder.REWRITTEN)
         if target.kind == "manager":
             row["round_trips"] = settings.get("round_trips", {})
         if settings.get("memory_limits"):

@@ -260,3 +260,9 @@ def test_the_summary_has_the_cost_of_the_manager_in_one_line(small):
     disk = {"written": {"value": 120.0, "unit": "MB"}, "folder_growth": {"value": 3.0, "unit": "MB"}}
     found = report(small, cpu_share={"value": 12.0, "unit": "%"}, disk=disk, log={"size": {"value": 40, "unit": "KB"}})
     assert "CPU 12%, written 120MB, folder +3MB, log 40KB" in render(summary(found))
+
+
+def test_what_delays_the_timed_lists_explains_the_reads_during_creates(small):
+    miss(small, "reads-during-create-p50")
+    miss(small, "api-latency-p50", "invalid")
+    assert "were waiting for a lock in api.slow" in top(report(small, [site(**SLEEP | {"state": "lock"})]))

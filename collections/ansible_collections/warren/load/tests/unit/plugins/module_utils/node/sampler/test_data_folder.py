@@ -6,6 +6,9 @@
 
 from __future__ import annotations
 
+import os
+import time
+
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import data_folder
 
 MB = 1 << 20
@@ -13,6 +16,7 @@ MB = 1 << 20
 
 def test_files_that_differ_only_in_numbers_count_as_one(tmp_path):
     (tmp_path / "warren.db").write_bytes(b"x" * MB)
+    os.utime(tmp_path / "warren.db", (1, 1))
     growth = data_folder.Growth(str(tmp_path))
     for number in range(3):
         (tmp_path / f"audit-{number}.bin").write_bytes(b"x" * MB)
@@ -25,3 +29,10 @@ def test_a_sparse_file_takes_no_space(tmp_path):
     with open(tmp_path / "raft-log.db", "wb") as stream:
         stream.truncate(100 * MB)
     assert growth.metrics()[data_folder.GROWTH] < MB
+
+
+def test_a_file_that_changes_without_growing_is_named(tmp_path):
+    (tmp_path / "state.json").write_bytes(b"x" * MB)
+    growth = data_folder.Growth(str(tmp_path))
+    os.utime(tmp_path / "state.json", (time.time() + 1,) * 2)
+    assert set(growth.metrics()) == {data_folder.GROWTH, f"{data_folder.REWRITTEN}:state.json"}

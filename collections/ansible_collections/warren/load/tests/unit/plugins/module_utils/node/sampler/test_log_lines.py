@@ -236,3 +236,10 @@ def test_secrets_are_not_shown(line):
 
 def test_a_long_line_is_shortened():
     assert len(log_lines.format_line("x " * 1000)) == log_lines.MAX_LINE_CHARS
+
+
+def test_a_long_line_counts_in_full_and_is_classified_by_its_start():
+    counts = log_lines.Counts("log")
+    for start in ("Error: ", "x", "xx"):
+        counts.add((start + "ä" * 100_000).encode())
+    assert (counts.counts["error"], counts.unreadable, counts.row()["longest"]["bytes"]) == (1, 0, 200_007)
