@@ -110,7 +110,7 @@ class ResourceMonitor:
         return self._use(OWN, start, end)
 
     def manager_usage(self, start: float, end: float) -> ResourceUsage | None:
-        """Return the maximum use across managers between two Unix times, or None if no manager runs on this host."""
+        """Return the highest CPU and memory use of this host's managers between two Unix times, if it has any."""
         uses = [use for name in self._pids if name != OWN and (use := self._use(name, start, end))]
         return ResourceUsage(*map(max, zip(*uses, strict=True))) if uses else None
 

@@ -62,7 +62,7 @@ def resolution(sent: Sequence[float]) -> float | None:
 
 
 def terms(answers: Iterable[tuple[float, str]]) -> list[Term]:
-    """Group consecutive replies from the same manager into terms. ``answers`` holds ``(time, manager)`` pairs."""
+    """Group ``(time, manager)`` replies into the periods in which one manager answered. These are not Raft terms."""
     found: list[Term] = []
     for moment, who in sorted(answers):
         if found and found[-1].who == who:

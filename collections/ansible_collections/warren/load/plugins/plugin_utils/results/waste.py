@@ -34,7 +34,6 @@ FOLDER_SLACK, FOLDER_PER_COMMIT = 20 * MB, 4 * KB
 WRITTEN_SLACK, MAX_WRITTEN_PER_COMMIT = 64 * MB, 1 * MB
 WRITTEN_FACTOR = 3  # a commit may write this many times as much as in the run's usual commit
 LOG_SLACK, LOG_PER_EVENT = 1 * MB, 1 * KB
-_RECORD_GAUGES = ("warren_services_total", "warren_containers_total", "warren_tasks_total", "warren_nodes_total")
 MIN_SECONDS = 1.5  # the shortest period that gives a CPU rate
 
 
@@ -45,6 +44,15 @@ class _Work(t.NamedTuple):
     listed: float
     commits: float
     records: float
+
+
+class _Interval(t.NamedTuple):
+    """The time between two scrapes, and the bytes written and the commits in it."""
+
+    end: float
+    seconds: float
+    size: float
+    commits: float
 
 
 def costs(resources: Measurements) -> Measurements:
@@ -67,7 +75,7 @@ def find_waste(
         cpu, start = _series(row, "cpu"), (began or 0.0) + clocks.get(text_at(row, "host"), (0.0, 0.0))[0]
         if cpu and not row["restarts"]:
             work = _work(row, measurements, max(0.0, cpu[-1][0] - start))
-            for what, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, work)):
+            for what, used, allowed, unit in (*_cpu(row, cpu, start, work), *_disk_and_log(row, start, work)):
                 if used > allowed:
                     amounts = {"used": number(used, unit), "allowed": number(allowed, unit)}
                     counts = {name: round(one) for name, one in work._asdict().items()}
@@ -102,11 +110,15 @@ def _cpu(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[
     split = max(1, bisect.bisect(cpu, (start, 0.0)))
     before, during = _rate(cpu[:split]), _rate(cpu[split - 1 :])
     if before is not None:
-        # A cluster that is not empty has records and heartbeats already.
-        metrics = tree_at(row, "metrics").items()
-        held = sum(value_at(one, "start") or 0.0 for name, one in metrics if name.partition("{")[0] in _RECORD_GAUGES)
-        nodes = (_rate([one for one in _series(row, "commits") if one[0] <= start]) or 0.0) * CPU_PER_COMMIT
-        yield "idle_cpu", 100 * before, 100 * (3 * IDLE_CORES + nodes + held * CORES_PER_RECORD), "%"
+        # A cluster that is not empty has services, and commits for the containers in its heartbeats.
+        commits = _rate([one for one in _series(row, "commits") if one[0] <= start]) or 0.0
+        records = (value_at(row, "metrics.warren_services_total.start") or 0.0) + commits * HEARTBEAT
+        yield (
+            "idle_cpu",
+            100 * before,
+            100 * (3 * IDLE_CORES + commits * CPU_PER_COMMIT + records * CORES_PER_RECORD),
+            "%",
+        )
     if during is not None:
         priced = work.calls * CPU_PER_CALL + work.listed * CPU_PER_LISTED + work.commits * CPU_PER_COMMIT
         allowed = (
@@ -120,33 +132,41 @@ def _rate(points: Series) -> float | None:
     return (points[-1][1] - points[0][1]) / seconds if seconds >= MIN_SECONDS else None
 
 
-def _disk_and_log(row: Measurements, work: _Work) -> Iterator[tuple[str, float, float, str]]:
+def _disk_and_log(row: Measurements, start: float, work: _Work) -> Iterator[tuple[str, float, float, str]]:
     if (grown := value_at(row, "disk.folder_growth")) is not None:
         yield "folder_growth", grown, (FOLDER_SLACK + work.commits * FOLDER_PER_COMMIT) / MB, "MB"
     if (written := value_at(row, "disk.written")) is not None:
-        usual = min(MAX_WRITTEN_PER_COMMIT, WRITTEN_FACTOR * _usual_write(row))
+        usual = min(MAX_WRITTEN_PER_COMMIT, WRITTEN_FACTOR * _usual_write(row, start))
         yield "written", written, written - (_excess_writes(row, work, usual) - WRITTEN_SLACK) / MB, "MB"
     if (logged := value_at(row, "log.size")) is not None:
         yield "log", logged * KB / MB, (LOG_SLACK + (work.calls + work.commits) * LOG_PER_EVENT) / MB, "MB"
 
 
-def _intervals(row: Measurements) -> list[tuple[float, float]]:
-    """Return the (bytes written, commits) between each two scrapes, or [] if commits were not counted."""
+def _intervals(row: Measurements) -> list[_Interval]:
+    """Return what happened between each two scrapes, or [] if commits were not counted."""
     commits = _series(row, "commits")
     totals = [
-        (written, commits[max(0, bisect.bisect(commits, (when + 0.5, 0.0)) - 1)][1])
+        (when, written, commits[max(0, bisect.bisect(commits, (when + 0.5, 0.0)) - 1)][1])
         for when, written in (_series(row, "written") if commits[1:] else ())
     ]
-    return [(two[0] - one[0], two[1] - one[1]) for one, two in itertools.pairwise(totals)]
+    return [
+        _Interval(two[0], *(b - a for a, b in zip(one, two, strict=True))) for one, two in itertools.pairwise(totals)
+    ]
 
 
-def _usual_write(row: Measurements) -> float:
-    """Return the bytes that a commit usually wrote. That depends on the file system, so it is measured."""
-    return statistics.median(
-        [size / commits for size, commits in _intervals(row) if commits] or [MAX_WRITTEN_PER_COMMIT]
-    )
+def _usual_write(row: Measurements, start: float) -> float:
+    """Return the bytes that a commit usually wrote. That depends on the file system, so it is measured.
+
+    What the process wrote each second before the load, beyond its commits, is no part of that.
+    """
+    intervals = _intervals(row)
+    before = ((one.size - one.commits * MAX_WRITTEN_PER_COMMIT) / one.seconds for one in intervals if one.end <= start)
+    idle = max(0.0, min(before, default=0.0))
+    sizes = [max(0.0, one.size - idle * one.seconds) / one.commits for one in intervals if one.commits]
+    return statistics.median(sizes or [MAX_WRITTEN_PER_COMMIT])
 
 
 def _excess_writes(row: Measurements, work: _Work, per_commit: float) -> float:
+    parts = [(one.size, one.commits) for one in _intervals(row)]
     whole = [((value_at(row, "disk.written") or 0.0) * MB, work.commits)]
-    return sum(max(0.0, size - commits * per_commit) for size, commits in _intervals(row) or whole)
+    return sum(max(0.0, size - commits * per_commit) for size, commits in parts or whole)

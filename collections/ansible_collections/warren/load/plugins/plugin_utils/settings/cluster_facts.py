@@ -177,7 +177,6 @@ def _folders(cluster: Cluster) -> PathSettings:
 
 def _connection(cluster: Cluster) -> ApiSettings:
     public, managers = cluster.public, cluster.managers
-    # Make controller-side TLS paths absolute, because modules do not run in the user's working directory.
     # Make TLS paths on the controller absolute, because modules run in the playbook's folder and not in the user's.
     sender = cluster.around if inventory.is_controller(cluster.around, cluster.generator) else None
     ca_file = path_setting(public, sender, "ca_file")

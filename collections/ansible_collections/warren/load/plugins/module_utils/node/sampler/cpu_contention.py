@@ -71,8 +71,8 @@ def cpu_wait_series(
     ``busy`` is the machine's CPU time. Each maps Unix time to cumulative seconds. ``warren_series`` has the samples of
     Warren's processes.
 
-    All steal time between two samples counts as delay, because a stolen CPU stalls whatever runs on it. That delay is
-    capped at elapsed time * steal time / (steal time + CPU time).
+    All steal time between two samples counts as delay, because a stolen CPU stalls whatever runs on it. Steal time is
+    summed over all CPUs, so the delay is capped at the elapsed time times the stolen share of the CPU time wanted.
     """
     used_by_warren = [dict(zip(each.times, each.cpu)) for each in warren_series]
     times = sorted(busy)

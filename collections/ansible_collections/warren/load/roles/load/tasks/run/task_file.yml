@@ -11,7 +11,6 @@
       environment: {WARREN_LOAD_STEP: "{{ load_run_id }}/{{ load_step.key }}"}
       module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}
       # Skip the remaining tasks if Ansible dropped this host and playbooks/_steps.yml restored it.
-      # Without this condition, a host that Ansible dropped and that was restored would continue after the failed task.
       when: not load_was_dropped
 
 - name: Record the measurements of the step

@@ -33,6 +33,8 @@ def run(idle=0.01, cpu=0.1, commits=30, per_commit=40_000, extra=0, grown=2, log
         "restarts": 0,
         "counters": {"cpu": counter(idle, cpu), "commits": counter(0, commits), "written": counter(extra, written)},
         "disk": {"written": {"value": written * SECONDS / MB}, "folder_growth": {"value": grown}},
+        # Warren adds this gauge only when containers run, so its first value is from the load.
+        "metrics": {'warren_containers_total{state="running"}': {"start": 5000, "end": 5000, "max": 5000}},
         "grown_files": {"audit-*.bin": {"value": grown}},
         "rewritten_files": {"state.json": {"value": 1.5}},
         "log": {"size": {"value": log}, "place": "warren.log", "longest": {"bytes": 204_800, "text": "listing"}},
@@ -73,7 +75,7 @@ def test_a_cost_in_proportion_to_the_load_is_no_finding(healthy):
         ({"idle": 1.0, "cpu": 1.1}, "waste-cpu", "before the load began. 97 % of its CPU time is spent in api.spin"),
         ({"cpu": 1.0}, "waste-cpu", "1000 calls and 200 records justify at most"),
         ({"grown": 250, "extra": 4 * MB}, "waste-folder-growth", "audit-*.bin (250 MB)"),
-        ({"extra": 6 * MB, "commits": 1}, "waste-written", "Rewritten in place: state.json (1.5 MB)"),
+        ({"extra": 6 * MB}, "waste-written", "Rewritten in place: state.json (1.5 MB)"),
         ({"log": 200_000}, "waste-log", "The longest line of warren.log has 200 KB"),
     ],
 )
