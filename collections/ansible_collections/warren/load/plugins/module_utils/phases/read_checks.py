@@ -40,9 +40,9 @@ if t.TYPE_CHECKING:
 
     Fields = dict[str, object]  # the fields of a record that are set, by name
 
-ROUNDS = 3  # of one call at a time
-# If those find nothing, all RPCs go on at once, up to this many calls each. They show a defect of 10 % of the replies
-# with a chance of 96 %.
+ROUNDS = 3
+# If those find nothing, each read is repeated up to this many calls. They show a defect of 10 % of the replies with a
+# chance of 96 %.
 CALLS = 30
 ROUNDS_TIME_LIMIT = 10.0  # start no new round of checks after this many seconds, to limit the time on a slow manager
 TIMEOUT = 5.0  # seconds for one call
@@ -120,8 +120,9 @@ async def check(
         if not read.key:
             lists[read.method] = records or ()
     if not (defects or silent):
+        turn = asyncio.Lock()  # concurrent calls would lengthen each other's recorded times
         for count, found in await asyncio.gather(
-            *(_repeat(leader, one, calls - ROUNDS, end) for one in passed.values())
+            *(_repeat(leader, one, calls - ROUNDS, end, turn) for one in passed.values())
         ):
             answered, checked, defects = answered + count, checked + count, defects + found
     return {
@@ -133,14 +134,17 @@ async def check(
     }
 
 
-async def _repeat(leader: Client, read: _Read, calls: int, end: float) -> tuple[int, list[str]]:
+async def _repeat(leader: Client, read: _Read, calls: int, end: float, turn: asyncio.Lock) -> tuple[int, list[str]]:
     """Repeat a read until it fails, or until the monotonic time ``end``. Return (replies, their defects)."""
     replies: list[Sequence[object]] = []
     defects: list[str] = []
     with contextlib.suppress(WarrenError):  # api/call_times.py counts it
-        while len(replies) < calls and time.monotonic() < end and not defects:
-            records = await _call(leader, read)
-            defects += filter(None, [await _describe_defect(leader, read, records)])
+        while len(replies) < calls and not defects:
+            async with turn:
+                if time.monotonic() >= end:
+                    break
+                records = await _call(leader, read)
+                defects += filter(None, [await _describe_defect(leader, read, records)])
             replies.append(records or ())
     if read.method in ("ListNodes", "GetNode"):
         defects += node_states.defects(t.cast("list[Sequence[NodeRecord]]", replies))

@@ -189,3 +189,18 @@ def test_a_node_is_not_down_while_one_with_an_older_heartbeat_is_ready(down_beat
         for status, beat in (("ready", 200), ("down", down_beat))
     ]
     assert bool(leader.check()["wrong"]) == wrong
+
+
+def test_only_one_call_is_in_flight():
+    leader, in_flight = Leader(), [0]
+    answer = leader.call
+
+    async def call(*arguments):
+        in_flight.append(in_flight[-1] + 1)
+        await asyncio.sleep(0)
+        in_flight.append(in_flight[-1] - 1)
+        return await answer(*arguments)
+
+    leader.call = call
+    assert leader.check()["answered"] > 500
+    assert max(in_flight) == 1
