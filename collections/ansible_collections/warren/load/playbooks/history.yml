@@ -25,8 +25,8 @@
         accept: "{{ query('warren.load._argument', 'accept') | first | default(omit) }}"
       register: history_made
       changed_when: false
-      # The next task fails for a red gate, without printing this task's result.
-      failed_when: history_made is failed and history_made.green is undefined
+      # The next task fails instead, without printing this task's result.
+      failed_when: false
 
     - name: Check the gate
       ansible.builtin.fail:

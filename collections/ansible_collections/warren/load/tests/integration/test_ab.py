@@ -16,9 +16,10 @@ from ansible_collections.warren.load.tests.support import netns, stored_runs
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place
 from ansible_collections.warren.load.tests.support.worlds import free_ports
 
-SAME = {"base_binary": "simulator", "new_binary": "simulator", "runs": 2, "warren_load_latency_seconds": 3}
+PROGRAMS = {"base_binary": "simulator", "new_binary": "simulator", "runs": 2}
+SAME = {**PROGRAMS, "warren_load_latency_seconds": 3}
 # A schedule of its own keeps a comparison sequential, even for root.
-SEQUENTIAL = {**SAME, "warren_load_latency_arrivals": "poisson"}
+SEQUENTIAL = {**PROGRAMS, "warren_load_latency_arrivals": "poisson"}
 needs_namespaces = pytest.mark.skipif(not netns.usable(), reason="needs root on Linux, and network namespaces")
 
 
@@ -27,6 +28,13 @@ def place(tmp_path):
     place = Place(tmp_path, ROOT / "inventories/sandbox", {"warren_load_port_base": free_ports(30)})
     yield place
     place.kill_all()
+
+
+@pytest.fixture
+def rounds(place):
+    """A place without the settings that need a full load test."""
+    del place.variables["warren_load_latency_calls"], place.variables["warren_load_objectives_file"]
+    return place
 
 
 def read(place, name):
@@ -49,6 +57,7 @@ def strike_in_run(place, play, number, blow):
 
 
 @needs_namespaces
+@pytest.mark.usefixtures("rounds")
 def test_programs_run_side_by_side_and_resume_after_ctrl_c(place):
     strike_in_run(place, place.start("ab", **SAME), 2, signal.SIGINT)
     assert list(place.state.glob("ab-*")) == []
@@ -83,6 +92,7 @@ def test_programs_run_side_by_side_and_resume_after_ctrl_c(place):
 
 @pytest.mark.long
 @needs_namespaces
+@pytest.mark.usefixtures("rounds")
 def test_a_manager_that_dies_in_a_round_fails_the_comparison(place):
     play = place.start("ab", **SAME | {"warren_load_latency_seconds": 10})
     play.until(lambda: any("latency " in log.read_text() for log in place.results.glob("latest-ab/logs/01*")), "calls")
@@ -95,6 +105,7 @@ def test_a_manager_that_dies_in_a_round_fails_the_comparison(place):
 
 @pytest.mark.long
 @needs_namespaces
+@pytest.mark.usefixtures("rounds")
 def test_a_killed_round_leaves_nothing(place):
     strike_in_run(place, place.start("ab", **SAME), 1, signal.SIGKILL)
     assert list(place.state.glob("ab-*")) == []
@@ -141,7 +152,7 @@ def test_repeat_leaves_a_running_cluster_up_and_ab_refuses_it(place):
     place.run("cluster-up")
     place.run("load-small", keep=True)
     nodes = place.left()
-    play = place.start("ab", **SAME)
+    play = place.start("ab", **PROGRAMS)
     assert play.wait() == 2
     assert "is up, and ab.yml needs a new one for each run" in play.output
     assert "error" in cases(place.results / "junit.xml").popitem()[1]

@@ -42,6 +42,12 @@ from . import peaks
 
 STAGES_BEFORE_STEPS = ("lock", "bring-up", "preflight", "plan")  # the stages that precede a run's steps, in order
 
+_PER_CALL = ("cpu_per_call", "allocated_per_call")
+_NO_TIMED_CALLS: Measurements = {
+    **dict.fromkeys(_PER_CALL),
+    "unknown": dict.fromkeys(_PER_CALL, "no timed call was recorded"),
+}
+
 
 def fold(
     steps: Sequence[StepOutline],
@@ -80,7 +86,7 @@ def fold(
         Path(observations.profiles_dir),
     )
     found = {
-        "cost": _cost(folding) | waste.costs(observations.resources),
+        "cost": _cost(folding),
         "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
         "rpcs": rpcs.rpc_totals(
             records.values(), observations.hollow, faults=bool(observations.fault_target), strict=not disturbed
@@ -161,9 +167,11 @@ def _cost(run: FoldInput) -> Measurements:
     calls = [found for name, phase in PHASES.items() for one in run.of_phase(name) if (found := phase.timed_calls(one))]
     # Also count the managers that preflight found, because the inventory may list only one API address.
     expected = max(seen.managers, len(run.records.get("preflight", {}).get("managers") or []))
-    return cost.cost_per_call(
+    per_call = cost.cost_per_call(
         calls, rows_at(seen.resources, "managers"), expected, seen.clocks | {seen.generator: (0.0, 0.0)}
     )
+    totals = waste.costs(seen.resources)
+    return (per_call or _NO_TIMED_CALLS) | totals if totals else per_call
 
 
 def _status_rows(

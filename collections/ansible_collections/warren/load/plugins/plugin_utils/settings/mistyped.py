@@ -86,7 +86,7 @@ def misspelt_arguments(playbook: str, typed: Collection[str], variables: Collect
 
 def _hides_gate(variable: str, near: str, typed: Iterable[str]) -> bool:
     """Return whether ``variable`` is surely a typo for an argument that decides the exit code, and replaces it."""
-    bare = "".join(_words(variable))
+    bare = "".join(_words(variable.removeprefix(PREFIX)))
     return near in _GATES and near not in typed and bool(closest(bare, [near], 0.8) or sorted(bare) == sorted(near))
 
 
