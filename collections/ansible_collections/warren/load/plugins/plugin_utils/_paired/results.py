@@ -97,7 +97,7 @@ def write_results(spec: Spec, side: Side, started: str, measured: Measurements) 
 
 def measurements(spec: Spec, side: Side, load: Load, usage: Usage | None) -> Measurements:
     """Return a side's measurements, under the keys that a load test uses. ``usage`` is None if the round broke off."""
-    calls, record = _Calls(side, load), t.cast("Record", side.checked)
+    calls, record = _Calls(side, load), t.cast(Record, side.checked)
     found: Measurements = {
         "create": _create(spec, side, load, calls),
         "await": _await(side, load) if "running" in load.parts else {},

@@ -59,10 +59,10 @@ def judge_newest_runs(runs: Runs, groups: Sequence[Group]) -> State:
         own = _compared_runs(group, runs)
         problems += [load + text for text in (*_failed(group.runs), *(text for _run, text in _regressions(own)))]
         others = [one for one in groups if one not in current and _load(one) == _load(group)]
-        for other in (one for one in others if newest.started - one.runs[-1].started < OTHER_HOSTS_WINDOW):
+        for earlier in (one for one in others if newest.started - one.runs[-1].started < OTHER_HOSTS_WINDOW):
             problems += [
-                f"{load}With {_differences(other, group)}, which the newest run cannot be compared with: {text}"
-                for first, text in _regressions(_compared_runs(other, runs))
+                f"{load}With {_differences(earlier, group)}, which the newest run cannot be compared with: {text}"
+                for first, text in _regressions(_compared_runs(earlier, runs))
                 if sum(one.started < first.started for one in own) < IN_A_ROW
             ]
         if len(own) < 2 * IN_A_ROW:
