@@ -1,0 +1,20 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""The warnings that a run adds to its plan."""
+
+from __future__ import annotations
+
+import types
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run import notes
+
+
+@pytest.mark.parametrize(("sync", "containers", "warned"), [(3.0, 600, True), (3.0, 150, False), (1.0, 600, False)])
+def test_the_plan_warns_of_a_disk_that_is_too_slow_for_the_load(sync, containers, warned):
+    state = types.SimpleNamespace(watched={"edge-1": {"samplers": [{"sync_times": {"manager-1": sync}}]}})
+    run = types.SimpleNamespace(state=state, settings={"containers": containers, "simulated": False})
+    assert ["above 2.08 ms" in one for one in notes.slow_disk_notes(run)] == [True] * warned
