@@ -4,12 +4,11 @@
 
 """How often a history finds a step, how often it invents one, and how long history.yml takes for 1000 runs.
 
-A simulated history has 40 runs and 12 independent measurements. Without correlation,
-a step of 10 % in the middle half of one of them should be found in 90 % of the histories. That goal is missed, so the
-benchmark fails only below 87 %, three standard errors under today's figure. With outliers, the gate is red on at most
-1 % of unchanged nights. At most 5 % of
-the flat histories have a change point in any measurement, whatever the noise,
-also if neighboring runs have a correlation of 0.3. The playbook takes at most 10 s.
+A simulated history has 40 runs and 12 independent measurements. Without correlation, a step of 10 % in the middle half
+of one of them should be found in 90 % of the histories. That goal is missed, so the benchmark fails only below 87 %,
+three standard errors under today's figure. With outliers, the gate is red on at most 1 % of unchanged nights. At most
+5 % of the flat histories have a change point in any measurement, whatever the noise. Both hold also if neighboring runs
+have a correlation of 0.3. The playbook takes at most 10 s.
 
 `python -m ansible_collections.warren.load.tests.benchmark.bench_history`; exit code 1 if one figure is missed.
 """
@@ -52,9 +51,9 @@ TEMPLATE = record(stored_runs.run(0))
 
 
 def simulated(
-    pick: random.Random, noise: Noise, runs: int, step: int | None = None, correlation: float = 0
+    pick: random.Random, noise: Noise, runs: int, step: int | None = None, correlation: float = 0, rise: float = 1.1
 ) -> list[Record]:
-    """A history of one program, whose first measure rises by 10 % at run ``step``.
+    """A history of one program, whose first measure is multiplied by ``rise`` from run ``step`` on.
 
     Each measure's noise is a first-order autoregressive process with this lag-1 ``correlation``.
     """
@@ -63,7 +62,7 @@ def simulated(
         fresh = math.sqrt(1 - correlation**2)
         logs = {measure: correlation * old + fresh * math.log(noise(pick)) for measure, old in logs.items()}
         readings = {measure: math.exp(value) for measure, value in logs.items()}
-        readings[MEASURES[0]] *= 1.1 if step is not None and number >= step else 1
+        readings[MEASURES[0]] *= rise if step is not None and number >= step else 1
         records.append(dataclasses.replace(TEMPLATE, id=str(number), readings=readings))
     return records
 
@@ -88,6 +87,12 @@ def found(pick: random.Random, steps: range, trials: int, correlation: float) ->
         near = (one for one in points if abs(int(one.run.id) - step) <= NEAR)
         hits += any(one.measure == MEASURES[0] and one.worse for one in near)
     return 100 * hits / trials
+
+
+def caught(pick: random.Random, rise: float, trials: int, correlation: float) -> float:
+    """The percentage of histories with outliers whose gate is red on the third run after a rise."""
+    histories = (simulated(pick, NOISES[OUTLIERS], 40, 37, correlation, rise) for _trial in range(trials))
+    return 100 * sum(not judge_newest_runs(Runs(one), group_runs(one)).green for one in histories) / trials
 
 
 def write_runs(home: Path, count: int, source: Path | None) -> int:
@@ -128,6 +133,9 @@ def main() -> int:
             rate, closed = flat(pick, NOISES[name], runs, count, correlation)
             print(f"  {count} flat histories of {runs} runs, {name}: change point {rate:.1f} %, gate {closed:.1f} %")
             missed |= rate > 5 or (closed > 1 and name == OUTLIERS)
+        for rise in (1.2, 1.5):
+            rate = caught(pick, rise, math.ceil(trials / 5), correlation)
+            print(f"  three runs {rise} times as slow, {OUTLIERS}: gate {rate:.0f} %")
     if options.rates_only:
         return int(missed)
     with tempfile.TemporaryDirectory() as name:

@@ -36,7 +36,9 @@ def tried(found):
 
 
 def test_a_failed_size_is_followed_by_a_recovery(tmp_path):
-    found, _nodes = limited(tmp_path, "--defect", "heartbeat-limit=175", dimension="replicas", services=20, start=7)
+    # A size fails after two missed heartbeats. One worker misses them 1.5 s apart, and reports once a second.
+    options = {"dimension": "replicas", "services": 20, "start": 7, "seconds": 5.0}
+    found, _nodes = limited(tmp_path, "--defect", "heartbeat-limit=175", **options)
     expected = [(7, False, []), (10, False, ["heartbeats"]), (7, True, []), (8, False, []), (9, False, ["heartbeats"])]
     assert tried(found) == expected
     assert found["evidence"][0].startswith("the heartbeat of worker-1 took longer than its deadline")

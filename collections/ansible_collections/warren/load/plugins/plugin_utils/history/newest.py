@@ -33,7 +33,8 @@ CURRENT_WINDOW = datetime.timedelta(hours=12)  # only runs that started this clo
 OTHER_HOSTS_WINDOW = datetime.timedelta(days=30)
 IN_A_ROW = 3  # a regression needs this many bad runs in a row, and as many runs before them
 MAX_EARLIER_RUNS = 20
-DEVIATIONS = 3
+DEVIATIONS = 2.5
+USUAL = 0.85  # the quantile of the earlier runs to which the tolerance is added
 _OF_THE_TEST_BED = ("hosts", "warren.load", "measuring method")
 
 
@@ -122,8 +123,8 @@ def _regressions(runs: Sequence[Record]) -> Iterator[tuple[Record, str]]:
 def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
     """Return the index of the run at which an open regression began, or None.
 
-    A regression begins with three runs in a row beyond the limit that the runs before them set, and is open while the
-    median of the newest three is beyond that limit. A missing value is beyond any limit.
+    A regression begins with three runs in a row that agree on a level beyond the limit that the runs before them set.
+    It is open while most runs since, and most of the newest three, are beyond that limit. So is a missing value.
     """
     known = [run.readings[measure] for run in runs if measure in run.readings]
     added, sign = positive_offset(measure, known), -1 if measure.higher_is_better else 1
@@ -134,8 +135,11 @@ def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
     now = statistics.median(losses[-IN_A_ROW:])
     for at in range(IN_A_ROW, len(runs) - IN_A_ROW + 1):
         earlier = sorted(losses[max(0, at - MAX_EARLIER_RUNS) : at])
-        limit = max(earlier[-2] + tolerance, earlier[len(earlier) // 2] + DEVIATIONS * noise)
-        if min(now, *losses[at : at + IN_A_ROW]) > limit:
+        usual, three = earlier[len(earlier) // 2], losses[at : at + IN_A_ROW]
+        limit = max(earlier[int(USUAL * (len(earlier) - 1))] + tolerance, usual + DEVIATIONS * noise)
+        # A disturbance that fades over several runs is not a level.
+        halfway = (usual + max(filter(math.isfinite, three), default=usual)) / 2
+        if min(three) > max(limit, halfway) and min(now, statistics.median(losses[at:])) > limit:
             return at
     return None
 

@@ -224,6 +224,11 @@ def nights(*levels):
         ([(12, 2), (12, 2.2), (2, 2)], "shows no regression"),
         ([(12, 2), (60, 2.2)], "before run 20261113-020000-000c"),
         ([(5, 2), (1, 9), (5, 2), (3, 3)], "before run 20261112-020000-000b"),
+        ([(3, 2), (1, 9), (3, 2), (1, 9), (3, 2), (3, 3)], "before run 20261112-020000-000b"),
+        ([(12, 2), (1, 6), (1, 2.8), (1, 2.2)], "shows no regression"),
+        ([(12, 2), (1, 6), (3, 2.2)], "before run 20261114-020000-000d"),
+        ([(6, 2), (3, 3), (12, 2), (2, 3)], "shows no regression"),
+        ([(6, 2), (3, 3), (12, 2), (3, 3)], "before run 20261122-020000-0015"),
     ],
 )
 def test_the_gate_follows_the_newest_runs(shown, tmp_path, levels, said):

@@ -77,11 +77,13 @@ def mark(folder, node, began=None, over=False):
 
 @pytest.mark.parametrize(("node", "errors"), [("manager-1", 0), ("worker-1", 3)])
 def test_the_latency_step_judges_the_other_calls(run_phase, cluster, tmp_path, node, errors):
+    began = time.time()  # before any call is due, however late it is sent
+
     class Measured(list):
         def append(self, call):
             super().append(call)
             if len(self) == 20:
-                mark(tmp_path, node, time.time() - 0.001)
+                mark(tmp_path, node, began)
                 cluster.failing += [Unreachable("cut off")] * 3
             if len(self) == 25:
                 mark(tmp_path, node, over=True)
