@@ -17,7 +17,6 @@ from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
-from ansible_collections.warren.load.plugins.plugin_utils._released import run_variables
 from ansible_collections.warren.load.plugins.plugin_utils._run import stages
 from ansible_collections.warren.load.plugins.plugin_utils._run.host import Arguments, StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
@@ -53,7 +52,7 @@ class ActionModule(ProgressAction):
         options = self.validate_argument_spec(SPEC)[1]
         self._task_vars, self._for_ansible = task_vars, Result()
         self._run = Run(Variables(task_vars, self._templar, self._loader))
-        run_variables.adopt_variables(self._run)
+        self._run.adopt_variables()
         try:
             result = stages.run_stage(options["stage"], self._run, self, options["host"] or "")
         except StageError as error:

@@ -52,6 +52,7 @@ VALUES: dict[str, Callable[[Run], object]] = {
     # Lookups that return the hosts for the `load` role's plays and loops.
     "generators_to_prepare": lambda run: run.state.generators_to_prepare,
     "hosts_to_watch": lambda run: run.state.hosts_to_watch,
+    "sampler_hosts": lambda run: run.sampler_hosts,
     "profilers_to_signal": watch.profilers_to_signal,
     "companions": steps.companions,
     "helpers": steps.helper_hosts,
@@ -64,8 +65,13 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "restores": lambda run: run.state.restores,
     "claimed_by_another": lambda run: "claims" in run.state.preflight,
     "planned": lambda run: run.state.plan is not None,
+    # Lookups used by the tasks that lock the cluster and clean it up.
+    "lock_expiry": lambda run: run.lock_expiry,
+    "lock_stale_after": lambda run: run.lock_stale_after,
+    "hollow_pid_file": lambda run: run.hollow_pid_file or "",
     # Lookups that return the load test steps for this host, and the test's verdict.
     "lane": steps.steps_for_host,
+    "dropped": lambda run: run.host in run.state.dropped,
     "verdict": conclude.verdict,
 }
 

@@ -14,7 +14,6 @@ from ansible.template import Templar
 
 from ansible_collections.warren.load.plugins.modules import judge
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils._released import run_variables
 from ansible_collections.warren.load.plugins.plugin_utils._run import assembly, cluster_lookup, stages, steps
 from ansible_collections.warren.load.plugins.plugin_utils._run.host import StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
@@ -137,7 +136,7 @@ class Tasks:
 
     def __call__(self, stage, host="", **variables):
         """Return the task's result."""
-        run_variables.adopt_variables(self.run(**variables))
+        self.run(**variables).adopt_variables()
         try:
             return stages.run_stage(stage, self.run(**variables), self.host, host)
         except StageError as error:

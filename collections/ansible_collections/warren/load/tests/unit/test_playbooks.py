@@ -16,6 +16,7 @@ import yaml
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 
 PLAYBOOKS = Path(__file__).resolve().parents[2] / "playbooks"
+LOAD_TASKS = PLAYBOOKS.parent / "roles/load/tasks"
 
 
 def test_no_play_hangs_on_the_callers_strategy() -> None:
@@ -56,3 +57,36 @@ def test_cleanup_stops_managers_outside_the_sandbox_only_after_its_last_call(san
         if condition(lookup={"warren.load.cluster": {"sandbox": sandbox}}.get):
             ran += re.findall(r"\b(take_down(?=\.yml)|remove_services|find_owners)\b", str(play))
     assert ran == order
+
+
+def stages(entries):
+    """The stages that these plays or tasks reach through static imports, in order."""
+    for entry in entries:
+        role = entry.get("ansible.builtin.import_role", {})
+        tasks = role.get("tasks_from") if role.get("name") == "warren.load.load" else None
+        if tasks := tasks or entry.get("ansible.builtin.import_tasks"):
+            yield from stages_of(LOAD_TASKS / f"{tasks.removesuffix('.yml')}.yml")
+        if entry.get("ansible.builtin.import_playbook", "").startswith(("_", "run_")):
+            yield from stages_of(PLAYBOOKS / entry["ansible.builtin.import_playbook"])
+        if "warren.load._run" in entry:
+            yield entry["warren.load._run"]["stage"]
+        yield from stages([*entry.get("tasks", ()), *entry.get("block", ())])
+
+
+def stages_of(path):
+    return list(stages(yaml.safe_load(path.read_text(encoding="utf-8"))))
+
+
+@pytest.mark.parametrize("other", [PLAYBOOKS / "fault_run.yml", LOAD_TASKS / "main.yml"], ids=lambda path: path.name)
+def test_every_entry_point_runs_the_stages_in_the_order_of_load_yml(other):
+    order = ["check", "begin", "inspect", "prepare", "close_lane", "end_steps", "collect", "conclude", "finish"]
+    for path in PLAYBOOKS / "load.yml", other:
+        assert [stage for stage in dict.fromkeys(stages_of(path)) if stage in order] == order
+
+
+def test_only_released_entry_points_read_the_released_defaults():
+    names = yaml.safe_load((LOAD_TASKS.parent / "defaults/main/released.yml").read_text(encoding="utf-8"))
+    paths = [*PLAYBOOKS.glob("*.yml"), *LOAD_TASKS.glob("*/*.yml"), LOAD_TASKS.parent / "defaults/main/run.yml"]
+    words = {word for path in paths for word in re.findall(r"\w+", path.read_text(encoding="utf-8"))}
+    assert "load_stop_time" in words
+    assert words & set(names) == set()

@@ -3,5 +3,5 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Adapters that keep the names from earlier releases working. meta/runtime.yml redirects the old imports to them.
 
-Only plugins that were part of an earlier release import this package.
+Only released plugins import this package, and the lookup that supplies the released variables.
 """

@@ -115,23 +115,6 @@ DERIVED: dict[str, Callable[[Run], object]] = {
 }
 
 
-def adopt_variables(run: Run) -> None:
-    """Fill gaps in the run's state from the variables load_preflight, load_cleanup, load_planned and load_records.
-
-    A playbook registers these variables if it calls the modules itself instead of using the `load` role.
-    """
-    state, run_id = run.state, run.variables.get("load_run_id")
-    if run_id in state.all_ids and run_id != state.id:
-        return  # these variables are left over from an earlier run
-    for name in ("preflight", "cleanup"):
-        if not getattr(state, name) and (given := run.variables.get(f"load_{name}")):
-            setattr(state, name, given)
-    if not state.plan and (plan := run.variables.get("load_planned", {}).get("plan")):
-        state.plan = plan
-    for key, record in run.variables.get("load_records", {}).items():
-        state.records.setdefault(key, record)
-
-
 def variable_value(run: Run, name: str) -> object:
     """Return the value of the `load_*` variable that has the suffix ``name``."""
     if name in DERIVED:

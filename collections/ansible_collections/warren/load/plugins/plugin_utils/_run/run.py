@@ -83,6 +83,22 @@ class Run:
         """Whether the generator can run the modules that need gRPC or JMESPath."""
         return not self.check_mode or "generator_python" in self.variables
 
+    def adopt_variables(self) -> None:
+        """Fill gaps in the state from the variables load_preflight, load_cleanup, load_planned and load_records.
+
+        A playbook registers these variables if it calls the modules itself instead of using the `load` role.
+        """
+        state, run_id = self.state, self.variables.get("load_run_id")
+        if run_id in state.all_ids and run_id != state.id:
+            return  # these variables are left over from an earlier run
+        for name in ("preflight", "cleanup"):
+            if not getattr(state, name) and (given := self.variables.get(f"load_{name}")):
+                setattr(state, name, given)
+        if not state.plan and (plan := self.variables.get("load_planned", {}).get("plan")):
+            state.plan = plan
+        for key, record in self.variables.get("load_records", {}).items():
+            state.records.setdefault(key, record)
+
     # Errors
 
     def fail(self, phase: str, message: str) -> None:

@@ -59,7 +59,7 @@
         - name: Remove what earlier runs left
           warren.load.cleanup:
             runs: "{{ load_dead }}"
-            hollow_workers: "{{ load_hollow_dir ~ '/pid.json' if load_hollow else omit }}"
+            hollow_workers: "{{ lookup('warren.load._run', 'hollow_pid_file') or omit }}"
             tell_containers: "{{ load_cluster.container_hosts | length > 0 }}"
             work_dir: "{{ load_cluster.dir }}/runs/cleanup"
             deadline: "{{ load_leftovers_deadline }}"

@@ -13,7 +13,7 @@
     tasks_from: manager_lock
     rolespec_validate: false
   vars:
-    cluster_locking: {state: present, run_id: "{{ load_run_id }}", expiry: "{{ load_lock_expiry }}"}
+    cluster_locking: {state: present, run_id: "{{ load_run_id }}", expiry: "{{ lookup('warren.load._run', 'lock_expiry') }}"}
   when: not ansible_check_mode
 
 - name: Lock the cluster for this run
@@ -22,8 +22,8 @@
     cluster: "{{ load_cluster.name }}"
     run_id: "{{ load_run_id }}"
     runs_dir: "{{ load_cluster.dir }}/runs"
-    expiry: "{{ load_lock_expiry }}"
-    silence: "{{ load_lock_silence }}"
+    expiry: "{{ lookup('warren.load._run', 'lock_expiry') }}"
+    silence: "{{ lookup('warren.load._run', 'lock_stale_after') }}"
   register: load_lock
   changed_when: false
   when: not ansible_check_mode

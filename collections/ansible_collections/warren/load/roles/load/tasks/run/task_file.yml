@@ -11,7 +11,7 @@
       environment: {WARREN_LOAD_STEP: "{{ load_run_id }}/{{ load_step.key }}"}
       module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}
       # Skip the remaining tasks if Ansible dropped this host and playbooks/_steps.yml restored it.
-      when: not load_was_dropped
+      when: not lookup('warren.load._run', 'dropped')
 
 - name: Record the measurements of the step
   warren.load._run: {stage: finish_task_file}
