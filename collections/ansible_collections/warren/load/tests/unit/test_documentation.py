@@ -182,14 +182,12 @@ def test_the_error_rates_name_only_the_cases_with_wrong_verdicts():
     done = [{"case": case, "scale": "small", "wrong": ""} for case in ("nothing", "a lost write") for _run in range(50)]
     assert "0 of 50 runs without a defect, and in 0 of 50 runs with one.\n" in summary(done)
     text = summary([*done, {"case": "a lost write", "scale": "small", "wrong": "lost-writes: pass"}])
-    assert (
-        '0 of 50 runs without a defect, and in 1 of 51 runs with one: "a lost write" at scale `small` (1 of 51).'
-        in text
-    )
+    assert "0 of 50 runs without a defect, and in 1 of 51 runs with one." in text
+    assert text.endswith("|---|---|--:|\n| a lost write | `small` | 1 of 51 |\n")
     assert "up to 7.1 %" in text
 
 
 def test_new_error_rates_replace_the_old_ones():
     page = PAGE.read_text(encoding="utf-8")
-    (old,) = re.findall(r"In \d+ combinations .*\n.*", page)
+    (old,) = re.findall(r"In \d+ combinations .*?(?=\n<!--)", page, re.DOTALL)
     assert with_summary(page, "New rates.") == page.replace(old, "New rates.")
