@@ -4,7 +4,7 @@
 
 """What the collection takes for granted of limactl, asked of a real one, where there is one and this user is not root.
 
-A few bytes stand in for an image. With LIMA_IMAGE, the path of a real one without containerd, the README's commands run
+A few bytes stand in for an image. With LIMA_IMAGE, the path of a real one without containerd, the manual's commands run
 on real VMs. They need WARREN_BINARY. LIMA_IMAGES names an image archive, for VMs that reach no registry.
 """
 
@@ -149,7 +149,7 @@ HOURS = 2 * 3600.0  # s for a playbook: an emulated VM takes minutes to boot
 @pytest.mark.long
 @pytest.mark.skipif(not LIMA_IMAGE, reason="LIMA_IMAGE names no image for VMs of a real limactl")
 def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
-    """The README's lines on real VMs with real workers, and nothing is left."""
+    """The manual's lines on real VMs with real workers, and nothing is left."""
     machine = {
         "lima_hosts_image": [{"location": str(Path(LIMA_IMAGE).resolve()), "arch": os.uname().machine}],
         "lima_hosts_emulation": True,
@@ -158,7 +158,7 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
         "warren_load_results_dir": str(tmp_path / "results"),
     }
     binary = {"~/warren/bin/warren-linux-{arch}": os.environ["WARREN_BINARY"]}
-    hosts_up, cluster_up, load, hosts_down = documented.commands(documented.README, "-i inventories/lima playbooks/")
+    hosts_up, cluster_up, load, _list, hosts_down = documented.commands(documented.DOCS / "hosts.md#lima-vms", "-i ")
 
     with tempfile.TemporaryDirectory(prefix="l", dir="/tmp") as home:
 

@@ -1,6 +1,6 @@
 """The shell commands of the README and the guides, so that tests run what a reader would type.
 
-for argv in commands(README, "inventories/lima"):
+for argv in commands(README, "ansible-galaxy"):
     argv = adapted(argv, {"/usr/local/bin/warren": binary}, workers=1)
 
 As in a link, `DOCS / "clouds.md#aws"` selects one `##` section of a page.

@@ -201,8 +201,7 @@ argument_specs:
       warren_load_services_file:
         description: >-
           A YAML file on the controller that lists kinds of services, which the run uses in rotation; see
-          C(examples/services.yml). A kind may have C(image), C(replicas), C(env), C(command) and C(weight), its
-          relative share of the services. Image and replicas default to the run's. Short name C(services_file).
+          C(docs/scenarios.md). Short name C(services_file).
         type: str
       # Containers
       warren_load_image:
