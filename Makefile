@@ -35,11 +35,12 @@ help:
 	@echo "make load-medium  load-large, load-massive: the same with more; make load-custom ARGS='-e services=500 -e replicas=5'"
 	@echo "make setup        only set up .venv"
 	@echo "make check        lint and unit tests, for the work at hand"
-	@echo "make test         lint and the tests that CI runs"
-	@echo "make test ONLY=unit,molecule   some of them: $(AREAS)"
+	@echo "make test         lint, the unit tests and one load test"
+	@echo "make test-rest    the other checks and tests that CI runs"
+	@echo "make test ONLY=unit,molecule   parts of both: $(AREAS)"
 	@echo "make test ONLY=second-leg      unit tests and one load test on the oldest Python at hand"
 	@echo "make contract WARREN_BINARY=PATH   the contract suite against the real Warren program"
-	@echo "make test-long    what takes too long for make test; PART=contract, survival, clouds, hosts, manual, molecule or runs for one part"
+	@echo "make test-long    what takes too long for CI; PART=contract, survival, clouds, hosts, manual, molecule or runs for one part"
 	@echo "make test-second-leg       all tests on the oldest Python at hand"
 	@echo "make test-pythons lint and sanity on the oldest and the newest supported Python, pylint on those between"
 	@echo "make test ONLY=macos           unit, contract and survival tests in a stand-in for macOS; needs root on Linux"
@@ -103,12 +104,15 @@ ONLY ?= test
 # The recipes use exec so that a SIGTERM to make reaches the script, which then stops everything that the tests started.
 AREAS := lint sanity unit contract integration survival molecule
 
-.PHONY: test check $(AREAS) benchmark confusion fuzz test-long test-kills test-second-leg test-pythons
+.PHONY: test check $(AREAS) benchmark confusion fuzz test-rest test-long test-kills test-second-leg test-pythons
 test: $(TEST_READY)
 	@exec $(BIN)/python $(RUN_SESSIONS) $(ONLY)
 
 check $(AREAS) benchmark confusion fuzz: $(TEST_READY)
 	@exec $(BIN)/python $(RUN_SESSIONS) $@
+
+test-rest: $(TEST_READY)
+	@exec $(BIN)/python $(RUN_SESSIONS) rest
 
 test-long: $(TEST_READY)
 	@exec $(BIN)/python $(RUN_SESSIONS) $(if $(PART),long-$(PART),long)

@@ -1,7 +1,8 @@
 """The checks and tests of this repository.
 
-`make test` runs those with the tag `test` (scripts/run_sessions.py). Sessions that put load on a cluster run alone,
-because their clusters miss deadlines if they wait long for a CPU. The others run side by side.
+`make test` runs those with the tag `test` in the order of this file, and `make test-rest` those with the tag `rest`
+(scripts/run_sessions.py). Sessions that put load on a cluster run alone, because their clusters miss deadlines if they
+wait long for a CPU. The others run side by side.
 """
 
 from __future__ import annotations
@@ -27,7 +28,8 @@ TESTS = f"{COLLECTION}/tests"
 # Seconds after which a test fails with its stack, so that a hang is reported by name.
 TIMEOUT, LONG_TIMEOUT = 600, 1800
 # These integration tests start first. One that started last would run on while the other cores are idle.
-SLOW_FILES = ("test_containers", "test_scenarios", "test_ssh_journey", "test_standalone")
+SLOW_FILES = ("test_containers", "test_scenarios", "test_ssh_journey")
+JOURNEY = f"{TESTS}/integration/test_standalone.py"
 # The parts of `make test-long`. Integration tests that no part names belong to long-runs.
 LONG_INTEGRATION = {
     "clouds": ("aws_guide", "clouds", "lima_hosts"),
@@ -61,41 +63,93 @@ def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = (), ti
     session.run(*prefix, "python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
 
 
-@nox.session(python=False, tags=["test"], allow_parallel=False)
+@nox.session(python=False, tags=["test", "lint", "check"])
+def ruff(session: nox.Session) -> None:
+    session.run("ruff", "check")
+    session.run("ruff", "format", "--check")
+
+
+@nox.session(python=False, tags=["test", "lint", "check"])
+def reuse(session: nox.Session) -> None:
+    """Every file has a licence and a copyright."""
+    session.run("reuse", "lint", "--lines")
+
+
+@nox.session(python=False, tags=["test", "lint", "check"])
+def changelog(session: nox.Session) -> None:
+    session.chdir(COLLECTION)
+    session.run("antsibull-changelog", "lint")
+    session.run("antsibull-changelog", "lint-changelog-yaml", "changelogs/changelog.yaml")
+
+
+@nox.session(python=False, tags=["test", "lint", "check"])
+def yamllint(session: nox.Session) -> None:
+    session.run("yamllint", "--strict", ".")
+
+
+@nox.session(python=False, tags=["test", "lint", "check"])
+def imports(session: nox.Session) -> None:
+    """The layers of the controller's packages, which pyproject.toml lists."""
+    session.run("lint-imports", "--no-cache", "--no-logo", env={"PYTHONPATH": str(ROOT / "collections")})
+
+
+@nox.session(python=False, tags=["test", "lint", "check"])
+def mypy(session: nox.Session) -> None:
+    session.run("mypy")
+
+
+@nox.session(name="ansible-lint", python=False, tags=["test", "lint"])
+def ansible_lint(session: nox.Session) -> None:
+    session.run("ansible-lint", "--offline")
+
+
+@nox.session(python=False, tags=["test", "check"])
+def unit(session: nox.Session) -> None:
+    """Unit tests; with `-- --cov` their coverage."""
+    pytest(session, "-n3", "-q", "scripts", f"{TESTS}/unit")
+
+
+@nox.session(python=False, tags=["test", "integration"], allow_parallel=False)
+def journey(session: nox.Session) -> None:
+    """The collection is built and installed, and runs load-small."""
+    pytest(session, JOURNEY, "-m=not long", "--basetemp=.cache/journey")
+
+
+@nox.session(python=False, tags=["rest"], allow_parallel=False)
 def contract(session: nox.Session) -> None:
     """What the simulator must have in common with Warren; with WARREN_BINARY=PATH against the real program too."""
     pytest(session, "-n3", "--dist=loadfile", f"{TESTS}/contract", "-m=not long")
 
 
-@nox.session(python=False, tags=["test"], allow_parallel=False)
+@nox.session(python=False, tags=["rest"], allow_parallel=False)
 def survival(session: nox.Session) -> None:
     """Runs that meet failures: killed processes, full disks, interrupted controllers."""
     pytest(session, "-n3", "--dist=worksteal", f"{TESTS}/survival", "-m=not long", "--basetemp=.cache/survival")
 
 
-@nox.session(python=False, tags=["test"], allow_parallel=False)
+@nox.session(python=False, tags=["rest"], allow_parallel=False)
 def integration(session: nox.Session) -> None:
     """Whole playbooks."""
     files = sorted((ROOT / TESTS).glob("integration/test_*.py"), key=lambda file: (file.stem not in SLOW_FILES, file))
     spread = ["-n3", "--dist=loadfile", "--no-loadscope-reorder"]
-    names = [str(file.relative_to(ROOT)) for file in files]
+    names = [str(file.relative_to(ROOT)) for file in files if file != ROOT / JOURNEY]
     # The journeys run several playbooks each, and take 10 minutes on a busy machine.
     pytest(session, *spread, *names, "-m=not long", "--basetemp=.cache/integration", timeout=2 * TIMEOUT)
 
 
-@nox.session(python=False, tags=["test"])
+@nox.session(python=False, tags=["rest"])
 def sanity(session: nox.Session) -> None:
     """ansible-test sanity, without containers."""
     session.chdir(COLLECTION)
     session.run("ansible-test", "sanity", "--python", PYTHON, "--color", "no", *session.posargs)
 
 
-# These scenarios send load. In `make test`, the integration and survival tests cover that.
+# These scenarios send load. In `make test-rest`, the integration and survival tests cover that.
 LONG_SCENARIOS = ("interrupted", "load-small", "verdict-flips")
 
 
 def molecule(scenario: str) -> None:
-    tags = ["long", "long-molecule"] if scenario in LONG_SCENARIOS else ["test", "molecule"]
+    tags = ["long", "long-molecule"] if scenario in LONG_SCENARIOS else ["rest", "molecule"]
 
     @nox.session(name=f"molecule-{scenario}", python=False, tags=tags, allow_parallel=scenario not in LONG_SCENARIOS)
     def session_of_scenario(session: nox.Session) -> None:
@@ -126,7 +180,7 @@ def on_other_python(version: str, part: str, *selection: str) -> None:
     """
 
     # Not in parallel: runs of ansible-test share tests/output, and those of galaxy-importer the tarball.
-    @nox.session(name=f"{part}-{version}", python=False, tags=["other-pythons"], allow_parallel=False)
+    @nox.session(name=f"{part}-{version}", python=False, tags=["rest", "other-pythons"], allow_parallel=False)
     def session_on_python(session: nox.Session) -> None:
         python = ["scripts/with-python", version]
         if subprocess.call([*python, "-c", ""]) == NOT_AT_HAND:
@@ -153,29 +207,7 @@ def macos(session: nox.Session) -> None:
     pytest(session, "-n2", "--dist=loadfile", *folders, "-m=not long", prefix=prefix)
 
 
-@nox.session(python=False, tags=["test", "check"])
-def unit(session: nox.Session) -> None:
-    """Unit tests; with `-- --cov` their coverage."""
-    pytest(session, "-n3", "-q", "scripts", f"{TESTS}/unit")
-
-
-@nox.session(name="ansible-lint", python=False, tags=["test", "lint"])
-def ansible_lint(session: nox.Session) -> None:
-    session.run("ansible-lint", "--offline")
-
-
-@nox.session(python=False, tags=["test", "lint", "check"])
-def mypy(session: nox.Session) -> None:
-    session.run("mypy")
-
-
-@nox.session(python=False, tags=["test", "lint", "check"])
-def imports(session: nox.Session) -> None:
-    """The layers of the controller's packages, which pyproject.toml lists."""
-    session.run("lint-imports", "--no-cache", "--no-logo", env={"PYTHONPATH": str(ROOT / "collections")})
-
-
-@nox.session(name="collection-checks", python=False, tags=["test", "lint"])
+@nox.session(name="collection-checks", python=False, tags=["rest", "lint"])
 def collection_checks(session: nox.Session) -> None:
     """Documentation, action groups and unwanted files, by antsibull-nox."""
     command = ["nox", "-f", f"{COLLECTION}/noxfile.py", "--envdir", str(ROOT / ENVDIR), "-R"]
@@ -185,35 +217,11 @@ def collection_checks(session: nox.Session) -> None:
         session.error("antsibull-nox skipped a check")
 
 
-@nox.session(name="galaxy-importer", venv_backend="uv|virtualenv", tags=["test", "lint"])
+@nox.session(name="galaxy-importer", venv_backend="uv|virtualenv", tags=["rest", "lint"])
 def galaxy_importer(session: nox.Session) -> None:
     """What Galaxy does with a new version. It needs an older attrs than nox."""
     session.install("galaxy-importer>=0.4.30")
     session.run("python", "scripts/tarball.py")
-
-
-@nox.session(python=False, tags=["test", "lint", "check"])
-def changelog(session: nox.Session) -> None:
-    session.chdir(COLLECTION)
-    session.run("antsibull-changelog", "lint")
-    session.run("antsibull-changelog", "lint-changelog-yaml", "changelogs/changelog.yaml")
-
-
-@nox.session(python=False, tags=["test", "lint", "check"])
-def yamllint(session: nox.Session) -> None:
-    session.run("yamllint", "--strict", ".")
-
-
-@nox.session(python=False, tags=["test", "lint", "check"])
-def reuse(session: nox.Session) -> None:
-    """Every file has a licence and a copyright."""
-    session.run("reuse", "lint", "--lines")
-
-
-@nox.session(python=False, tags=["test", "lint", "check"])
-def ruff(session: nox.Session) -> None:
-    session.run("ruff", "check")
-    session.run("ruff", "format", "--check")
 
 
 def long_part(name: str, *paths: str) -> None:

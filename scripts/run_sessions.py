@@ -191,8 +191,8 @@ def main(names: list[str]) -> int:
     sessions = chosen(names, known_sessions())
     allowed = patterns(ALLOWED_SKIPS.read_text(encoding="utf-8")) if os.environ.get("CI") else [""]
     LOGS.mkdir(parents=True, exist_ok=True)
-    for old in LOGS.iterdir():
-        old.unlink()
+    for old in (LOGS / "nox.json", *(LOGS / f"{name}.xml" for name in sessions)):
+        old.unlink(missing_ok=True)
     started = time.monotonic()
     env = clean_environment.variables()
     try:

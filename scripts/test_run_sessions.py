@@ -116,12 +116,20 @@ def test_every_part_that_make_names_exists() -> None:
     assert run_sessions.chosen(["second-leg"], known) == ["second-leg"]
 
 
+def test_the_two_targets_of_ci_run_every_part_once() -> None:
+    known = run_sessions.known_sessions()
+    first, rest = (run_sessions.chosen([name], known) for name in ("test", "rest"))
+    parts = ["lint", "sanity", "unit", "contract", "integration", "survival", "molecule", "other-pythons"]
+    assert sorted(first + rest) == sorted(run_sessions.chosen(parts, known))
+    assert (first[0], first[-2:]) == ("ruff", ["unit", "journey"])
+
+
 def test_ci_checks_every_supported_python() -> None:
     root = Path(run_sessions.__file__).parents[1]
     supported = set(re.findall(r"python(3\.\d+)", (root / "scripts/find-python").read_text(encoding="utf-8")))
     script = (root / ".ci/run").read_text(encoding="utf-8")
     assert supported <= set(re.findall(r"for version in (.*); do", script)[0].split())
-    parts = re.findall(r"exec make test ONLY=(\S+)", script)[0].split(",")
+    parts = [name.removeprefix("test-") for name in re.findall(r"exec make --keep-going (.*)", script)[0].split()]
     sessions = run_sessions.chosen(parts, run_sessions.known_sessions())
     others = supported - {f"{sys.version_info.major}.{sys.version_info.minor}"}
     ends = others & {min(supported), max(supported)}
