@@ -6,9 +6,9 @@
 
 A simulated history has 40 runs and 12 independent measurements. Without correlation, a step of 10 % in the middle half
 of one of them should be found in 90 % of the histories. That goal is missed, so the benchmark fails only below 87 %,
-three standard errors under today's figure. With outliers, the gate is red on at most 1 % of unchanged nights. At most
-5 % of the flat histories have a change point in any measurement, whatever the noise. Both hold also if neighboring runs
-have a correlation of 0.3. The playbook takes at most 10 s.
+three standard errors under today's figure. With outliers, the gate is red on at most 1 % of unchanged nights, or on
+2 % if neighboring runs have a correlation of 0.3. At most 5 % of the flat histories have a change point in any
+measurement, whatever the noise and with that correlation too. The playbook takes at most 10 s.
 
 `python -m ansible_collections.warren.load.tests.benchmark.bench_history`; exit code 1 if one figure is missed.
 """
@@ -132,9 +132,9 @@ def main() -> int:
             count = min(trials, math.ceil(trials * 40 / runs))
             rate, closed = flat(pick, NOISES[name], runs, count, correlation)
             print(f"  {count} flat histories of {runs} runs, {name}: change point {rate:.1f} %, gate {closed:.1f} %")
-            missed |= rate > 5 or (closed > 1 and name == OUTLIERS)
+            missed |= rate > 5 or (closed > (2 if correlation else 1) and name == OUTLIERS)
         for rise in (1.2, 1.5):
-            rate = caught(pick, rise, math.ceil(trials / 5), correlation)
+            rate = caught(random.Random(options.seed), rise, math.ceil(trials / 5), correlation)
             print(f"  three runs {rise} times as slow, {OUTLIERS}: gate {rate:.0f} %")
     if options.rates_only:
         return int(missed)

@@ -64,6 +64,12 @@ def measured(state: Path) -> dict[str, t.Any]:
     return t.cast("dict[str, t.Any]", results["measurements"])
 
 
+def timed_seconds(state: Path) -> float:
+    """How long the newest run timed calls. That is a setting, and no cost of the tool."""
+    latency = measured(state)["latency"]
+    return float(latency["ended"] - latency["started"])
+
+
 def processes(state: Path) -> list[str]:
     """Command lines of what runs out of the sandbox."""
     return [command for command in process_table.command_lines().values() if f"{state}/" in command]

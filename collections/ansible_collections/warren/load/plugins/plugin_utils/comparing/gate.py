@@ -85,13 +85,18 @@ def conclude(found: Sequence[Change]) -> tuple[str, bool, str]:
         return UNKNOWN, False, _undecided(unknown)
     if not deciding:
         return UNKNOWN, False, "The runs have no measurement to compare."
-    if likely := [one for one in found if one.looks_worse]:
+    if likely := [one for one in found if is_likely_loss(one)]:
         green = not any(map(_is_large_loss, likely))
         return UNKNOWN, green, f"{_listed(likely)}, but that may be noise. {_undecided(likely)}"
     if better := [one for one in found if one.verdict == FASTER]:
         return FASTER, True, f"{_listed(better)}."
     bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding]
     return NO_CHANGE, True, f"No change beyond {all_of(bounds)}."
+
+
+def is_likely_loss(change: Change) -> bool:
+    """Return whether an undecided change is worth a warning. In most comparisons, some tail looks worse by chance."""
+    return change.looks_worse and (not change.measure.tail or _is_large_loss(change))
 
 
 def _is_large_loss(change: Change) -> bool:

@@ -28,7 +28,7 @@ from .changes import (
     is_ratio_comparable,
 )
 from .conditions import changed_settings_error
-from .gate import Gate, bound_text, decide, percent_text, size_text
+from .gate import Gate, bound_text, decide, is_likely_loss, percent_text, size_text
 from .profile_gains import Gains, profile_gains
 from .set_report import GATE, SetReport, build_set_report, condition_differences, describe_programs, remarks
 from .sets import paired_values
@@ -127,7 +127,7 @@ def _deserves_row(change: Change, changes: Sequence[Change]) -> bool:
     if total := next((one for one in changes if one.measure.id == change.measure.part_of), None):
         return total.verdict in (SLOWER, FASTER)
     if change.verdict == UNKNOWN:
-        return change.measure.primary or change.looks_worse
+        return change.measure.primary or is_likely_loss(change)
     return change.verdict != NO_CHANGE or not change.measure.tail
 
 

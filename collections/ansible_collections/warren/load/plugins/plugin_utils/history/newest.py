@@ -33,7 +33,7 @@ CURRENT_WINDOW = datetime.timedelta(hours=12)  # only runs that started this clo
 OTHER_HOSTS_WINDOW = datetime.timedelta(days=30)
 IN_A_ROW = 3  # a regression needs this many bad runs in a row, and as many runs before them
 MAX_EARLIER_RUNS = 20
-DEVIATIONS = 2.5
+DEVIATIONS = 3
 USUAL = 0.85  # the quantile of the earlier runs to which the tolerance is added
 _OF_THE_TEST_BED = ("hosts", "warren.load", "measuring method")
 
@@ -136,7 +136,8 @@ def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
     for at in range(IN_A_ROW, len(runs) - IN_A_ROW + 1):
         earlier = sorted(losses[max(0, at - MAX_EARLIER_RUNS) : at])
         usual, three = earlier[len(earlier) // 2], losses[at : at + IN_A_ROW]
-        limit = max(earlier[int(USUAL * (len(earlier) - 1))] + tolerance, usual + DEVIATIONS * noise)
+        spread = noise * math.sqrt(1 + IN_A_ROW / len(earlier))  # the median of few runs is uncertain too
+        limit = max(earlier[int(USUAL * (len(earlier) - 1))] + tolerance, usual + DEVIATIONS * spread)
         # A disturbance that fades over several runs is not a level.
         halfway = (usual + max(filter(math.isfinite, three), default=usual)) / 2
         if min(three) > max(limit, halfway) and min(now, statistics.median(losses[at:])) > limit:

@@ -16,6 +16,7 @@ import yaml
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.phases import calling, latency, methods
 
@@ -105,9 +106,9 @@ def test_a_method_that_is_sometimes_refused_is_measured_all_the_same(run_phase, 
         assert run_phase(latency, latency.Options(RUN_ID, calls=20, rate=1000.0)).measurements["ok"] == 20
 
 
-def judged(ran):
+def judged(ran, rows=ROWS):
     measurements = {"latency": ran.measurements}
-    result = judge(measurements, ran.reporter.audit, ROWS, scale="small")
+    result = judge(measurements, ran.reporter.audit, rows, scale="small")
     return {entry["id"]: entry for entry in result["judgements"]}
 
 
@@ -159,7 +160,8 @@ def test_a_pass_needs_the_load_that_was_planned(run_phase, failing):
     failing(stop_in_the_middle)
     ran = run_phase(latency, latency.Options(RUN_ID, calls=1000, rate=1000.0))
     assert ran.measurements["withheld"] > 0
-    rows = judged(ran)
+    generous = {"id": "api-latency-p50", "limits": {"target": 60_000}}  # so that no stall of this machine decides
+    rows = judged(ran, load_rows(merge(OBJECTIVES, [generous])))
     assert (rows["api-latency-p50"]["verdict"], rows["calls-answered"]["verdict"]) == ("invalid", "invalid")
     assert "planned calls were not sent" in rows["api-latency-p50"]["note"]
 

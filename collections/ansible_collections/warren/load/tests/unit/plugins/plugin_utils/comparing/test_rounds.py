@@ -108,6 +108,13 @@ def test_stalls(base, new, green):
     assert compare(side("base", slowest=base), side("new", slowest=new)).green == green
 
 
+@pytest.mark.parametrize(("factor", "verdict"), [(0.5, "faster"), (1, "no change")])
+def test_a_noisy_tail_does_not_decide_the_verdict(factor, verdict):
+    report = compare(side("base", slowest=[10, 10, 20]), side("new", factor, slowest=[10, 90, 10]))
+    assert outcome(report) == (verdict, True)
+    assert "not enough runs" not in str(next(one for one in report.sections if one.id == "measurements").tables)
+
+
 def test_a_gain_is_not_faster_beside_a_likely_loss():
     report = compare(side("base"), side("new", 0.5, create=[3, 6, 2.5]))
     assert outcome(report) == ("not enough runs", True)
