@@ -95,10 +95,10 @@ releases:
           are no longer read from the inventory. Use ``-e``.
         - The defaults for managers, ports and address ranges adapt to the program
           and the machine.
-        - With ``profile=true``, real workers get a CPU profile too, so a comparison
-          can name a worker's function.
         - The report times every RPC. Slow RPCs, and goroutines, files or memory that
           keep rising, are findings.
+        - With ``profile=true``, real workers get a CPU profile too, so a comparison
+          can name a worker's function.
         - '``history.yml`` begins with the state of the newest runs. With ``-e gate=true``,
           it fails if they failed or got worse.'
         - '``hosts-up.yml`` warns of a size that Warren cannot hold, and logs in to
@@ -116,3 +116,64 @@ releases:
     fragments:
       - 0.3.0.yml
     release_date: '2026-12-28'
+  0.4.0:
+    changes:
+      breaking_changes:
+        - Comparisons now also fail for slower creates, updates, deletes, reads or
+          heartbeats, and for more CPU on real workers. The history gate stays red
+          until you ``accept`` the level.
+        - Runs now fail if Warren stops or moves a container that no fault hit, or
+          one of a service that your task did not change. With several managers,
+          ``leader-loss.yml`` therefore fails ``containers-stable`` too.
+        - Runs now fail if they passed only with kinder hollow workers. Like real
+          ones, these now reject a reply above 4 MiB, forget a stopped container
+          after 2 s, and back off between attempts to reconnect. If you have
+          repaired the worker, add ``reply-size``, ``stop-reports`` or ``reconnect``
+          to ``warren_load_repairs``.
+        - Runs now fail for wrong replies that were too rare to be seen. Each read
+          RPC is checked 30 times, and the state of nodes against their heartbeats.
+      bugfixes:
+        - A full disk, or the exit of hollow workers, makes a run ``invalid``, and
+          is no crash of Warren. Calls that sleep in Warren fail a run even on a busy
+          host.
+        - A size of a capacity search inherits neither records nor its mix of service
+          kinds from earlier sizes.
+        - A stale list is no failed delete, and no bystander is named as the holder
+          of a lock. With ``profile=true``, a red run keeps all CPU profiles.
+        - One slow or invalid night does not decide the history gate, and a misspelt
+          ``gate`` is refused.
+        - Results of a run under ``sudo`` belong to the calling user.
+        - The GitHub action cleans up after a cancelled comparison, reports a full
+          disk, and starts on self-hosted runners.
+      major_changes:
+        - 'A kind of service can have ``failing: true``. The objective ``failed-records`` fails
+          if its records leak.'
+        - 'A kind of service can have ``mode: global``, which puts a container on
+          each node. ``capacity.yml`` then finds how many nodes a manager holds.'
+        - One ``faults`` step is enough. It can stand after ``await`` or beside ``latency``
+          or ``hold``, more than once. With one manager, ``leader-loss.yml`` cuts
+          it off for 45 s.
+        - '``ab.yml`` runs about 12 short rounds. A measurement is worse if its interval
+          excludes zero and its estimate exceeds its tolerance, and missing evidence
+          is ``invalid``. With ``playbook``, ``scenario_file`` or objectives, the
+          programs run one after the other.'
+      minor_changes:
+        - New names in ``module_utils`` and ``plugin_utils`` are private. Names that
+          a release offered stay public.
+        - Reports show the containers per node and the slowest node, and the plan
+          warns of a disk that is too slow for the load's heartbeats.
+        - The GitHub action has the input ``timeout-minutes``, and the nightly example
+          compares builds.
+        - The summary gives the CPU, writes, folder growth and log volume of the manager
+          and of the largest real worker. A cost out of proportion to the load is
+          a finding.
+        - '``make test`` runs the linters, the unit tests and one load test. ``make
+          test-rest`` runs the rest of what CI runs.'
+      release_summary: Runs load every node, judge faults by what Warren did, and
+        show what the load cost. ``ab.yml`` compares eight RPCs by one rule. To upgrade,
+        let running tests finish, install this version, and run ``cleanup.yml`` if
+        a run was interrupted. Then repeat your stored baselines, because the measuring
+        method is now 4. ``docs/compatibility.md`` has the details.
+    fragments:
+      - 0.4.0.yml
+    release_date: '2026-12-29'
