@@ -12,6 +12,7 @@ With CI set, a skipped test fails unless its reason matches a line of .ci/allowe
 from __future__ import annotations
 
 import collections
+import functools
 import json
 import os
 import re
@@ -63,6 +64,7 @@ def chosen(names: list[str], known: dict[str, list[str]]) -> list[str]:
     return [session for session, tags in known.items() if {session, *tags} & set(names)]
 
 
+@functools.cache
 def known_sessions() -> dict[str, list[str]]:
     """The tags of each session; `nox --list` would name its defaults alone."""
     runpy.run_path(str(ROOT / "noxfile.py"))

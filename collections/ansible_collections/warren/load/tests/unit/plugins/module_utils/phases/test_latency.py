@@ -160,7 +160,8 @@ def test_a_pass_needs_the_load_that_was_planned(run_phase, failing):
     failing(stop_in_the_middle)
     ran = run_phase(latency, latency.Options(RUN_ID, calls=1000, rate=1000.0))
     assert ran.measurements["withheld"] > 0
-    generous = {"id": "api-latency-p50", "limits": {"target": 60_000}}  # so that no stall of this machine decides
+    # No stall of this machine can reach these limits.
+    generous = {"id": "api-latency-p50", "limits": dict.fromkeys(("target", "acceptable", "critical"), 60_000)}
     rows = judged(ran, load_rows(merge(OBJECTIVES, [generous])))
     assert (rows["api-latency-p50"]["verdict"], rows["calls-answered"]["verdict"]) == ("invalid", "invalid")
     assert "planned calls were not sent" in rows["api-latency-p50"]["note"]
