@@ -18,6 +18,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine
 from ansible_collections.warren.load.tests.support.aws_api import aws
 from ansible_collections.warren.load.tests.support.clouds import Cloud, aws_environment, moto
@@ -44,11 +45,7 @@ def main() -> int:
                 sys.exit(f"hosts-list does not list {options.hosts} hosts:\n{ran.output[-3000:]}")
             print(f"{playbook}: {ran.seconds:.1f} s")
             total += ran.seconds
-    good = total <= LIMIT_S
-    print(
-        f"{'met' if good else 'MISSED'}: {options.hosts} hosts up, listed, down in {total:.1f} s, limit {LIMIT_S:.0f} s"
-    )
-    return 0 if good else 1
+    return int(not holds(f"{options.hosts} hosts up, listed and down", total, "s", LIMIT_S, 182))
 
 
 if __name__ == "__main__":

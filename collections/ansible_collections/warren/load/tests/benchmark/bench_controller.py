@@ -22,6 +22,7 @@ import tempfile
 import time
 from pathlib import Path
 
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, machine, playbook
 
 LIMIT = 2.0  # % of a core
@@ -69,10 +70,7 @@ def main() -> int:
     own, total = shares.pop(run.pid), sum(shares.values())
     print(f"ansible-playbook itself while it waits: {own:.2f} % of a core")
     print(f"its worker and what that starts, to look at the generator: {total:.2f} % of a core")
-    holds = own + total <= LIMIT
-    figure = f"{own + total:.2f} % of a core (at most {LIMIT:g} %)"
-    print(f"controller CPU for progress: {figure}: {'holds' if holds else 'MISSED'}")
-    return int(not holds)
+    return int(not holds("controller CPU for progress", own + total, "% of a core", LIMIT, 2.3))
 
 
 if __name__ == "__main__":

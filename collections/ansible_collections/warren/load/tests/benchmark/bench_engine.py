@@ -7,8 +7,8 @@
     WARREN_BINARY=PATH python -m ansible_collections.warren.load.tests.benchmark.bench_engine
 
 CPU a call is the figure (limits 15 µs, and 0.2 times ghz's). It includes checking the replies. A busy machine raises
-it, and the rate depends on the server too. Without WARREN_BINARY the server is the simulator: it is Python, so the rate
-says little.
+it, and the rate depends on the server too. Without WARREN_BINARY it is skipped (exit code 77): the simulator
+answers so slowly that each reply wakes the engine by itself.
 """
 
 from __future__ import annotations
@@ -36,7 +36,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.samples import 
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
-from ansible_collections.warren.load.tests.support.worlds import World, python_environment, real, simulator
+from ansible_collections.warren.load.tests.support.worlds import World, python_environment, real
 
 LIMIT_US = 15.0
 GHZ_FACTOR = 0.2
@@ -134,9 +134,10 @@ def main() -> int:
         measured = engine(address, ca_file, Dialect(dialect), options.method, options.calls, options.outstanding)
         print(json.dumps(measured))
         return 0
-    binary = os.environ.get("WARREN_BINARY")
-    program = real(binary) if binary else simulator(Dialect.TASKS)
-    with World(program, managers=1) as world:
+    if not (binary := os.environ.get("WARREN_BINARY")):
+        print("skipped: WARREN_BINARY does not name a real Warren")
+        return 77
+    with World(real(binary), managers=1) as world:
         print(f"{world}, {options.method}, {options.outstanding} outstanding, {options.calls} calls")
         rounds, ratios = [], []
         for _round in range(options.rounds):

@@ -19,6 +19,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.support.worlds import Program, World, real, simulator
 
 MEMORY_MB, CPU_PERCENT = 120.0, 10.0
@@ -38,14 +39,11 @@ def measure(program: Program, workers: int, seconds: float) -> bool:
         cpu = 100 * (after["cpu_seconds"] - before["cpu_seconds"]) / period
         calls = sum(after[kind]["sent"] - before[kind]["sent"] for kind in ("heartbeats", "polls"))
         late = after["heartbeats"]["late"] + after["polls"]["late"]
-        good = memory <= MEMORY_MB and cpu <= CPU_PERCENT
         print(
-            f"{world}: {workers} hollow workers, one process, idle cluster: {memory:.0f} MB (at most {MEMORY_MB:.0f}), "
-            f"{cpu:.1f} % of a core (at most {CPU_PERCENT:.0f}); {calls} calls in {period:.0f} s, "
-            f"{after['missed_deadlines']} deadlines missed, {late} timers late: {'holds' if good else 'MISSED'}",
-            flush=True,
+            f"{world}: {workers} hollow workers, one process, idle cluster: {calls} calls in {period:.0f} s, "
+            f"{after['missed_deadlines']} deadlines missed, {late} timers late"
         )
-        return good
+        return holds("  memory", memory, "MB", MEMORY_MB) & holds("  CPU", cpu, "% of a core", CPU_PERCENT, 10.4)
 
 
 def main() -> int:

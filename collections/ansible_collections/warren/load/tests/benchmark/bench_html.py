@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import a
 from ansible_collections.warren.load.plugins.plugin_utils.report.html import page
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
 from ansible_collections.warren.load.tests.benchmark.bench_report import REPLICAS, SERVICES, run_options
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 
 ZERO, SECONDS, WORKERS = 1_800_000_000, 600, 100
 NODES = [f"manager-{n}" for n in range(1, 4)] + [f"worker-{n}" for n in range(1, WORKERS + 1)]
@@ -131,12 +132,11 @@ def main() -> int:
             document = large_run(folder, calls)
             started = time.perf_counter()
             size = (folder / "report.html").write_bytes(page.render(document, folder))
-            figures = [("made in", time.perf_counter() - started, seconds, "s"), ("size", size / 1e6, 3, "MB")]
-            figures.append(("drawn in", draw_time(folder / "report.html"), 3, "s"))
+            made = time.perf_counter() - started
             print(f"report.html of {len(NODES)} nodes, {SERVICES * REPLICAS} containers and {calls} calls")
-            for what, value, most, unit in figures:
-                print(f"  {what:9} {value:5.2f} {unit}, at most {most} {unit}")
-                missed |= value > most
+            missed |= not holds("  made in", made, "s", seconds)
+            missed |= not holds("  size", size / 1e6, "MB", 3)
+            missed |= not holds("  drawn in", draw_time(folder / "report.html"), "s", 3, 3.57)
     return int(missed)
 
 

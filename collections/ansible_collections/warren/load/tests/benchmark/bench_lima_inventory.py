@@ -22,6 +22,7 @@ import tempfile
 import time
 from pathlib import Path
 
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, machine
 
 LIMIT = 1.0  # s
@@ -73,10 +74,7 @@ def main() -> int:
             own.append(seconds([str(program), "list", "--format", "json"], environment)[0])
     beyond = statistics.median(took) - statistics.median(own)
     print(f"ansible-inventory --list: {statistics.median(took):.2f} s, limactl (a stub) {statistics.median(own):.3f} s")
-    holds = beyond <= LIMIT
-    figure = f"{beyond:.2f} s (at most {LIMIT:g} s)"
-    print(f"inventory of {VMS} Lima VMs beyond limactl's own time: {figure}: {'holds' if holds else 'MISSED'}")
-    return int(not holds)
+    return int(not holds(f"inventory of {VMS} Lima VMs beyond limactl's own time", beyond, "s", LIMIT, 1.31))
 
 
 if __name__ == "__main__":

@@ -19,6 +19,7 @@ import sys
 import tempfile
 from pathlib import Path
 
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import measured, run, timed_seconds
 
 OWN_SHARE, WHOLE = 15.0, 90.0
@@ -40,11 +41,7 @@ def main() -> int:
     with tempfile.TemporaryDirectory(prefix="warren-load-bench-") as folder:
         state = Path(folder)
         whole = [run(state, "load-small")[0] for _number in range(2)][1] - timed_seconds(state)
-        print(
-            f"load-small, second time, with the sandbox but not the timed calls: {whole:.1f} s (at most {WHOLE:.0f}): "
-            f"{'holds' if whole <= WHOLE else 'MISSED'}",
-            flush=True,
-        )
+        good = holds("load-small, second time, with the sandbox but not the timed calls", whole, "s", WHOLE)
         run(state, "cluster-up")
         shares = []
         try:
@@ -59,10 +56,8 @@ def main() -> int:
                 )
         finally:
             run(state, "cluster-down")
-        share = statistics.median(shares)
-        verdict = "holds" if share <= OWN_SHARE else "MISSED"
-        print(f"ours, median of {runs}: {share:.1f} s (at most {OWN_SHARE:.0f}): {verdict}")
-    return 0 if share <= OWN_SHARE and whole <= WHOLE else 1
+    good &= holds(f"ours, median of {runs}", statistics.median(shares), "s", OWN_SHARE, 45.3)
+    return int(not good)
 
 
 if __name__ == "__main__":

@@ -21,6 +21,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
 
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, machine
 
 LIMITS = {13: 10.0, 103: 60.0}  # hosts: seconds
@@ -76,13 +77,7 @@ def task(folder: Path) -> bool:
         took[host] = min(play(folder, str(folder / "play.yml")) for _turn in range(3)) / TASKS
     play(folder, "playbooks/hosts-down.yml")
     more = took["manager-1"] - took["localhost"]
-    good = more <= TASK_LIMIT
-    print(
-        f"a task in a host takes {1000 * more:+.0f} ms against one on the controller "
-        f"(at most {1000 * TASK_LIMIT:.0f} ms): {'holds' if good else 'MISSED'}",
-        flush=True,
-    )
-    return good
+    return holds("a task in a host, beyond one on the controller", 1000 * more, "ms", 1000 * TASK_LIMIT, 63)
 
 
 def main() -> int:

@@ -24,6 +24,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.support.worlds import Program, World, real, simulator
 
 CPU_PERCENT, MEMORY_MB = 1.0, 40.0
@@ -41,15 +42,13 @@ def watch(what: str, targets: list[Target], seconds: float) -> bool:
         spent = time.monotonic() - begin
     own = told["sampler"]
     share, memory = own["cpu_share"]["value"], own["rss"]["value"]
-    good = share <= CPU_PERCENT and memory <= MEMORY_MB and len(told["rows"]) == len(targets)
     page = f"{own['scrapes']} pages at {own['scrape_time']['value']} ms" if own["scrape_time"] else "no pages"
     print(
-        f"{what}: {len(told['rows'])} processes, {own['samples']} samples in {own['duration']['value']:.0f} s, {page}: "
-        f"{share:.2f} % of a core (at most {CPU_PERCENT:g}), {memory:.1f} MB (at most {MEMORY_MB:g}), "
-        f"collected in {spent:.2f} s: {'holds' if good else 'MISSED'}",
-        flush=True,
+        f"{what}: {len(told['rows'])} processes, {own['samples']} samples in {own['duration']['value']:.0f} s, {page}, "
+        f"collected in {spent:.2f} s"
     )
-    return good
+    good = holds("  CPU", share, "% of a core", CPU_PERCENT, 1.57) & holds("  memory", memory, "MB", MEMORY_MB)
+    return good and len(told["rows"]) == len(targets)
 
 
 def measure(program: Program, seconds: float) -> bool:

@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import n
 from ansible_collections.warren.load.plugins.module_utils.engine import loop
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.support.worlds import World, python_environment, real, simulator
 
 LIMIT_US = 200.0
@@ -94,9 +95,7 @@ def main() -> int:
                 "service time p50 {service_ms:.2f} ms; others {others}".format(others=pressure(), **rounds[-1])
             )
     best = min(found["p50_us"] for found in rounds)
-    good = best <= LIMIT_US
-    print(f"{'met' if good else 'MISSED'}: send lag p50 {best:.0f} µs, limit {LIMIT_US:.0f} µs")
-    return 0 if good else 1
+    return int(not holds("send lag p50", best, "µs", LIMIT_US, 213))
 
 
 if __name__ == "__main__":
