@@ -29,6 +29,7 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
 
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, machine
 
 FIGURES = ("ready", "again", "hundred", "fleet")
@@ -89,7 +90,7 @@ def hundred(folder: Path) -> list[bool]:
     ready = nodes(folder)
     held = [told("100 hosts with a process each up", up, 300, f", {ready} nodes", ready == 100)]
     down = play(folder, "cluster-down")[0] + play(folder, "hosts-down")[0]
-    return [*held, told("100 hosts with a process each down", down, 120)]
+    return [*held, holds("100 hosts with a process each down", down, "s", 120, 150)]
 
 
 def fleet(folder: Path) -> list[bool]:

@@ -24,6 +24,7 @@ from pathlib import Path
 sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containerd_events, process_table
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine
 from ansible_collections.warren.load.tests.support import container_worlds
 from ansible_collections.warren.load.tests.support.netns import Hosts, usable
@@ -33,13 +34,6 @@ IMAGE = "docker.io/library/busybox:latest"
 NUMBERS = ("150", "1000")
 CPU, MEMORY, SEEN = 1.0, 30.0, 1.0  # % of a core, MB, s
 REMOVED, AT_MOST = 5.0, 150  # s for as many containers; more are limited by the CPU
-
-
-def told(what: str, value: float, limit: float, unit: str) -> bool:
-    """Print a figure; whether it holds."""
-    good = value <= limit
-    print(f"{what}: {value:.2f} {unit} (at most {limit:g}): {'holds' if good else 'MISSED'}", flush=True)
-    return good
 
 
 def spent() -> float:
@@ -71,9 +65,9 @@ def inside(number: int) -> int:
     watch.close()
     cpu = 100 * (spent() - began - own) / WATCHED
     held = [
-        told("the watch, its start included", cpu, CPU, "% of a core"),
-        told("memory of its ctr", (usage.rss if usage else 0) / (1 << 20), MEMORY, "MB"),
-        told("from a death until it is written down", when - float(line.partition(",")[0]), SEEN, "s"),
+        holds("the watch, its start included", cpu, "% of a core", CPU),
+        holds("memory of its ctr", (usage.rss if usage else 0) / (1 << 20), "MB", MEMORY),
+        holds("from a death until it is written down", when - float(line.partition(",")[0]), "s", SEEN),
     ]
     before = spent()
     containerd.container_states(address)
@@ -82,7 +76,7 @@ def inside(number: int) -> int:
     containerd.remove(address, ids)
     lasted = time.monotonic() - begun
     if number <= AT_MOST:
-        held.append(told(f"removing {number} containers", lasted, REMOVED, "s"))
+        held.append(holds(f"removing {number} containers", lasted, "s", REMOVED, 7.84))
     else:
         print(f"removing {number} containers: {lasted:.0f} s")
     return 0 if all(held) and not containerd.container_states(address) else 1
