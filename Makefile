@@ -35,7 +35,7 @@ help:
 	@echo "make load-medium  load-large, load-massive: the same with more; make load-custom ARGS='-e services=500 -e replicas=5'"
 	@echo "make setup        only set up .venv"
 	@echo "make check        lint and unit tests, for the work at hand"
-	@echo "make test         lint, the unit tests and one load test"
+	@echo "make test         quick linters, the unit tests and one load test"
 	@echo "make test-rest    the other checks and tests that CI runs"
 	@echo "make test ONLY=unit,molecule   parts of both: $(AREAS)"
 	@echo "make test ONLY=second-leg      unit tests and one load test on the oldest Python at hand"

@@ -98,11 +98,6 @@ def mypy(session: nox.Session) -> None:
     session.run("mypy")
 
 
-@nox.session(name="ansible-lint", python=False, tags=["test", "lint"])
-def ansible_lint(session: nox.Session) -> None:
-    session.run("ansible-lint", "--offline")
-
-
 @nox.session(python=False, tags=["test", "check"])
 def unit(session: nox.Session) -> None:
     """Unit tests; with `-- --cov` their coverage."""
@@ -135,6 +130,11 @@ def integration(session: nox.Session) -> None:
     names = [str(file.relative_to(ROOT)) for file in files if file != ROOT / JOURNEY]
     # The journeys run several playbooks each, and take 10 minutes on a busy machine.
     pytest(session, *spread, *names, "-m=not long", "--basetemp=.cache/integration", timeout=2 * TIMEOUT)
+
+
+@nox.session(name="ansible-lint", python=False, tags=["rest", "lint"])
+def ansible_lint(session: nox.Session) -> None:
+    session.run("ansible-lint", "--offline")
 
 
 @nox.session(python=False, tags=["rest"])
