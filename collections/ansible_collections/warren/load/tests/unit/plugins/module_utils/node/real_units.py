@@ -39,7 +39,7 @@ def unit(tmp_path: Path) -> Iterator[Callable[[str], Program]]:
     systemd.remove_unit(name)
 
 
-ENDLESS = "import os, time; print('ready', os.environ['HOME'], flush=True); time.sleep(600)"
+ENDLESS = "import os, time; print('ready ' + os.environ['HOME'], flush=True); time.sleep(600)"
 
 
 def test_a_real_unit(tmp_path: Path, unit: Callable[[str], Program]) -> None:

@@ -325,7 +325,7 @@ def test_what_can(name: str) -> None:
 
 SERVE = (
     "import socket, sys, time; s = socket.create_server(('127.0.0.1', 0)); "
-    "print('port', s.getsockname()[1], flush=True); time.sleep(60)"
+    "print(f'port {s.getsockname()[1]}', flush=True); time.sleep(60)"
 )
 
 
