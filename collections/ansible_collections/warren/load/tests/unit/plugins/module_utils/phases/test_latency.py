@@ -106,9 +106,9 @@ def test_a_method_that_is_sometimes_refused_is_measured_all_the_same(run_phase, 
         assert run_phase(latency, latency.Options(RUN_ID, calls=20, rate=1000.0)).measurements["ok"] == 20
 
 
-def judged(ran, rows=ROWS):
+def judged(ran, rows=None):
     measurements = {"latency": ran.measurements}
-    result = judge(measurements, ran.reporter.audit, rows, scale="small")
+    result = judge(measurements, ran.reporter.audit, rows or ROWS, scale="small")
     return {entry["id"]: entry for entry in result["judgements"]}
 
 
