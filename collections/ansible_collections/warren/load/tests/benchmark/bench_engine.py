@@ -36,6 +36,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.samples import 
 from ansible_collections.warren.load.plugins.module_utils.phases.expected_services import ExpectedServices
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyTally
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
+from ansible_collections.warren.load.tests.benchmark import goals
 from ansible_collections.warren.load.tests.support.worlds import World, python_environment, real
 
 LIMIT_US = 15.0
@@ -150,10 +151,8 @@ def main() -> int:
                 ratios.append(rounds[-1]["cpu_us"] / other[0])
                 print(f"ghz    {other[0]:6.1f} µs CPU a call {other[1]:7.0f} calls/s; engine/ghz {ratios[-1]:.2f}")
     cpu, ratio = statistics.median(measured["cpu_us"] for measured in rounds), statistics.median(ratios or [0.0])
-    good = cpu <= LIMIT_US and ratio <= GHZ_FACTOR
-    paired = f"{ratio:.3f} × ghz (limit {GHZ_FACTOR})" if ratios else "ghz is not on PATH"
-    print(f"{'met' if good else 'MISSED'}: median {cpu:.1f} µs a call (limit {LIMIT_US:.0f}), {paired}")
-    return 0 if good else 1
+    print(f"{ratio:.3f} × ghz (limit {GHZ_FACTOR})" if ratios else "ghz is not on PATH")
+    return int(not goals.holds("median CPU a call", cpu, "µs", LIMIT_US, 34.4) or ratio > GHZ_FACTOR)
 
 
 if __name__ == "__main__":

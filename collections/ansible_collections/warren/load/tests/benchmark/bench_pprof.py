@@ -37,6 +37,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import 
     leaks,
     smallest_detectable_leak,
 )
+from ansible_collections.warren.load.tests.benchmark import goals
 from ansible_collections.warren.load.tests.benchmark.playbooks import machine
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made, record
 
@@ -101,8 +102,8 @@ def decoding(rounds: int) -> bool:
         times.append(time.process_time() - begun)
         time.sleep(PAUSE)
     best, median = min(times), statistics.median(times)
-    figure = f"{best * 1e3:.0f} ms of CPU, median {median * 1e3:.0f} ms (at most {DECODING * 1e3:.0f} ms)"
-    return told(f"decode a heap profile of {samples} samples, {len(data) / 1024:.0f} KB", figure, best <= DECODING)
+    what = f"decode a heap profile of {samples} samples, {len(data) / 1024:.0f} KB (median {median * 1e3:.0f} ms), best"
+    return not goals.holds(what, best * 1e3, "ms of CPU", DECODING * 1e3, 92)
 
 
 def alarms(runs: int, period: int, seed: int) -> bool:
