@@ -71,7 +71,7 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "hollow_pid_file": lambda run: run.hollow_pid_file or "",
     # Lookups that return the load test steps for this host, and the test's verdict.
     "lane": steps.steps_for_host,
-    "dropped": lambda run: run.host in run.state.dropped,
+    "dropped": lambda run: run.was_dropped,
     "verdict": conclude.verdict,
 }
 

@@ -103,7 +103,6 @@ DERIVED: dict[str, Callable[[Run], object]] = {
     "removed_containers": lambda run: _collected(run, "removals"),
     "seen": lambda run: _collected(run, "samplers"),
     "profiled": lambda run: _collected(run, "profilers"),
-    "was_dropped": lambda run: run.host in run.state.dropped,
     "fault": lambda run: run.fault or {},
     "fault_rows": faults.injected_faults,
     "fault_done": faults.was_attempted,

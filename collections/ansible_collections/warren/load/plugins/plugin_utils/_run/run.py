@@ -300,6 +300,11 @@ class Run:
         silent = max((step["timeout"] for step in self.schedule.steps if step["phase"] == TASKS), default=0)
         return MARGIN + self.pull_seconds + silent
 
+    @overridable("load_was_dropped")
+    def was_dropped(self) -> bool:
+        """Whether Ansible dropped this host from the play during one of the user's tasks."""
+        return self.host in self.state.dropped
+
     @overridable("load_lock_expiry")
     def lock_expiry(self) -> float:
         return self.schedule.max_seconds + float(self.cleanup_deadline) + self.pull_seconds + MARGIN
