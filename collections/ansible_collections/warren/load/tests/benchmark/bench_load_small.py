@@ -5,7 +5,7 @@
 """What a person waits for at `load-small`: the tool's own share on a running cluster, and the whole of a second run.
 
 On a running cluster, Warren's own timers take two spans: first create to last container running, and first delete to
-last record gone. The timed calls take a third. What is left of the wall time is ours, at most 15 s. `make load-small`,
+last record gone. What is left of the wall time, without the timed calls, is ours: at most 15 s. `make load-small`,
 set-up done, sandbox up and down included, takes at most 90 s apart from the timed calls.
 
 `python -m ansible_collections.warren.load.tests.benchmark.bench_load_small [--runs N]`; exit code 1 if one is missed.

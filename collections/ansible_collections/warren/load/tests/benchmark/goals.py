@@ -10,7 +10,7 @@ miss, and fails only if the figure gets worse than on that machine.
 
 from __future__ import annotations
 
-MARGIN = 1.5  # the speed of a shared VM varies by that much
+MARGIN = 1.5  # for the varying speed of a shared VM
 
 
 def holds(what: str, value: float, unit: str, goal: float, today: float = 0.0) -> bool:

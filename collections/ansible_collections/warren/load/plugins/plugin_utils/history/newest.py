@@ -124,7 +124,8 @@ def _regression_start(measure: Measure, runs: Sequence[Record]) -> int | None:
     """Return the index of the run at which an open regression began, or None.
 
     A regression begins with three runs in a row that agree on a level beyond the limit that the runs before them set.
-    It is open while most runs since, and most of the newest three, are beyond that limit. So is a missing value.
+    It is open while most runs since, and most of the newest three, are beyond that limit.
+    A missing value is beyond any limit.
     """
     known = [run.readings[measure] for run in runs if measure in run.readings]
     added, sign = positive_offset(measure, known), -1 if measure.higher_is_better else 1
