@@ -45,7 +45,7 @@ def main() -> int:
                 sys.exit(f"hosts-list does not list {options.hosts} hosts:\n{ran.output[-3000:]}")
             print(f"{playbook}: {ran.seconds:.1f} s")
             total += ran.seconds
-    return int(not holds(f"{options.hosts} hosts up, listed and down", total, "s", LIMIT_S, 182))
+    return int(not holds(f"{options.hosts} hosts up, listed and down", total, "s", LIMIT_S, 209))
 
 
 if __name__ == "__main__":

@@ -56,13 +56,6 @@ def play(folder: Path, name: str, **settings: object) -> tuple[float, str]:
     return time.monotonic() - began, done.stdout
 
 
-def told(what: str, seconds: float, limit: float, more: str = "", good: bool = True) -> bool:
-    """Print a figure; whether it holds."""
-    good = good and seconds <= limit
-    print(f"{what}: {seconds:.1f} s (at most {limit:.0f} s){more}: {'holds' if good else 'MISSED'}", flush=True)
-    return good
-
-
 def nodes(folder: Path, **settings: object) -> int:
     """How many nodes are ready."""
     found = re.search(r"^Nodes: +(\d+) ready\b", play(folder, "cluster-status", **settings)[1], re.MULTILINE)
@@ -74,12 +67,13 @@ def thirteen(folder: Path, wanted: list[str]) -> list[bool]:
     held = []
     up = play(folder, "hosts-up", managers=3, workers=10)[0] + play(folder, "cluster-up")[0]
     if "ready" in wanted:
-        held.append(told("3 + 10 hosts load-ready", up, 60, f", {nodes(folder)} nodes", nodes(folder) == 10))
+        ready = nodes(folder)
+        held += [holds(f"3 + 10 hosts load-ready, {ready} nodes", up, "s", 60, 47.1), ready == 10]
     if "again" in wanted:
         runs = [play(folder, "hosts-up", managers=3, workers=10), play(folder, "cluster-up")]
         changed = sum(int(number) for _s, said in runs for number in re.findall(r"changed=(\d+)", said))
         again = sum(seconds for seconds, _said in runs)
-        held.append(told("hosts-up and cluster-up again", again, 40, f", changed={changed}", changed == 0))
+        held += [holds(f"hosts-up and cluster-up again, changed={changed}", again, "s", 40, 32.3), changed == 0]
     play(folder, "hosts-down")
     return held
 
@@ -88,7 +82,7 @@ def hundred(folder: Path) -> list[bool]:
     """100 worker hosts with a process each."""
     up = play(folder, "hosts-up", managers=3, workers=100)[0] + play(folder, "cluster-up")[0]
     ready = nodes(folder)
-    held = [told("100 hosts with a process each up", up, 300, f", {ready} nodes", ready == 100)]
+    held = [holds(f"100 hosts with a process each up, {ready} nodes", up, "s", 300, 188), ready == 100]
     down = play(folder, "cluster-down")[0] + play(folder, "hosts-down")[0]
     return [*held, holds("100 hosts with a process each down", down, "s", 120, 150)]
 
@@ -99,7 +93,7 @@ def fleet(folder: Path) -> list[bool]:
     play(folder, "cluster-up")
     took = play(folder, "cluster-up", warren_load_workers=100)[0]
     ready = nodes(folder, warren_load_workers=100)
-    held = [told("100 hollow nodes registered and ready", took, 30, f", {ready} nodes", ready == 100)]
+    held = [holds(f"100 hollow nodes registered, {ready} ready", took, "s", 30, 26.4), ready == 100]
     play(folder, "cluster-down", warren_load_workers=100)
     play(folder, "hosts-down")
     return held

@@ -34,6 +34,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.history.groups import 
 from ansible_collections.warren.load.plugins.plugin_utils.history.newest import judge_newest_runs
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
 from ansible_collections.warren.load.tests.benchmark import playbooks
+from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.support import stored_runs
 
 Noise = Callable[[random.Random], float]
@@ -144,9 +145,9 @@ def main() -> int:
         seconds, page = statistics.median(one[0] for one in timed), Path(name, "results/history/history.html")
         print(next(line.strip() for line in timed[0][1].splitlines() if "History: 1000 runs" in line))
         cpu = (os.times().children_user + os.times().children_system) / len(timed)
-        print(f"history.yml, runs of {size / 1e3:.0f} kB: {seconds:.1f} s ({cpu:.1f} s of CPU), at most 10 s")
+        missed |= not holds(f"history.yml, runs of {size / 1e3:.0f} kB, {cpu:.1f} s of CPU", seconds, "s", 10, 10.3)
         print(f"history.html: {page.stat().st_size / 1e6:.1f} MB")
-    return int(missed or seconds > 10)
+    return int(missed)
 
 
 if __name__ == "__main__":

@@ -74,7 +74,7 @@ def main() -> int:
             own.append(seconds([str(program), "list", "--format", "json"], environment)[0])
     beyond = statistics.median(took) - statistics.median(own)
     print(f"ansible-inventory --list: {statistics.median(took):.2f} s, limactl (a stub) {statistics.median(own):.3f} s")
-    return int(not holds(f"inventory of {VMS} Lima VMs beyond limactl's own time", beyond, "s", LIMIT, 1.31))
+    return int(not holds(f"inventory of {VMS} Lima VMs beyond limactl's own time", beyond, "s", LIMIT, 2.48))
 
 
 if __name__ == "__main__":

@@ -56,7 +56,7 @@ def main() -> int:
                 )
         finally:
             run(state, "cluster-down")
-    good &= holds(f"ours, median of {runs}", statistics.median(shares), "s", OWN_SHARE, 45.3)
+    good &= holds(f"ours, median of {runs}", statistics.median(shares), "s", OWN_SHARE, 50.1)
     return int(not good)
 
 

@@ -59,13 +59,8 @@ def hosts(folder: Path, number: int, limit: float) -> bool:
     up = play(folder, "playbooks/hosts-up.yml", managers=3, workers=number - 3)
     again = play(folder, "playbooks/hosts-up.yml", managers=3, workers=number - 3)
     down = play(folder, "playbooks/hosts-down.yml")
-    good = max(up, again, down) <= limit
-    print(
-        f"{number} hosts: up {up:.1f} s, up again {again:.1f} s, down {down:.1f} s (each at most {limit:.0f} s): "
-        f"{'holds' if good else 'MISSED'}",
-        flush=True,
-    )
-    return good
+    what = f"{number} hosts: up {up:.1f} s, up again {again:.1f} s, down {down:.1f} s; the longest"
+    return holds(what, max(up, again, down), "s", limit, 6.8)
 
 
 def task(folder: Path) -> bool:

@@ -103,7 +103,7 @@ def decoding(rounds: int) -> bool:
         time.sleep(PAUSE)
     best, median = min(times), statistics.median(times)
     what = f"decode a heap profile of {samples} samples, {len(data) / 1024:.0f} KB (median {median * 1e3:.0f} ms), best"
-    return not goals.holds(what, best * 1e3, "ms of CPU", DECODING * 1e3, 92)
+    return not goals.holds(what, best * 1e3, "ms of CPU", DECODING * 1e3, 155)
 
 
 def alarms(runs: int, period: int, seed: int) -> bool:

@@ -25,10 +25,10 @@ LIMITS = {"medium": 120.0, "large": 360.0, "massive": 900.0}
 def main() -> int:
     """Print a line a scale; 1 if one is missed."""
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
-    parser.add_argument("scales", nargs="*", choices=[*LIMITS, []], default=list(LIMITS))
+    parser.add_argument("scales", nargs="*", choices=[*LIMITS, []], default=[])
     missed = 0
     print(machine(), flush=True)
-    for scale in parser.parse_args().scales:
+    for scale in parser.parse_args().scales or LIMITS:
         with tempfile.TemporaryDirectory(prefix="warren-load-bench-") as folder:
             state = Path(folder)
             wall = run(state, f"load-{scale}")[0] - timed_seconds(state)

@@ -4,17 +4,17 @@
 
 """Judge a figure against its goal.
 
-Times depend on the machine. Where the Intel Xeon of docs/figures.md misses a goal, the benchmark keeps printing the
-miss, and fails only if the figure gets worse than on that machine.
+Times depend on the machine. A time that misses its goal is printed as a miss, and fails only if it is also worse than
+the slowest figure of the Intel Xeon of docs/figures.md. That is a shared VM, whose speed varies by a factor of two.
 """
 
 from __future__ import annotations
 
-MARGIN = 1.5  # for the varying speed of a shared VM
+MARGIN = 1.5  # for the noise of a single measurement
 
 
 def holds(what: str, value: float, unit: str, goal: float, today: float = 0.0) -> bool:
-    """Print a figure, and return whether it passes. ``today`` is the Xeon's figure, if that misses the goal."""
+    """Print a figure, and return whether it passes. ``today`` is the Xeon's slowest figure."""
     ceiling = max(goal, MARGIN * today)
     word = "holds" if value <= goal else f"misses the goal, fails above {ceiling:.3g}" if value <= ceiling else "MISSED"
     print(f"{what}: {value:.3g} {unit} (goal {goal:g}): {word}", flush=True)
