@@ -145,7 +145,7 @@ def main() -> int:
         seconds, page = statistics.median(one[0] for one in timed), Path(name, "results/history/history.html")
         print(next(line.strip() for line in timed[0][1].splitlines() if "History: 1000 runs" in line))
         cpu = (os.times().children_user + os.times().children_system) / len(timed)
-        missed |= not holds(f"history.yml, runs of {size / 1e3:.0f} kB, {cpu:.1f} s of CPU", seconds, "s", 10, 10.3)
+        missed |= not holds(f"history.yml, runs of {size / 1e3:.0f} kB, {cpu:.1f} s of CPU", seconds, "s", 10, 14.6)
         print(f"history.html: {page.stat().st_size / 1e6:.1f} MB")
     return int(missed)
 

@@ -60,7 +60,7 @@ def hosts(folder: Path, number: int, limit: float) -> bool:
     again = play(folder, "playbooks/hosts-up.yml", managers=3, workers=number - 3)
     down = play(folder, "playbooks/hosts-down.yml")
     what = f"{number} hosts: up {up:.1f} s, up again {again:.1f} s, down {down:.1f} s; the longest"
-    return holds(what, max(up, again, down), "s", limit, 6.8)
+    return holds(what, max(up, again, down), "s", limit, 8.31)
 
 
 def task(folder: Path) -> bool:
