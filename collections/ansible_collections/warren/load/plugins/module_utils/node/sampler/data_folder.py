@@ -34,19 +34,23 @@ def find(pid: int, databases: Mapping[str, str]) -> str:
     return f"{process_table.PROC}/{pid}/root{given}" if given else os.path.dirname(min(databases.values(), default=""))
 
 
-def sizes(folder: str, since: float = 0.0) -> Counter[str]:
-    """Return the bytes that the files in a folder take on its disk, by name pattern, such as ``snapshots/*/state``.
+def sizes(folder: str) -> Counter[str]:
+    """Return the bytes that the files in a folder take on its disk, by name pattern, such as ``snapshots/*/state``."""
+    return _scan(folder, 0.0)[0]
 
-    Only files that were modified since the Unix time ``since`` count.
-    """
-    found: Counter[str] = Counter()
+
+def _scan(folder: str, since: float) -> tuple[Counter[str], Counter[str]]:
+    """Return the sizes of all files, and of those that were modified since the Unix time ``since``."""
+    found, modified = Counter[str](), Counter[str]()
     paths = (os.path.join(parent, name) for parent, _folders, names in os.walk(folder) for name in names)
     for path in itertools.islice(paths, MAX_FILES):
         with contextlib.suppress(OSError):
             status = os.lstat(path)
+            pattern, size = _NUMBERS.sub("*", path[len(folder) :].lstrip("/")), status.st_blocks * 512
+            found[pattern] += size
             if status.st_mtime >= since:
-                found[_NUMBERS.sub("*", path[len(folder) :].lstrip("/"))] += status.st_blocks * 512
-    return found
+                modified[pattern] += size
+    return found, modified
 
 
 class Growth:
@@ -58,9 +62,9 @@ class Growth:
 
     def metrics(self) -> dict[str, int]:
         """Return the growth of the folder and of the files that grew most, and the sizes of rewritten files."""
-        now = sizes(self.folder)
+        now, modified = _scan(self.folder, self._began)
         grown = now - self._before
-        rewritten = Counter({name: one for name, one in sizes(self.folder, self._began).items() if name not in grown})
+        rewritten = Counter({name: one for name, one in modified.items() if name not in grown})
         found = {GROWTH: max(0, sum(now.values()) - sum(self._before.values()))}
         for metric, files in ((GROWTH, grown), (REWRITTEN, +rewritten)):
             for name, size in files.most_common(FILES_SHOWN):
