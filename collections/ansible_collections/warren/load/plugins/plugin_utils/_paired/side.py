@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.reporter import
 from ansible_collections.warren.load.plugins.module_utils.node import commands, process_table, supervision
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import data_folder, disk_and_network
 
-from .spec import ADDRESSES, SideSpec, Start
+from .spec import ADDRESSES, NICE, SideSpec, Start
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence
@@ -34,7 +34,6 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.phases.messages import ServiceRecord
 
 T = t.TypeVar("T")
-NICE = -15  # as in series/rounds.py
 TIMEOUT = 10.0  # seconds, for a call or a command
 _PRIVATE_RUN = ("sh", "-c", 'mount -t tmpfs -o mode=755 tmpfs /run && exec "$@"', "sh")
 

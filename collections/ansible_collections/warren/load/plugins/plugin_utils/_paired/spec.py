@@ -12,6 +12,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 
 # The managers' addresses. Each is at the far end of a link that leaves no namespace of the round (RFC 2544).
 ADDRESSES = {"base": "198.18.1.2", "new": "198.18.2.2"}
+NICE = -15  # of all processes of a round
 
 
 class Start(t.TypedDict):

@@ -25,7 +25,7 @@ import ansible
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership import lock
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils._paired.spec import SideSpec, Spec
+from ansible_collections.warren.load.plugins.plugin_utils._paired.spec import NICE, SideSpec, Spec
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import raise_on_signals
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
@@ -50,7 +50,7 @@ if t.TYPE_CHECKING:
 
 ENTER = [
     # Raise the priority to reduce noise from other programs. If that is not permitted, nice only prints a warning.
-    *("nice", "-n", "-15"),
+    *("nice", "-n", str(NICE)),
     *("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
     # Keep the shell as pid 1, so that it reaps orphaned processes.
     *("sh", "-c", 'ip link set lo up && mount -t tmpfs -o mode=755 tmpfs /run && "$@"; exit $?', "sh"),

@@ -78,22 +78,6 @@ REQUEST_POLL_INTERVAL = 1.0
 MIN_PS_INTERVAL = 10.0  # minimum seconds between samples on hosts without /proc, where each sample runs ps
 
 
-class TargetFields(TypedDict, total=False):
-    """A description of a process to sample, as passed in an Ansible module option. See Target for the fields."""
-
-    name: str
-    kind: str
-    pid_file: str | None
-    match: str | None
-    listens: str | None
-    metrics_url: str | None
-    pprof_url: str | None
-    log_file: str | None
-    transient: bool
-    pid: int | None
-    stats_file: str | None
-
-
 class Settings(TypedDict, total=False):
     """The contents of a sampler's or profiler's settings file, except the targets.
 
