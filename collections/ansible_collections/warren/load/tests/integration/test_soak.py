@@ -59,12 +59,13 @@ def briefly(tmp_path: Path) -> dict[str, Any]:
 @pytest.mark.long
 def test_a_load_is_held_and_replaced(sandbox: Sandbox, briefly: dict[str, Any]) -> None:
     """With keep, as the guide has it: the load stays when the run is over, and with it the sandbox."""
-    run = sandbox.play("soak", **briefly, keep=True)
+    # The simulator's heap grows in steps of up to 1 MB. Within a minute, one step can make the trend too uncertain.
+    run = sandbox.play("soak", **briefly | {"hold": 100, "warren_load_churn_interval": 40}, keep=True)
     assert run.rc == 0
     assert any("cluster init" in command for command in sandbox.processes().values())
     results, verdicts = judged(sandbox)
     held = results["measurements"]["hold"]
-    assert held["duration"] >= 25
+    assert held["duration"] >= 100
     assert (held["services"], held["containers"], held["failed_looks"]) == (10, 20, 0)
     churn = held["churn"]
     assert churn["cycles"] == 2
@@ -72,7 +73,7 @@ def test_a_load_is_held_and_replaced(sandbox: Sandbox, briefly: dict[str, Any]) 
     assert churn["records_left"] == churn["records_purged"] == 8
     assert {name: verdicts[name] for name in HELD} == dict.fromkeys(HELD, "pass")
     assert {phase["name"]: phase["status"] for phase in results["run"]["phases"]}["hold"] == "ok"
-    assert "replacing 2 services every 10 s, 4 in all" in " ".join(run.stdout.split())
+    assert "replacing 2 services every 40 s, 4 in all" in " ".join(run.stdout.split())
     assert any("services replaced" in line for line in run.progress)
 
     cleaned = sandbox.play("cleanup")
