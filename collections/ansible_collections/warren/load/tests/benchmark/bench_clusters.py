@@ -68,12 +68,14 @@ def thirteen(folder: Path, wanted: list[str]) -> list[bool]:
     up = play(folder, "hosts-up", managers=3, workers=10)[0] + play(folder, "cluster-up")[0]
     if "ready" in wanted:
         ready = nodes(folder)
-        held += [holds(f"3 + 10 hosts load-ready, {ready} nodes", up, "s", 60, 47.1), ready == 10]
+        held.append(holds(f"3 + 10 hosts load-ready, {ready} nodes", up, "s", 60, 47.1, correct=ready == 10))
     if "again" in wanted:
         runs = [play(folder, "hosts-up", managers=3, workers=10), play(folder, "cluster-up")]
         changed = sum(int(number) for _s, said in runs for number in re.findall(r"changed=(\d+)", said))
         again = sum(seconds for seconds, _said in runs)
-        held += [holds(f"hosts-up and cluster-up again, changed={changed}", again, "s", 40, 32.3), changed == 0]
+        held.append(
+            holds(f"hosts-up and cluster-up again, changed={changed}", again, "s", 40, 32.3, correct=changed == 0)
+        )
     play(folder, "hosts-down")
     return held
 
@@ -82,7 +84,7 @@ def hundred(folder: Path) -> list[bool]:
     """100 worker hosts with a process each."""
     up = play(folder, "hosts-up", managers=3, workers=100)[0] + play(folder, "cluster-up")[0]
     ready = nodes(folder)
-    held = [holds(f"100 hosts with a process each up, {ready} nodes", up, "s", 300, 188), ready == 100]
+    held = [holds(f"100 hosts with a process each up, {ready} nodes", up, "s", 300, 188, correct=ready == 100)]
     down = play(folder, "cluster-down")[0] + play(folder, "hosts-down")[0]
     return [*held, holds("100 hosts with a process each down", down, "s", 120, 150)]
 
@@ -93,7 +95,7 @@ def fleet(folder: Path) -> list[bool]:
     play(folder, "cluster-up")
     took = play(folder, "cluster-up", warren_load_workers=100)[0]
     ready = nodes(folder, warren_load_workers=100)
-    held = [holds(f"100 hollow nodes registered, {ready} ready", took, "s", 30, 26.4), ready == 100]
+    held = [holds(f"100 hollow nodes registered, {ready} ready", took, "s", 30, 26.4, correct=ready == 100)]
     play(folder, "cluster-down", warren_load_workers=100)
     play(folder, "hosts-down")
     return held

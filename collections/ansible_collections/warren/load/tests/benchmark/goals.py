@@ -13,9 +13,9 @@ from __future__ import annotations
 MARGIN = 1.5  # for the noise of a single measurement
 
 
-def holds(what: str, value: float, unit: str, goal: float, today: float = 0.0) -> bool:
+def holds(what: str, value: float, unit: str, goal: float, today: float = 0.0, *, correct: bool = True) -> bool:
     """Print a figure, and return whether it passes. ``today`` is the Xeon's slowest figure."""
     ceiling = max(goal, MARGIN * today)
     word = "holds" if value <= goal else f"misses the goal, fails above {ceiling:.3g}" if value <= ceiling else "MISSED"
-    print(f"{what}: {value:.3g} {unit} (goal {goal:g}): {word}", flush=True)
-    return value <= ceiling
+    print(f"{what}: {value:.3g} {unit} (goal {goal:g}): {word if correct else 'MISSED'}", flush=True)
+    return correct and value <= ceiling

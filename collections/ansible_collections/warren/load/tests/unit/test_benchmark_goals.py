@@ -14,3 +14,8 @@ from ansible_collections.warren.load.tests.benchmark.goals import holds
 def test_a_known_miss_is_printed_and_fails_only_if_it_gets_worse(capsys, value, today, passes, said):
     assert holds("a time", value, "s", 1, today) == passes
     assert f"(goal 1): {said}" in capsys.readouterr().out
+
+
+def test_a_good_time_for_a_wrong_result_fails(capsys):
+    assert not holds("a time", 1, "s", 1, 2, correct=False)
+    assert "MISSED" in capsys.readouterr().out
