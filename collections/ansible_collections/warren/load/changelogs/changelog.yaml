@@ -136,6 +136,8 @@ releases:
         - A full disk, or the exit of hollow workers, makes a run ``invalid``, and
           is no crash of Warren. Calls that sleep in Warren fail a run even on a busy
           host.
+        - A run that is interrupted just as it claims the cluster no longer blocks
+          later runs.
         - A size of a capacity search inherits neither records nor its mix of service
           kinds from earlier sizes.
         - A stale list is no failed delete, and no bystander is named as the holder

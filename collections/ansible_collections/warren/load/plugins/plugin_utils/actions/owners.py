@@ -77,6 +77,9 @@ def _expired_claims(claims: list[_ClaimFields], now: float) -> list[_ClaimFields
 
 
 def is_dead(claim: Owner) -> bool:
-    """Return whether the claim's owner was a process on this machine that has since exited."""
-    alive = process_table.owner_alive(claim["machine"], claim["pid"], claim["start"])
-    return bool(claim["machine"] and claim["start"]) and alive is False
+    """Return whether the claim's owner was a process on this machine that has since exited.
+
+    The start time is empty if the owner was already exiting when its task made the claim. Then the pid alone counts.
+    """
+    start = claim["start"] or process_table.start_time(claim["pid"]) or ""
+    return bool(claim["machine"]) and process_table.owner_alive(claim["machine"], claim["pid"], start) is False

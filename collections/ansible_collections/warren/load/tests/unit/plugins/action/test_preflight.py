@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import multiprocessing
 import os
+import subprocess
 import time
 from unittest.mock import Mock
 
@@ -79,3 +80,12 @@ def test_a_playbook_that_was_killed_claims_nothing(monkeypatch, playbook, action
     with pytest.raises(Ended):
         action.run(None, {})
     assert len(claims) == 1
+
+
+def test_a_claim_without_a_start_time_ends_with_its_pid():
+    """A playbook that is exiting has no start time any more, but is still the parent of its task."""
+    with subprocess.Popen(["cat"], stdin=subprocess.PIPE) as playbook:
+        claim = owners.owner(playbook.pid) | {"start": ""}
+        assert not owners.is_dead(claim)
+    assert owners.is_dead(claim)
+    assert not owners.is_dead(claim | {"machine": "another"})
