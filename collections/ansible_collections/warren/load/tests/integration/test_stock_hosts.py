@@ -65,6 +65,8 @@ def test_a_host_with_python_3_10_sends_load_and_gets_no_packages(tmp_path):
     with ssh_hosts.made(tmp_path, groups, **python) as hosts:
         for name in groups:
             shutil.copytree(prefix, Path(hosts.directory, hosts.name, "hosts", name, "run/host/old"), symlinks=True)
+            # pyenv's builds load libpython from their original prefix, which a tmpfs hides on these hosts.
+            hosts.run(name, f"[ -d '{prefix}' ] || (mkdir -p '{prefix}' && mount --bind /run/host/old '{prefix}')")
         inventory = hosts.inventory / "hosts.json"
         inventory.write_text(
             json.dumps(json.loads(inventory.read_text()) | {"generators": {"hosts": {"manager-1": {}}}})
