@@ -134,7 +134,7 @@ def integration(session: nox.Session) -> None:
 
 @nox.session(name="ansible-lint", python=False, tags=["rest", "lint"])
 def ansible_lint(session: nox.Session) -> None:
-    session.run("ansible-lint", "--offline")
+    session.run("ansible-lint", "--offline", *session.posargs)
 
 
 @nox.session(python=False, tags=["rest"])
@@ -193,7 +193,8 @@ for other in SUPPORTED_PYTHONS:
         continue
     if other in (SUPPORTED_PYTHONS[0], SUPPORTED_PYTHONS[-1]):
         on_other_python(other, "sanity", "-s", "sanity")
-        on_other_python(other, "lint", "-t", "lint", "--parallel", "2", "--allow-parallel")
+        # ansible-lint checks only the collection there. The playbooks that import it would double the time.
+        on_other_python(other, "lint", "-t", "lint", "--parallel", "2", "--allow-parallel", "--", COLLECTION)
     else:
         on_other_python(other, "sanity", "-s", "sanity", "--", "--test", "pylint")
 
