@@ -193,7 +193,7 @@ for other in SUPPORTED_PYTHONS:
         continue
     if other in (SUPPORTED_PYTHONS[0], SUPPORTED_PYTHONS[-1]):
         on_other_python(other, "sanity", "-s", "sanity")
-        # ansible-lint checks only the collection there. The playbooks that import it would double the time.
+        # ansible-lint checks only the collection there, which saves half of its syntax checks.
         on_other_python(other, "lint", "-t", "lint", "--parallel", "2", "--allow-parallel", "--", COLLECTION)
     else:
         on_other_python(other, "sanity", "-s", "sanity", "--", "--test", "pylint")
