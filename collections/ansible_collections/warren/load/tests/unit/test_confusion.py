@@ -33,7 +33,7 @@ def test_what_is_judged_wrongly_misses_the_goal():
     assert "| 51 | 1 | 2.0 % (0.0 to 10.4), misses the goal of 1 % |" in text
 
 
-@pytest.mark.parametrize(("errors", "passes"), [(27, True), (50, False)])
+@pytest.mark.parametrize(("errors", "passes"), [(34, True), (35, False)])
 def test_a_known_miss_is_printed_and_fails_only_if_it_gets_worse(errors, passes):
     row = {"case": "0.5 s freeze every 5 s", "scale": "small"}
     text, good = table([{**row, "wrong": "inconclusive" * (number < errors)} for number in range(1050)])
