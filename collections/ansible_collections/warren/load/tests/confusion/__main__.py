@@ -31,7 +31,12 @@ MARK = "<!-- error rates -->"
 MISSED = "misses the goal"
 ALARMS, MISSES = 0.01, 0.02  # goals: shares of clean runs and of runs with a defect that may be judged wrongly
 # These cases are so close to the goal that they miss it by chance. They fail above the goal plus three standard errors.
-BORDERLINE, CEILING = ("0.5 s freeze every 5 s", "a leak of 10 KB a service"), 0.033
+BORDERLINE = {
+    ("0.5 s freeze every 5 s", "small"),
+    ("a leak of 10 KB a service", "small"),
+    ("a leak of 10 KB a service", "medium"),
+}
+CEILING = 0.033
 FOLLOW_UP = 7  # a case with a wrong verdict gets this multiple of the runs
 AT_ONCE = 10  # runs that a process does before it reports
 
@@ -84,7 +89,7 @@ def table(done: t.Iterable[t.Mapping[str, t.Any]]) -> tuple[str, bool]:
             missed = runs - counts[""]
             low, high = bounds(missed, runs)
             goal = ALARMS if case.clean else MISSES
-            good = good and missed / runs <= (CEILING if case.name in BORDERLINE else goal)
+            good = good and missed / runs <= (CEILING if (case.name, scale) in BORDERLINE else goal)
             share = f"{100 * missed / runs:.1f} % ({100 * low:.1f} to {100 * high:.1f})"
             share += f", {MISSED} of {100 * goal:.0f} %" * (missed / runs > goal)
             lines.append(f"| {case.name} | {scale} | {right} | {runs} | {missed} | {share} |")
@@ -153,7 +158,7 @@ def main() -> int:
                 sys.stderr.write(f"\r{number} of {len(jobs)} parts")
     text, good = table(done)
     sys.stderr.write("\n")
-    verdict = "A goal is missed, but by no more than chance explains." if MISSED in text else "All goals are met."
+    verdict = "A goal is missed, but no case exceeds its ceiling." if MISSED in text else "All goals are met."
     sys.stdout.write(f"{text}\n\n{verdict if good else 'A case is judged wrongly too often.'}\n")
     for case, scale, what in sorted({(one["case"], one["scale"], one["wrong"]) for one in done if one["wrong"]}):
         sys.stdout.write(f"{case}, {scale}: {what}\n")

@@ -40,6 +40,11 @@ def test_a_known_miss_is_printed_and_fails_only_if_it_gets_worse(errors, passes)
     assert (good, "misses the goal of 2 %" in text) == (passes, True)
 
 
+def test_a_ceiling_does_not_apply_to_other_scales():
+    row = {"case": "0.5 s freeze every 5 s", "scale": "medium"}
+    assert not table([{**row, "wrong": "inconclusive" * (number < 22)} for number in range(1050)])[1]
+
+
 def test_a_case_with_a_wrong_verdict_gets_more_runs():
     rows = [{"case": case.name, "scale": scale, "wrong": ""} for case in CASES for scale in case.scales]
     assert missing_jobs(rows, 1, 1) == []
