@@ -128,9 +128,22 @@
               '; its log is in ' ~ cluster_seen.fetched if (cluster_seen | default({})).fetched is defined else '' }}.
           when: not (bring_up_run | default(false) or bring_up_restore | default(false))
 
+- name: Choose the workers to start
+  hosts: generators[0]
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [bring_up]
+  tasks:
+    - name: Choose the workers to start
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: run/choose_workers
+        rolespec_validate: false
+      when: groups['workers'] | default([]) | length > 0
+
 # Each kind of worker has its own play, because skipping a task takes as long as running a short one.
 - name: Start hollow workers on their hosts
-  hosts: "{{ groups['workers'] | default([]) }}"
+  hosts: "{{ lookup('warren.load._run', 'workers_to_start') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [bring_up]
@@ -143,11 +156,6 @@
         or (groups['managers'] + [bring_up_cluster.generator]) | map('extract', hostvars) | selectattr('bring_up_trouble', 'defined') | list | length > 0
 
     - name: Start the missing hollow worker
-      vars: &missing
-        bring_up_to_spare: >-
-          {{ bring_up_missing is defined
-             and groups['workers'] | map('extract', hostvars) | selectattr('bring_up_missing', 'defined') | list | length
-                 <= bring_up_cluster.workers_to_spare }}
       block:
         - name: Run the hollow worker
           ansible.builtin.import_role:
@@ -156,22 +164,12 @@
             rolespec_validate: false
           vars:
             hollow_workers_for_run: "{{ bring_up_for_run }}"
-      rescue: &go_on_without
-        - name: Remember that the worker is missing
-          ansible.builtin.set_fact:
-            bring_up_missing: "{{ (ansible_failed_result | default({})).msg | default('', true) }}"
-          when: (ansible_failed_result | default({})).unreached | default(false)
-        - name: Report the missing worker
-          ansible.builtin.debug:
-            msg: >-
-              {{ bring_up_missing }} The cluster starts without this worker (warren_load_missing_workers).
-          when: bring_up_to_spare | bool
-        - name: Continue without the missing worker
-          ansible.builtin.meta: end_host
-          when: bring_up_to_spare | bool
-        - name: Remember the error for the verdict
-          ansible.builtin.set_fact:
-            bring_up_trouble: "{{ (ansible_failed_result | default({})).msg | default('another worker failed', true) }}"
+      rescue: &record_missing
+        - name: Record why the worker is missing
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: run/record_missing_worker
+            rolespec_validate: false
         - name: Fetch the log of the host
           ansible.builtin.import_role:
             name: warren.load.cluster
@@ -180,19 +178,10 @@
           vars:
             cluster_evidence_dir: "{{ bring_up_cluster.controller_dir }}/logs"
             cluster_only_logs: true
-          when: bring_up_missing is not defined
-        - name: Fail because the cluster is not up
-          ansible.builtin.fail:
-            msg: >-
-              {{ inventory_hostname }}: {{ bring_up_too_few if bring_up_missing is defined else 'the cluster is not up, see above'
-              ~ ('; its log is in ' ~ cluster_seen.fetched if (cluster_seen | default({})).fetched is defined else '') }}.
-          vars:
-            bring_up_too_few: >-
-              more workers are missing than the {{ bring_up_cluster.workers_to_spare }} that warren_load_missing_workers allows: repair them or raise it
-          when: not (bring_up_run | default(false) or bring_up_restore | default(false))
+          when: (ansible_failed_result | default({})).unreached is not defined
 
 - name: Start real workers
-  hosts: "{{ groups['workers'] | default([]) }}"
+  hosts: "{{ lookup('warren.load._run', 'workers_to_start') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [bring_up]
@@ -205,7 +194,6 @@
         or (groups['managers'] + [bring_up_cluster.generator]) | map('extract', hostvars) | selectattr('bring_up_trouble', 'defined') | list | length > 0
 
     - name: Start the missing real worker
-      vars: *missing
       block:
         - name: Prepare containerd
           ansible.builtin.import_role:
@@ -218,7 +206,29 @@
             rolespec_validate: false
           vars:
             worker_for_run: "{{ bring_up_for_run }}"
-      rescue: *go_on_without
+      rescue: *record_missing
+
+- name: Count the workers
+  hosts: generators[0]
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [bring_up]
+  tasks:
+    - name: Count the workers, and remember errors
+      when: groups['workers'] | default([]) | length > 0
+      block:
+        - name: Check that enough workers are ready
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: run/count_workers
+            rolespec_validate: false
+      rescue:
+        - name: Remember the error for the verdict
+          ansible.builtin.set_fact:
+            bring_up_trouble: "{{ ansible_failed_result.msg }}"
+        - name: Fail because the cluster is not up
+          warren.load._fail:
+          when: not (bring_up_run | default(false) or bring_up_restore | default(false))
 
 - name: Start the fleets of hollow workers
   hosts: "{{ (groups['hollow_workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"

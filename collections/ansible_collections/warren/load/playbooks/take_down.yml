@@ -53,7 +53,7 @@
       ansible.builtin.meta: end_host
       when: >-
         take_down_in_use
-        or take_down_run | default(false) and (not worker_started or take_down_stays)
+        or take_down_run | default(false) and (not (worker_started or lookup('warren.load._run', 'worker_failed_to_start')) or take_down_stays)
         or take_down_left | default(false) and (hostvars[worker_cluster.generator].load_lock.note is not defined or not worker_cluster.ours)
 
     # Real and hollow workers have their pid files in the same place.

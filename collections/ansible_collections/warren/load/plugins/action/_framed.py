@@ -10,10 +10,12 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible.errors import AnsibleConnectionFailure
 from ansible.plugins.action import normal
 from ansible.plugins.loader import action_loader
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
+from ansible_collections.warren.load.plugins.plugin_utils.actions.unreachable_hosts import unreached_result
 
 
 class ActionModule(FramedAction, normal.ActionModule):
@@ -28,5 +30,7 @@ class ActionModule(FramedAction, normal.ActionModule):
         action = framed(task, self._connection, self._play_context, self._loader, self._templar)
         try:
             return dict(action.run(task_vars=task_vars))
+        except AnsibleConnectionFailure as error:
+            return unreached_result(self._task.delegate_to or (task_vars or {})["inventory_hostname"], error)
         finally:
             action.cleanup()

@@ -8,7 +8,7 @@ from __future__ import annotations
 import contextlib
 import shlex
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from pathlib import PurePosixPath
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 from ansible_collections.warren.load.plugins.plugin_utils._run import stages
-from ansible_collections.warren.load.plugins.plugin_utils._run.host import Arguments, StageError
+from ansible_collections.warren.load.plugins.plugin_utils._run.host import Arguments, Call, StageError
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
 from ansible_collections.warren.load.plugins.plugin_utils._run.task_host import TaskHost
@@ -64,8 +64,7 @@ class ActionModule(ProgressAction):
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
         task, name = self._task.copy(), f"warren.load.{module}"
-        defaults: Result = next((one[name] for one in reversed(task.module_defaults or []) if name in one), {})
-        task.args = self._templar.template(defaults) | _given(arguments)
+        task.args = self._with_defaults(module, arguments)
         task.action, task.check_mode = name, check_mode or self._task.check_mode
         action = action_loader.get(
             name if action_loader.has_plugin(name) else "warren.load._framed",
@@ -87,6 +86,18 @@ class ActionModule(ProgressAction):
         finally:
             with contextlib.suppress(AnsibleError):
                 action.cleanup()
+
+    def call_all(self, calls: Sequence[Call]) -> list[Result]:
+        if len(calls) < 2:
+            return [self.call(one.module, one.arguments, check_mode=one.check_mode) for one in calls]
+        rows = [one._asdict() | {"arguments": self._with_defaults(one.module, one.arguments)} for one in calls]
+        result = self.call("_monitor", {"calls": rows})
+        return [{"failed": False, **one} for one in result.get("replies") or [result] * len(calls)]
+
+    def _with_defaults(self, module: str, arguments: Arguments) -> Result:
+        name, all_defaults = f"warren.load.{module}", reversed(self._task.module_defaults or [])
+        defaults: Result = next((one[name] for one in all_defaults if name in one), {})
+        return dict(self._templar.template(defaults) | _given(arguments))
 
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
         self.phase, self._polled = label, polled

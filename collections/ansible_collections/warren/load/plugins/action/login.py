@@ -6,6 +6,9 @@
 
 from __future__ import annotations
 
+import shlex
+
+from ansible import constants
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
@@ -16,6 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings import former
 
 MARK = "--warren.load--"
 HOME = "--warren.load.home--"
+PYTHON = "--warren.load.python--"
 COMMAND = (
     f'echo "{HOME}$HOME"; '
     f'if [ "$(id -u)" = 0 ] && [ -O /var ]; then state={ROOT_STATE_DIR}; '
@@ -26,6 +30,18 @@ TRIES = 3
 MAX_ERROR_LENGTH = 200  # maximum characters of an error message
 # This text identifies the connection error that Ansible raises when sudo hangs without showing a prompt.
 SUDO_TIMEOUT_TEXT = "privilege escalation prompt"
+
+
+def _python_search(task_vars: dict[str, object]) -> str:
+    """Return a script that finds Python as Ansible would with a command of its own, or "" if Ansible would not."""
+    interpreter, candidates = (
+        constants.config.get_config_value(name, variables=task_vars)
+        for name in ("INTERPRETER_PYTHON", "INTERPRETER_PYTHON_FALLBACK")
+    )
+    if not str(interpreter).startswith("auto"):
+        return ""
+    search = " || ".join(f"command -v {shlex.quote(name)}" for name in candidates)
+    return f'echo "{PYTHON}$({search or ":"})"; '
 
 
 class ActionModule(ControllerAction):
@@ -42,7 +58,7 @@ class ActionModule(ControllerAction):
             "former_clusters": former,
         }
         try:
-            done = self._run_command()
+            done = self._run_command(f"{_python_search(task_vars)}{COMMAND}")
         except AnsibleError as error:
             message = " ".join(str(error).split())
             if isinstance(error, AnsibleConnectionFailure) and SUDO_TIMEOUT_TEXT not in message:
@@ -51,6 +67,8 @@ class ActionModule(ControllerAction):
             return {**result, "refused": message[:MAX_ERROR_LENGTH].rstrip(".: ")}
         lines = f"{done.get('stdout') or ''}\n{done.get('stderr') or ''}".splitlines()
         for line in lines:
+            if line.startswith(f"{PYTHON}/"):
+                result["ansible_facts"] = {"discovered_interpreter_python": line[len(PYTHON) :].strip()}
             if line.startswith(HOME):
                 result["home"] = line[len(HOME) :].strip()
             if line.startswith(former_state.MARK):
@@ -61,11 +79,11 @@ class ActionModule(ControllerAction):
         reason = next((line for line in reversed(words) if line), f"exit code {done.get('rc')}")
         return {**result, "refused": reason[:MAX_ERROR_LENGTH].rstrip(".: ")}
 
-    def _run_command(self) -> dict[str, object]:
+    def _run_command(self, script: str) -> dict[str, object]:
         """Run the command that finds the host's folders. Retry if sudo times out, as it may on a slow host."""
         # Follow Ansible's pipelining setting, because a pipelined command has no terminal and sudo may require one.
         piped = ansible_compat.is_pipelining_enabled(self)
-        command, data = ("/bin/sh", COMMAND.encode()) if piped else (COMMAND, None)
+        command, data = ("/bin/sh", script.encode()) if piped else (script, None)
         tries = 0
         while True:
             tries += 1

@@ -18,6 +18,8 @@ description:
   - On a terminal, each running step has one line that updates in place. If E(NO_COLOR), E(CI) or C(TERM=dumb) is set,
     each step prints a plain line every 15 s instead. The same applies if ansible-runner runs the playbook, or if the
     output is a pipe.
+  - The output does not grow with the number of hosts. Hosts on which a task changed something, or failed for the same
+    reason, share a line. So do hosts with equal counts in a long recap.
   - Once enabled, the callback needs no further configuration. The callback hides skipped tasks and the warning about a
     discovered Python interpreter.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
@@ -62,13 +64,14 @@ requirements:
 
 import atexit
 import contextlib
+import dataclasses
 import logging
 import os
 import re
 import signal
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
@@ -78,8 +81,14 @@ from ansible.plugins.callback.default import CallbackModule as Default
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import task_id
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASE_OF_MODULE
 from ansible_collections.warren.load.plugins.plugin_utils.actions.delegation import host_of
+from ansible_collections.warren.load.plugins.plugin_utils.actions.folded_output import (
+    MAX_LISTED_HOSTS,
+    Groups,
+    folded_stats,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.actions.live_lines import Board
 from ansible_collections.warren.load.plugins.plugin_utils.actions.lost_output import discarding_on_error
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
@@ -92,6 +101,7 @@ ACTIONS_WITH_PROGRESS = (
     *STEP_ACTIONS,
     *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
 )
+JOIN_ACTION = "warren.load._join"
 # These stages of a load test print no progress lines, so a "still running" line is printed for them.
 SILENT_STAGES = (
     "check",
@@ -113,17 +123,49 @@ COLOURS = re.compile(r"\x1b\[[\d;]*m")
 INTERPRETER_WARNING = re.compile(r"\[WARNING\]: Host \S+ is using the discovered Python interpreter")
 # A "still running" line is printed this many seconds after a task starts, and once a minute after that.
 STILL_RUNNING_TIMES = (3.0, 10.0, 30.0)
-MAX_LISTED_HOSTS = 3  # maximum hosts to list by name; beyond this, only the count is shown
+STILL_RUNNING_TIMES_FOR_MANY = (15.0,)  # the same for a task on more than MAX_LISTED_HOSTS hosts
+MAX_REASONS = 5  # different failures of a task that are shown in full
 # Result keys to hide when a task fails: Ansible's bookkeeping, and data that our tasks pass to each other.
 HIDDEN_RESULT_KEYS = (
     *("changed", "exception", "failed", "failed_when_result", "invocation", "msg", "warnings", "deprecations"),
-    *("unreached", "holder", "claims", "ansible_facts", "attempts", "phase", "step"),
+    *(
+        "unreached",
+        "holder",
+        "claims",
+        "ansible_facts",
+        "attempts",
+        "phase",
+        "step",
+        "failed_when_suppressed_exception",
+    ),
 )
 
 
-def next_reminder_time(age: float) -> float:
+def next_reminder_time(age: float, times: Sequence[float] = STILL_RUNNING_TIMES) -> float:
     """Return the task age, in seconds, at which the next "still running" line is due."""
-    return next((sign for sign in STILL_RUNNING_TIMES if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
+    return next((sign for sign in times if sign > age), 60.0 * (max(age, 0.0) // 60 + 1))
+
+
+@dataclasses.dataclass
+class _RunningTask:
+    task: Any
+    began: float
+    hosts: list[str] = dataclasses.field(default_factory=list)  # those that are running it now
+    done: int = 0  # hosts on which it did not fail
+    total: int = 0  # hosts of the play, once it has started on many
+
+    def next_reminder(self, after: float) -> float:
+        times = STILL_RUNNING_TIMES_FOR_MANY if self.total else STILL_RUNNING_TIMES
+        return self.began + next_reminder_time(after - self.began, times)
+
+    def progress(self) -> str:
+        if not self.total:
+            return ", ".join(sorted(self.hosts))
+        return f"{self.done} of {self.total} {'workers ready' if self.task.action == JOIN_ACTION else 'hosts done'}"
+
+
+def _indented(message: object) -> str:
+    return untrusted.sanitise_text(str(message).strip()).replace("\n", "\n  ")
 
 
 class FilteredStream:
@@ -164,15 +206,18 @@ class CallbackModule(Default):
         logging.getLogger("ansible").addFilter(self._filter_log)
         self._play: Any = None
         self._already_shown: set[str] = set()
-        # _running_tasks maps (host, task id) to the start time and task object of each running task.
+        self._groups = Groups()
         # Report slow tasks from a SIGALRM handler. A thread would be unsafe, because this process forks workers.
-        self._running_tasks: dict[tuple[str, str], tuple[float, Any]] = {}
+        self._running_tasks: dict[str, _RunningTask] = {}
         self._last_alarm = 0.0  # when the SIGALRM handler last ran
         signal.signal(signal.SIGALRM, self._on_alarm)
         # Ansible's forked workers use SIGALRM for task timeouts, so restore the default handler in them.
         os.register_at_fork(after_in_child=partial(signal.signal, signal.SIGALRM, signal.SIG_DFL))
         # Cancel the alarm at exit, where Python restores the default SIGALRM handler, which kills the process.
         atexit.register(signal.setitimer, signal.ITIMER_REAL, 0)
+        # Ctrl-C ends a playbook without a recap. Forked workers must not print the same lines again.
+        atexit.register(self._print_groups)
+        os.register_at_fork(after_in_child=self._groups.take)
 
     def _filter(self, text: str) -> str:
         """Remove secrets, non-colour terminal control codes, and Ansible's interpreter discovery warning from text."""
@@ -190,28 +235,71 @@ class CallbackModule(Default):
     def _on_alarm(self, *_signal: object) -> None:
         """Handle SIGALRM: print any "still running" lines that are due, and schedule the next alarm."""
         now = time.monotonic()
-        waiting: dict[str, list[tuple[float, str, Any]]] = {}
-        for (host, task_key), (began, task) in sorted(self._running_tasks.items(), key=lambda entry: entry[0]):
-            waiting.setdefault(task_key, []).append((began, host, task))
-        for entries in waiting.values():
-            began = min(entry[0] for entry in entries)
-            if now - began < next_reminder_time(self._last_alarm - began):
-                continue
-            hosts = ", ".join(host for _began, host, _task in entries)
-            if len(entries) > MAX_LISTED_HOSTS:
-                hosts = f"{len(entries)} hosts"
-            line = self._format_task_line(f"{now - began:.0f} s", hosts, entries[0][2])
+        running = [one for one in self._running_tasks.values() if one.hosts]
+        for one in (one for one in running if now >= one.next_reminder(self._last_alarm)):
+            line = self._format_task_line(f"{now - one.began:.0f} s", one.progress(), one.task)
             # Bypass stdout's buffer, because the signal may have interrupted a write to that buffer.
             above_rows = Board.active.print_above("\n") if Board.active else contextlib.nullcontext()
             with above_rows, discarding_on_error(sys.stdout):
                 os.write(sys.stdout.fileno(), f"{line}\n".encode())
         self._last_alarm = now
-        ages = [now - began for began, _task in self._running_tasks.values()]
-        if ages:
-            signal.setitimer(signal.ITIMER_REAL, min(next_reminder_time(age) - age for age in ages))
+        if running:
+            signal.setitimer(signal.ITIMER_REAL, min(one.next_reminder(now) for one in running) - now)
 
-    def _mark_finished(self, result: Any) -> None:
-        self._running_tasks.pop((result.host.name, task_id(result.task)), None)
+    def _mark_finished(self, result: Any, *, failed: bool = False) -> None:
+        running = self._running_tasks.get(task_id(result.task))
+        if running and result.host.name in running.hosts:
+            running.hosts.remove(result.host.name)
+            running.done += not failed
+
+    def _count_play_hosts(self) -> int:
+        variables = self._play.get_variable_manager().get_vars(play=self._play) if self._play else {}
+        return len(variables.get("ansible_play_hosts", ()))
+
+    def _report(self, word: str, host: str, task: Any, details: Sequence[str] = ()) -> None:
+        """Print a change or a failure, or, if the play has many hosts, keep it until the task has ended on all."""
+        self._groups.add(word, host, task, details)
+        if self._count_play_hosts() <= MAX_LISTED_HOSTS:
+            self._print_groups()
+
+    def _print_groups(self) -> None:
+        """Print what the hosts changed, and how they failed, since the last call."""
+        groups = self._groups.take()
+        failures = sorted((one for one in groups if one.details), key=lambda one: -len(one.hosts))
+        for group in (one for one in groups if not one.details):
+            many = len(group.hosts) > MAX_LISTED_HOSTS
+            for hosts in [f"{len(group.hosts)} hosts"] if many else group.hosts:
+                self._print_task_line(group.word, hosts, group.task, C.COLOR_CHANGED)
+        for group in failures[:MAX_REASONS]:
+            self._print_task_line(group.word, folded(group.hosts), group.task, C.COLOR_ERROR)
+            message, *others = group.details
+            # Print each failure message only once, because the same failure is raised again after the run's cleanup.
+            for text in (f"  {'as above' if message in self._already_shown else message}", *others):
+                self._display.display(text, color=C.COLOR_ERROR)
+            self._already_shown.add(message)
+        if rest := [host for group in failures[MAX_REASONS:] for host in group.hosts]:
+            self._print_task_line("FAILED", folded(rest), failures[MAX_REASONS].task, C.COLOR_ERROR)
+            self._display.display("  for other reasons, which -v shows", color=C.COLOR_ERROR)
+
+    def _between_tasks(self) -> None:
+        self._print_groups()
+        self._running_tasks = {key: one for key, one in self._running_tasks.items() if one.hosts}
+
+    def v2_playbook_on_task_start(self, task: Any, is_conditional: bool) -> None:
+        self._between_tasks()
+        super().v2_playbook_on_task_start(task, is_conditional)
+
+    def v2_playbook_on_handler_task_start(self, task: Any) -> None:
+        self._between_tasks()
+        super().v2_playbook_on_handler_task_start(task)
+
+    def v2_playbook_on_no_hosts_remaining(self) -> None:
+        self._between_tasks()
+        super().v2_playbook_on_no_hosts_remaining()
+
+    def v2_playbook_on_stats(self, stats: Any) -> None:
+        self._between_tasks()
+        super().v2_playbook_on_stats(stats if self._display.verbosity else folded_stats(stats))
 
     def _collect_secrets(self, result: Any) -> None:
         """Collect the secrets in a task result, so that they are masked when the result is shown."""
@@ -242,6 +330,7 @@ class CallbackModule(Default):
         self._display.display(self._format_task_line(word, host, task), color=color)
 
     def v2_playbook_on_play_start(self, play: Any) -> None:
+        self._between_tasks()
         if self._display.verbosity:
             super().v2_playbook_on_play_start(play)
         self._play = play
@@ -258,7 +347,10 @@ class CallbackModule(Default):
         if self._display.verbosity:
             super().v2_runner_on_start(host, task)
         elif task.action not in ACTIONS_WITH_PROGRESS or task.args.get("stage") in SILENT_STAGES:
-            self._running_tasks[host.name, task_id(task)] = (time.monotonic(), task)
+            running = self._running_tasks.setdefault(task_id(task), _RunningTask(task, time.monotonic()))
+            running.hosts.append(host.name)
+            if not running.total and running.done + len(running.hosts) > MAX_LISTED_HOSTS:
+                running.total = self._count_play_hosts()
             if not 0 < signal.getitimer(signal.ITIMER_REAL)[0] < STILL_RUNNING_TIMES[0]:
                 signal.setitimer(signal.ITIMER_REAL, STILL_RUNNING_TIMES[0])
 
@@ -267,10 +359,13 @@ class CallbackModule(Default):
         super().v2_runner_on_skipped(result)
 
     def v2_runner_on_unreachable(self, result: Any) -> None:
-        self._mark_finished(result)
+        self._mark_finished(result, failed=True)
         self._collect_secrets(result)
-        if self._display.verbosity or not result.task.ignore_unreachable:
+        if self._display.verbosity:
             super().v2_runner_on_unreachable(result)
+        elif not result.task.ignore_unreachable:
+            message = _indented(result.result.get("msg", ""))
+            self._report("UNREACHABLE", self.host_label(result), result.task, [message])
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
         self._collect_secrets(result)
@@ -302,16 +397,15 @@ class CallbackModule(Default):
                 else self._dump_results(result.result).strip()
             )
         elif result.result.get("changed") and (result.task.check_mode or result.task.action not in STEP_ACTIONS):
-            text = self._format_task_line(
-                "would" if result.task.check_mode else "changed", self.host_label(result), result.task
-            )
+            word = "would" if result.task.check_mode else "changed"
+            text = self._format_task_line(word, self.host_label(result), result.task)
             if text not in self._already_shown:
-                self._display.display(text, color=C.COLOR_CHANGED)
+                self._report(word, self.host_label(result), result.task)
             if result.task.check_mode:  # in check mode, a repeated task would report the same change again
                 self._already_shown.add(text)
 
     def v2_runner_on_failed(self, result: Any, ignore_errors: bool = False) -> None:
-        self._mark_finished(result)
+        self._mark_finished(result, failed=True)
         self._collect_secrets(result)
         if result.result.get("reraised") and not self._display.verbosity:
             return
@@ -320,15 +414,12 @@ class CallbackModule(Default):
             return
         if ignore_errors:
             return
-        self._print_task_line("FAILED", self.host_label(result), result.task, C.COLOR_ERROR)
-        message = untrusted.sanitise_text(str(result.result.get("msg", "")).strip()).replace("\n", "\n  ")
-        # Print each failure message only once, because the same failure is raised again after the run's cleanup.
-        self._display.display(f"  {'as above' if message in self._already_shown else message}", color=C.COLOR_ERROR)
-        self._already_shown.add(message)
+        details = [_indented(result.result.get("msg", ""))]
         extra = {
             name: value
             for name, value in result.result.items()
             if value and name not in HIDDEN_RESULT_KEYS and name[0] != "_"
         }
         if extra:
-            self._display.display(self._dump_results(extra).rstrip().lstrip("\n"), color=C.COLOR_ERROR)
+            details.append(self._dump_results(extra).rstrip().lstrip("\n"))
+        self._report("FAILED", self.host_label(result), result.task, details)

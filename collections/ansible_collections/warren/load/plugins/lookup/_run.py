@@ -46,6 +46,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import (
     stopped_nodes,
     survey,
     watch,
+    worker_hosts,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run, for_lookup
 from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
@@ -63,7 +64,7 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "generators_to_prepare": lambda run: run.state.generators_to_prepare,
     "hosts_to_survey": lambda run: run.state.hosts_to_survey,
     "hosts_to_replace": survey.hosts_to_replace,
-    "hosts_to_watch": lambda run: run.state.hosts_to_watch,
+    "hosts_to_watch": lambda run: [name for name in run.state.hosts_to_watch if name not in run.absent_hosts],
     "sampler_hosts": lambda run: run.sampler_hosts,
     "profilers_to_signal": watch.profilers_to_signal,
     "companions": steps.companions,
@@ -74,6 +75,10 @@ VALUES: dict[str, Callable[[Run], object]] = {
     "hosts_to_collect": lambda run: [name for name, by in watch.uncollected_hosts(run).items() if by == run.host],
     # Lookups used by the tasks that start and stop nodes.
     "free_port_base": _free_port_base,
+    "workers_to_start": worker_hosts.to_start,
+    "worker_failed_to_start": worker_hosts.needs_stop,
+    "archive_stamp": worker_hosts.archive_stamp,
+    "simulator_checksum": worker_hosts.simulator_checksum,
     "sandbox_hosts": sandbox_hosts.to_add,
     "sandbox_hosts_unused": sandbox_hosts.are_unused,
     "replaces_kept": lambda run: run.state.replaces_kept,

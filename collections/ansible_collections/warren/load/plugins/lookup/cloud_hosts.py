@@ -150,6 +150,7 @@ class LookupModule(LookupBase):
         facts["network"] = self.get_option("_network") or facts["network"]
         facts["there"] = there
         facts["plan"] = cloud_plan.plan(facts, there, now)
+        facts["types"] = facts["plan"].get("_types") or facts["types"]
         where = "the regions that could be searched" if facts["unsearched"] else self.get_option("where")
         table = cloud_listing.table([*there, *facts["elsewhere"]], now, where)
         facts["table"] = "\n".join([table, *other_regions.unsearched_regions_note(facts)])

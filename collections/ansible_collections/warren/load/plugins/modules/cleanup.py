@@ -21,7 +21,8 @@ description:
     the records itself. Warren v1.6.0 does not remove them. Warren's reconciler runs every 10 s, so purging a few
     hundred records takes 20 s to 32 s.
   - The module touches only services and records whose name contains a run id.
-  - The cleanup ends when nothing has changed for O(deadline) seconds, and after ten times that at the latest.
+  - The cleanup ends when Warren has deleted nothing, and marked no record for shutdown, for O(deadline) seconds. At the
+    latest, it ends after ten times that, plus 2 s for each record.
     During an outage the module retries. It fails if no manager accepts connections for 30 s.
   - The module gives up on the deletes if they have neither an answer nor an effect for 90 s (25 s with O(discard)),
     although lists are answered.
@@ -106,7 +107,8 @@ measurements:
       C(probes_removed) is 0 and the probe services are included in the other counts.
     - C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts
       records that had to be reported as failed more than once, because their worker kept reporting them as running.
-      C(stuck) counts records that remain because their node is gone. C(first_delete) and C(last_gone) are Unix times.
+      C(stuck) counts records that remain because their node is gone. If others remain, C(why_left) gives the reasons.
+      C(first_delete) and C(last_gone) are Unix times.
     - With O(discard), C(containers_discarded) counts the records that go away with the cluster, and C(services_left)
       only the services that survived an acknowledged delete. C(services_discarded) counts the other remaining
       services. C(containers_left_behind) is null if the time ran out before the reconciler had run.

@@ -123,111 +123,20 @@ silent:
   sample: ""
 """
 
-import typing as t
-
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers
-from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import ids_by_run
-from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
+from ansible_collections.warren.load.plugins.module_utils.node.calls import containers_call
 
-if t.TYPE_CHECKING:
-    from collections.abc import Mapping, Sequence
-
-
-ARGUMENTS: dict[str, dict[str, object]] = {
-    "runs_dir": {"type": "path"},
-    "doing": {"type": "bool", "default": False},
-    "pull": {"type": "str"},
-    "ids": {"type": "list", "elements": "str", "default": []},
-    "known": {"type": "list", "elements": "str"},
-    "orphans": {"type": "bool", "default": False},
-    "patience": {"type": "float", "default": 0.0},
-}
-
-
-class _Params(t.TypedDict):
-    """The module's options, after Ansible has validated them."""
-
-    runs_dir: str | None
-    doing: bool
-    pull: str | None
-    ids: list[str]
-    known: list[str] | None
-    orphans: bool
-    patience: float
-
-
-class _Result(t.TypedDict):
-    changed: bool
-    running: int
-    stopped: int
-    left: int
-    orphans: dict[str, str]
-    orphans_left: int
-    silent: str
-    unreadable: Sequence[Mapping[str, object]]
-
-
-def clean(params: _Params, check_mode: bool) -> _Result:
-    """Remove the containers that the options select, and return the module's result. Raises ContainerdError."""
-    address = containerd.socket_path()
-    ids = set(params["ids"])
-    unreadable = Tally()
-    if ids:
-        containerd.container_states(
-            address, containerd.TEARDOWN_TIMEOUT, unreadable.callback_for(containerd.LIST_OUTPUT_LABEL)
-        )
-    found = containerd.wait_for_removal(address, ids, params["patience"])
-    orphans = {}
-    if params["known"] is not None:
-        present = containerd.states_with_orphans(address)
-        known = ids | set(params["known"])
-        orphans = {container: state for container, state in present.items() if container not in known}
-    spared = set() if params["orphans"] else set(orphans)
-    to_remove = {*found, *orphans} - spared
-    remaining = spared | (to_remove if check_mode else containerd.remove(address, to_remove))
-    states = list(found.values())
-    return {
-        "changed": bool(to_remove),
-        "running": states.count(containerd.RUNNING),
-        "stopped": states.count(containerd.STOPPED),
-        "left": sum(container in remaining for container in found),
-        "orphans": orphans,
-        "orphans_left": sum(container in remaining for container in orphans),
-        "silent": "",
-        "unreadable": unreadable.rows(),
-    }
+ARGUMENTS = containers_call.ARGUMENTS
+clean = containers_call.clean
 
 
 def main() -> None:
-    module = AnsibleModule(
-        argument_spec=ARGUMENTS, required_if=[("orphans", True, ["known"])], supports_check_mode=True
-    )
-    if module.params["runs_dir"]:
-        module.exit_json(changed=False, runs=ids_by_run(module.params["runs_dir"]))
-    if module.params["doing"]:
-        try:
-            activity = containerd.describe_progress(containerd.socket_path())
-        except containerd.ContainerdError as error:
-            activity = f"containerd does not answer ({error})"
-        module.exit_json(changed=False, doing=activity)
-    image = module.params["pull"]
-    try:
-        if image:
-            address = containerd.socket_path()
-            missing = bool(containerd.missing_images(address, [image]))
-            if missing and not module.check_mode:
-                containerd.pull(address, image, module.params["patience"])
-            module.exit_json(changed=missing, silent="")
-        module.exit_json(**clean(module.params, module.check_mode))
-    except containerd.ContainerdError as error:
-        if image:
-            module.fail_json(msg=f"The image {image} cannot be pulled: {error}.")
-        # Containers keep running while containerd is down, so count their shim processes instead.
-        left = len(containers.shim_pids(set(module.params["ids"])))
-        counts = {"running": left, "stopped": 0, "left": left, "orphans": {}, "orphans_left": 0}
-        module.exit_json(changed=False, silent=str(error), **counts)
+    module = AnsibleModule(argument_spec=ARGUMENTS, required_if=containers_call.REQUIRED_IF, supports_check_mode=True)
+    result = containers_call.run(module.params, module.check_mode)
+    if result.pop("failed", False):
+        module.fail_json(**result)
+    module.exit_json(**result)
 
 
 if __name__ == "__main__":

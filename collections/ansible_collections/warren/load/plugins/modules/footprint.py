@@ -76,7 +76,7 @@ time:
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils.node import footprint
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.targets import Target
 
 
 def main() -> None:
@@ -84,7 +84,7 @@ def main() -> None:
         argument_spec={"processes": {"type": "list", "elements": "dict", "required": True}}, supports_check_mode=True
     )
     try:
-        targets = [sampling.Target(**raw) for raw in module.params["processes"]]
+        targets = [Target(**raw) for raw in module.params["processes"]]
     except TypeError as error:
         module.fail_json(msg=f"processes: {error}.")
     module.exit_json(changed=False, **footprint.measure_footprint(targets))

@@ -126,6 +126,12 @@ processes:
       data_dir: /var/lib/warren
       disk_free: 17040
       program: {path: /usr/local/bin/warren, sha256: 9f86d081884c, version: v1.6.0}
+containerd_running:
+  description: Whether containerd accepts connections. Checked only with O(kind=worker).
+  returned: always
+  type: bool
+  sample: true
+  version_added: 0.5.0
 absent:
   description: The processes that were not found, by name, each with the reason.
   returned: always
@@ -151,8 +157,8 @@ import time
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.node import host, identity, warren_nodes
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, host, identity, warren_nodes
+from ansible_collections.warren.load.plugins.module_utils.node.targets import Target, find
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "name": {"type": "str", "required": True},
@@ -183,7 +189,7 @@ def main() -> None:
     processes, absent = [], {}
     try:
         for raw in params["processes"]:
-            pid, why = sampling.find(sampling.Target(**raw))
+            pid, why = find(Target(**raw))
             if pid is None:
                 absent[raw["name"]] = why
                 continue
@@ -211,6 +217,7 @@ def main() -> None:
         "processes": processes,
         "absent": absent,
         "unavailable": unavailable,
+        "containerd_running": params["kind"] == "worker" and containerd.is_listening(),
     }
     module.exit_json(changed=False, **untrusted.clean(found), clock=[began, time.time()])
 

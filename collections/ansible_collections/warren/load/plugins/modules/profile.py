@@ -133,67 +133,20 @@ ended:
   sample: ""
 """
 
-import typing as t
-
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder, supervision
-from ansible_collections.warren.load.plugins.module_utils.node.profiler import profiler
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampling
+from ansible_collections.warren.load.plugins.module_utils.node.calls import profile_call
 
-ARGUMENTS: dict[str, dict[str, object]] = {
-    "state": {"type": "str", "choices": ["taken", "started", "load", "settled", "stopped"], "default": "taken"},
-    "dir": {"type": "path", "required": True},
-    "run_id": {"type": "str"},
-    "processes": {"type": "list", "elements": "dict", "default": []},
-    "cpu_seconds": {"type": "float", "default": 30},
-    "interval": {"type": "float", "default": 0},
-    "seconds": {"type": "float", "default": 3600},
-    "fetch_to": {"type": "path"},
-}
-
-
-def run_action(params: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Run the profiler action that the option ``state`` selects, and return the module's result."""
-    targets = [sampling.Target(**raw) for raw in params["processes"]]
-    folder, state = params["dir"], params["state"]
-    for option in ("cpu_seconds", "interval", "seconds"):
-        if params[option] < 0:
-            raise supervision.SupervisionError(f"{option} is {params[option]:g}: give 0 or more.")
-    if state == "taken":
-        return {"changed": False, **profiler.capture_now(folder, targets, "now", params["cpu_seconds"])}
-    if state == "started":
-        timing = {name: params[name] for name in ("cpu_seconds", "interval", "seconds")}
-        pid, replaced = profiler.start(folder, params["run_id"], targets, **timing)
-        return {"changed": True, "pid": pid, "ended": replaced}
-    if state == "settled":
-        return {"changed": False, "taken": profiler.capture_after_removal(folder)}
-    if state == "load":
-        return {"changed": profiler.notify_load_start(folder)}
-    if params["run_id"]:
-        return {"changed": True, "ended": params["run_id"], **profiler.collect(folder, params["run_id"])}
-    ended = profiler.stop(folder)
-    supervision.remove([folder])
-    return {"changed": bool(ended), "ended": ended}
+ARGUMENTS = profile_call.ARGUMENTS
+run_action = profile_call.run_action
 
 
 def main() -> None:
-    module = AnsibleModule(
-        argument_spec=ARGUMENTS, required_if=[("state", "started", ["run_id"])], supports_check_mode=True
-    )
-    if module.check_mode:
-        module.exit_json(changed=module.params["state"] == "started")
-    try:
-        module.exit_json(**run_action(module.params))
-    except supervision.SupervisionError as error:
-        module.fail_json(msg=str(error), log_tail=error.log_tail)
-    except state_folder.StateFolderError as error:
-        module.fail_json(msg=str(error))
-    except OSError as error:
-        folder = error.filename or module.params["dir"]
-        module.fail_json(msg=f"Profiles cannot be kept in {folder}: {error.strerror}.")
-    except TypeError as error:
-        module.fail_json(msg=f"processes: {error}.")
+    module = AnsibleModule(argument_spec=ARGUMENTS, required_if=profile_call.REQUIRED_IF, supports_check_mode=True)
+    result = profile_call.run(module.params, module.check_mode)
+    if result.pop("failed", False):
+        module.fail_json(**result)
+    module.exit_json(**result)
 
 
 if __name__ == "__main__":

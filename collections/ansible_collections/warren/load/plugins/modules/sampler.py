@@ -322,115 +322,19 @@ fetched:
   sample: [samples/resources-node-1.csv.gz]
 """
 
-import re
-import typing as t
-
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder, supervision
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import growth_rates, sampler, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.calls import sampler_call
 
-ARGUMENTS: dict[str, dict[str, object]] = {
-    "state": {"type": "str", "choices": ["started", "stopped"], "default": "started"},
-    "dir": {"type": "path", "required": True},
-    "run_id": {"type": "str"},
-    "processes": {
-        "type": "list",
-        "elements": "dict",
-        "options": {
-            "name": {"type": "str", "required": True},
-            "kind": {"type": "str", "choices": list(sampler.KINDS), "default": "manager"},
-            "pid_file": {"type": "path"},
-            "match": {"type": "str"},
-            "listens": {"type": "str"},
-            "api_addresses": {"type": "list", "elements": "str"},
-            "metrics_url": {"type": "str"},
-            "pprof_url": {"type": "str"},
-            "log_file": {"type": "path"},
-            "stats_file": {"type": "path"},
-            "transient": {"type": "bool", "default": False},
-        },
-    },
-    "interval": {"type": "float", "default": 1.0},
-    "scrape": {"type": "float", "default": 5.0},
-    "seconds": {"type": "float", "default": 3600},
-    "images": {"type": "list", "elements": "str", "default": []},
-    "memory_limits": {"type": "dict", "default": {}},
-    "peers": {"type": "dict", "default": {}},
-    "steady_from": {"type": "float"},
-    "steady_to": {"type": "float"},
-    "shortest": {"type": "float", "default": growth_rates.MIN_MEMORY_WINDOW},
-    "fetch_to": {"type": "path"},
-    "label": {"type": "str", "default": "host"},
-}
-
-
-def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
-    """Validate the options and start a sampler (state=started)."""
-    targets = [sampling.Target(**raw) for raw in params["processes"]]
-    for target in targets:
-        try:
-            re.compile(target.match or "")
-        except re.error as error:
-            raise supervision.SupervisionError(
-                f"processes: match {target.match!r} is not a regular expression: {error}."
-            ) from error
-    for option in ("interval", "scrape", "seconds"):
-        if not params[option] > 0:
-            raise supervision.SupervisionError(f"{option} is {params[option]:g}: give a number above 0.")
-    timing = {name: params[name] for name in ("interval", "scrape", "seconds")}
-    images = params["images"]
-    at_hand = sampler.images_present(images) if images else None
-    for kind, limit in params["memory_limits"].items():
-        if kind not in sampler.KINDS or type(limit) not in (int, float) or not limit >= 0:
-            raise supervision.SupervisionError(
-                f"memory_limits has {kind}: {limit!r}: give a number of MB for one of {', '.join(sampler.KINDS)}."
-            )
-    peers = {name: str(address) for name, address in params["peers"].items()}
-    pid, replaced = sampler.start(
-        params["dir"],
-        params["run_id"],
-        targets,
-        images=images,
-        images_pulled=at_hand,
-        memory_limits=params["memory_limits"],
-        peers=peers,
-        **timing,
-    )
-    syncs = sampler.sync_times(params["dir"])
-    return {"changed": True, "pid": pid, "ended": replaced, "image_at_hand": at_hand, "sync_times": syncs}
+ARGUMENTS = sampler_call.ARGUMENTS
+start = sampler_call.start
 
 
 def main() -> None:
-    module = AnsibleModule(
-        argument_spec=ARGUMENTS,
-        required_if=[("state", "started", ["run_id", "processes"])],
-        supports_check_mode=True,
-    )
-    params = module.params
-    try:
-        if module.check_mode:
-            record = identity.running_record(f"{params['dir']}/pid.json")
-            result: dict[str, t.Any] = {"changed": params["state"] == "started" or record is not None, "ended": ""}
-        elif params["state"] == "started":
-            result = start(params)
-        elif params["run_id"]:
-            window = (params["steady_from"], params["steady_to"])
-            result = {
-                "changed": True,
-                "ended": params["run_id"],
-                **sampler.collect(params["dir"], params["run_id"], window, params["shortest"]),
-            }
-        else:
-            ended = sampler.stop(params["dir"])
-            supervision.remove([params["dir"]])
-            result = {"changed": bool(ended), "ended": ended}
-    except supervision.SupervisionError as error:
-        module.fail_json(msg=str(error), log_tail=error.log_tail)
-    except state_folder.StateFolderError as error:
-        module.fail_json(msg=str(error))
-    except OSError as error:
-        module.fail_json(msg=f"The sampler cannot use {error.filename or params['dir']}: {error.strerror}.")
+    module = AnsibleModule(argument_spec=ARGUMENTS, required_if=sampler_call.REQUIRED_IF, supports_check_mode=True)
+    result = sampler_call.run(module.params, module.check_mode)
+    if result.pop("failed", False):
+        module.fail_json(**result)
     module.exit_json(**result)
 
 

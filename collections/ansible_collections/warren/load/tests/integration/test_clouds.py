@@ -283,6 +283,16 @@ def test_aws_hosts_are_not_hidden_by_a_changed_region(aws_cloud: tuple[Cloud, Aw
 
 @on_aws
 @pytest.mark.long
+def test_aws_managers_can_get_a_faster_disk(aws_cloud: tuple[Cloud, Aws]) -> None:
+    cloud, account = aws_cloud
+    played = cloud.play("hosts-up", managers=1, workers=0, warren_load_manager_disk_type="io2", confirm="yes")
+    assert played.returncode == 0, played.output
+    assert "io2 with 3000 IOPS for new managers" in played.output
+    assert account.volumes == [("io2", "3000"), ("gp3", "3000")]  # the manager, then the generator
+
+
+@on_aws
+@pytest.mark.long
 def test_aws_hosts_get_the_architecture_and_root_device_that_they_need(aws_cloud: tuple[Cloud, Aws]) -> None:
     cloud, account = aws_cloud
     size: dict[str, Any] = {"managers": 1, "workers": 0, "confirm": "yes"}
@@ -319,12 +329,15 @@ def counts(api: Hetzner) -> dict[str, int]:
 def test_hetzner_from_up_to_down(hetzner_cloud: tuple[Cloud, Hetzner]) -> None:
     cloud, api = hetzner_cloud
     api.make_servers({"name": "somebody-elses"})
+    api.sold_out, api.page_limit = {"cx23"}, 3
 
     up = cloud.follow("hetzner", "hosts-up", workers=1)
     assert up.returncode == 0
-    assert "about 0.02 EUR an hour" in up.output
+    assert "workers: cpx22, the cheapest amd64 type with at least 2 vCPUs and 4 GB in stock" in up.output
+    assert "about 0.06 EUR an hour" in up.output
     assert TOKEN not in up.output
     ours = [each for each in api.there["servers"].values() if each["labels"]]
+    assert {each["server_type"]["name"] for each in ours} == {"cpx22"}
     assert {each["user_data"] for each in ours} == {cloud_config()}
     assert {each["name"] for each in ours} == {"cluster-1-manager-1", "cluster-1-worker-1", "cluster-1-generator-1"}
     (firewall,) = api.there["firewalls"].values()
@@ -374,7 +387,7 @@ def test_hetzner_hosts_are_not_hidden_by_a_changed_location(hetzner_cloud: tuple
     api.closed = {"fsn1"}
     closed = cloud.play("hosts-up", workers=0, **size)
     assert (closed.returncode, counts(api)) == (2, {})
-    assert "does not offer cx23 in fsn1 at the moment: set locations in hcloud.yml to nbg1." in closed.output
+    assert "2 vCPUs and 4 GB in fsn1 at the moment: set locations in hcloud.yml to nbg1." in closed.output
 
     move(cloud.inventory / "hcloud.yml", "fsn1", "nbg1")
     assert cloud.play("hosts-up", workers=0, **size).returncode == 0

@@ -18,9 +18,9 @@ UNIT = f"warren-load-test-{os.getpid()}"
 # A service that logs each line that it gets.
 PROGRAM = f"echo 'Scheduler error: before'; mkfifo /run/{UNIT}; exec cat <>/run/{UNIT}"
 LOOK = """
-import json, subprocess, sys, tarfile, tempfile
+import json, subprocess, sys, tarfile, tempfile, time
 from ansible_collections.warren.load.plugins.module_utils.node import evidence, journald
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import log_lines
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import heartbeat_errors, log_lines
 
 pid, pipe = int(sys.argv[1]), sys.argv[2]
 place = log_lines.find_log(None, pid, "manager")
@@ -47,7 +47,11 @@ say("API server error: bind: address already in use")
 with tempfile.NamedTemporaryFile() as archive:
     evidence.pack([], {"processes": [row]}, archive.name, only_logs=True)
     packed = tarfile.open(archive.name).extractfile("manager-1.log").read().decode()
-print(json.dumps([place, log_lines.count_since(begin).row(), row, packed]))
+counts, before = log_lines.count_since(begin).row(), time.time()
+say("Task 1 failed: Heartbeat error: quoted", "Heartbeat error: late")
+((when, count),) = heartbeat_errors.from_journal(place, begin.cursor).items()
+assert count == 1 and before <= when <= time.time()
+print(json.dumps([place, counts, row, packed]))
 """
 
 

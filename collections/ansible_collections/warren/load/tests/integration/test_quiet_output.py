@@ -68,6 +68,29 @@ DELEGATED = """
 """
 
 
+MANY = """
+- name: Hosts
+  hosts: localhost
+  gather_facts: false
+  tasks:
+    - name: Add
+      ansible.builtin.add_host: {name: "node-{{ item }}", groups: [nodes], number: "{{ item }}"}
+      loop: "{{ range(1, 13) | list }}"
+      changed_when: false
+- name: Output
+  hosts: nodes
+  gather_facts: false
+  tasks:
+    - name: Change
+      ansible.builtin.set_fact: {changed_it: true}
+      changed_when: true
+    - name: Break
+      ansible.builtin.fail:
+        msg: >-
+          {{ 'The disk is full.' if number | int == 10 else inventory_hostname ~ ' has no route to 10.0.0.' ~ number }}
+      when: number | int <= 10
+"""
+
 # A step whose engine is the test.
 STEP = """
 import json, pathlib
@@ -99,15 +122,15 @@ def test_no_alarm_rings_when_python_ends() -> None:
     assert done.stdout == "0.0\n"
 
 
-def output(playbook: Path, text: str) -> list[str]:
-    """What is shown of a playbook that fails, without the recap."""
+def output(playbook: Path, text: str, recap: bool = False) -> list[str]:
+    """What is shown of a playbook that fails."""
     playbook.write_text(text, encoding="utf-8")
     environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
     done = subprocess.run(
         ["ansible-playbook", str(playbook)], cwd=ROOT, env=environment, capture_output=True, text=True, check=False
     )
     assert done.returncode == 2
-    return done.stdout.split("PLAY RECAP")[0].strip().splitlines()
+    return (done.stdout if recap else done.stdout.split("PLAY RECAP")[0]).strip().splitlines()
 
 
 def test_a_delegated_task_says_where_it_ran(tmp_path: Path) -> None:
@@ -164,4 +187,18 @@ def test_quiet_output(tmp_path: Path) -> None:
         "  the same sentence",
         "FAILED    localhost: Again",
         "  as above",
+    ]
+
+
+def test_the_output_does_not_grow_with_the_hosts(tmp_path: Path) -> None:
+    lines = output(tmp_path / "many.yml", MANY, recap=True)
+    assert [" ".join(line.split()[:5]) for line in lines if not re.match(r"\d+ s |$|PLAY RECAP", line)] == [
+        "changed 12 hosts: Change",
+        "FAILED node-[1:9]: Break",
+        "node-1 has no route to",
+        "FAILED node-10: Break",
+        "The disk is full.",
+        "localhost : ok=1 changed=0 unreachable=0",
+        "node-11, node-12 : ok=1 changed=1",
+        "node-[1:10] : ok=1 changed=1 unreachable=0",
     ]

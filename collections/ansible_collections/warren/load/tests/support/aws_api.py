@@ -55,6 +55,7 @@ class Aws:
         self.denied: set[str] = set()  # actions that the credentials may not use
         self.drained: dict[str, float] = {}  # seconds for which other clients use up an action's bucket
         self.launches: list[int] = []
+        self.volumes: list[tuple[str | None, str | None]] = []  # the type and the IOPS that each launch asked for
         self.throttled: Counter[str] = Counter()
         self.lock = threading.Lock()
         self._buckets: dict[str, tuple[float, float]] = {}
@@ -113,6 +114,10 @@ class Aws:
             return error(
                 500, "InsufficientInstanceCapacity", f"We currently do not have sufficient capacity in {zone}."
             )
+        volume, iops = (asked.get(f"BlockDeviceMapping.1.Ebs.{name}") for name in ("VolumeType", "Iops"))
+        if volume == "io2" and not iops:
+            return error(400, "InvalidParameterCombination", "The parameter iops must be specified for io2 volumes.")
+        self.volumes.append((volume, iops))
         self.launches.append(count)
         return None
 
@@ -151,6 +156,8 @@ def aws(moto: str) -> Iterator[tuple[str, Aws]]:
             self.wfile.write(answer)
 
         def forward(self, body: bytes) -> Reply:
+            # moto drops the IOPS of an instance's volume, and then refuses io2 for the lack of them.
+            body = body.replace(b"Ebs.VolumeType=io2", b"Ebs.VolumeType=gp3")
             headers = {name: value for name, value in self.headers.items() if name.lower() != "connection"}
             try:
                 reply = urllib.request.urlopen(urllib.request.Request(moto + self.path, body, headers), timeout=60)

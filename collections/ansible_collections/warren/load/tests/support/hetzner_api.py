@@ -27,6 +27,7 @@ from .loopback_http import serving
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
 
+Record = dict[str, t.Any]
 TOKEN = "t" * 64
 LOCATION = {
     "id": 1,
@@ -57,6 +58,24 @@ TYPE = {
     "cpu_type": "shared",
     "architecture": "x86",
 }
+
+
+def _type(number: int, name: str, cores: int, memory: float, price: float, architecture: str = "x86") -> Record:
+    prices = [
+        {"location": each, "price_hourly": {"net": f"{price / 1.19:.4f}", "gross": f"{price:.4f}"}}
+        for each in LOCATIONS
+    ]
+    sizes = {"cores": cores, "memory": memory, "architecture": architecture}
+    return {**TYPE, "id": number, "name": name, "description": name.upper(), "prices": prices, **sizes}
+
+
+TYPES: list[Record] = [
+    TYPE,
+    _type(45, "cax11", 2, 4.0, 0.0050, "arm"),
+    _type(108, "cpx12", 1, 2.0, 0.0040),
+    _type(109, "cpx22", 2, 4.0, 0.0188),
+    _type(110, "cpx32", 4, 8.0, 0.0340),
+]
 IMAGE = {
     "id": 114690387,
     "type": "system",
@@ -83,9 +102,8 @@ PRICING = {
     "primary_ips": [
         {"type": "ipv4", "prices": [{"location": "fsn1", "price_hourly": {"net": "0.0008", "gross": "0.0010"}}]}
     ],
-    "server_types": [{"id": 114, "name": "cx23", "prices": TYPE["prices"]}],
+    "server_types": [{key: each[key] for key in ("id", "name", "prices")} for each in TYPES],
 }
-Record = dict[str, t.Any]
 NETWORK_SERVERS = 100
 HOURLY_REQUESTS = 3600
 KINDS = ("servers", "networks", "firewalls", "ssh_keys")
@@ -105,6 +123,8 @@ class Hetzner:
         self.lock = threading.Lock()
         self.requests: list[str] = []
         self.closed: set[str] = set()  # locations that take no new servers
+        self.sold_out: set[str] = set()  # server types
+        self.page_limit = 50
         self.budget = float(HOURLY_REQUESTS)
         self.throttle: set[str] = set()  # requests such as "POST /v1/servers" that another client's traffic blocks
         self._refilled = time.monotonic()
@@ -122,18 +142,21 @@ class Hetzner:
 
     # ------------------------------------------------------------------------------------------------- reading
 
-    def server_type(self) -> Record:
+    def server_type(self, wanted: str = "cx23") -> Record:
+        """By name or id."""
+        (found,) = (each for each in TYPES if wanted in (each["name"], str(each["id"])))
         usual = {"recommended": True, "deprecation": None}
+        in_stock = found["name"] not in self.sold_out
         locations = [
-            {"id": each["id"], "name": name, "available": name not in self.closed, **usual}
+            {"id": each["id"], "name": name, "available": in_stock and name not in self.closed, **usual}
             for name, each in LOCATIONS.items()
         ]
-        return {**TYPE, "locations": locations}
+        return {**found, "locations": locations}
 
     def listed(self, kind: str, query: dict[str, list[str]]) -> Record:
         fixed: dict[str, list[Record]] = {
             "locations": list(LOCATIONS.values()),
-            "server_types": [self.server_type()],
+            "server_types": [self.server_type(each["name"]) for each in TYPES],
             "images": [IMAGE],
         }
         found = fixed[kind] if kind in fixed else list(self.there[kind].values())
@@ -147,7 +170,7 @@ class Hetzner:
                 found = [each for each in found if each["labels"].get(key) == value.lstrip("=")]
             elif key:
                 found = [each for each in found if key in each["labels"]]
-        page, size = int(query.get("page", ["1"])[0]), int(query.get("per_page", ["25"])[0])
+        page, size = int(query.get("page", ["1"])[0]), min(self.page_limit, int(query.get("per_page", ["25"])[0]))
         last = max(1, -(-len(found) // size))
         pagination = {
             "page": page,
@@ -210,6 +233,9 @@ class Hetzner:
         (location,) = (each for each in LOCATIONS.values() if wanted in (each["name"], str(each["id"])))
         if location["name"] in self.closed:
             raise Refused(412, "resource_unavailable", "server location disabled")
+        server_type = self.server_type(str(asked.get("server_type", "cx23")))
+        if server_type["name"] in self.sold_out:
+            raise Refused(412, "resource_unavailable", "error during placement")
         if len(self.there["servers"]) >= self.limit:
             raise Refused(403, "resource_limit_exceeded", "server limit reached")
         attached = [each["network"] for server in self.there["servers"].values() for each in server["private_net"]]
@@ -231,7 +257,7 @@ class Hetzner:
                 {"network": each, "ip": f"10.77.0.{number}", "alias_ips": [], "mac_address": "86:00:ff:2a:7d:e1"}
                 for each in asked.get("networks") or []
             ],
-            server_type=self.server_type(),
+            server_type=server_type,
             location=location,
             image=IMAGE,
             iso=None,

@@ -103,3 +103,46 @@ def docker_25_0_0(path: Path) -> Path:
     config_file, _hollow, layer = blobs
     listed = [{"Config": config_file, "RepoTags": ["ours/web:1"], "Layers": [layer]}]
     return write(path, {**blobs, "index.json": encoded({"manifests": [named]}), "manifest.json": encoded(listed)})
+
+
+class Store:
+    """Builds an OCI archive as containerd exports it: an index keeps the entries of the blobs that are left out."""
+
+    def __init__(self) -> None:
+        self.blobs: dict[str, bytes] = {}
+
+    def add(self, content: bytes, media_type: str, saved: bool = True, **more: Any) -> dict[str, Any]:
+        if saved:
+            self.blobs[digest(content)] = content
+        return described(content, media_type, **more)
+
+    def image(self, text: str, platform: str = "linux/amd64", saved: str = "all", **fields: Any) -> dict[str, Any]:
+        """An image whose only layer is ``text``. ``saved`` is all, metadata or nothing."""
+        system = dict(zip(("os", "architecture"), platform.split("/"), strict=True))
+        layer = self.add(text.encode(), "application/vnd.oci.image.layer.v1.tar", saved == "all")
+        config = encoded({**system, "rootfs": {"type": "layers", "diff_ids": [layer["digest"]]}})
+        entry = self.add(config, "application/vnd.oci.image.config.v1+json", saved != "nothing")
+        manifest = {"schemaVersion": 2, "mediaType": MANIFEST, "config": entry, "layers": [layer], **fields}
+        return self.add(encoded(manifest), MANIFEST, saved != "nothing", platform=system)
+
+    def attestation(self, image: dict[str, Any], saved: str = "all") -> dict[str, Any]:
+        marks = {"vnd.docker.reference.type": "attestation-manifest", "vnd.docker.reference.digest": image["digest"]}
+        return self.image(f"provenance of {image['digest']}", "unknown/unknown", saved) | {"annotations": marks}
+
+    def index(self, *manifests: dict[str, Any]) -> dict[str, Any]:
+        return self.add(encoded({"schemaVersion": 2, "mediaType": INDEX, "manifests": manifests}), INDEX)
+
+    def write(self, path: Path, *entries: dict[str, Any], **files: bytes) -> Path:
+        index = encoded({"schemaVersion": 2, "manifests": entries})
+        return write(path, {"oci-layout": b"{}", "index.json": index, **as_files(self.blobs), **files})
+
+
+def docker_name(entry: dict[str, Any], name: str) -> dict[str, Any]:
+    """The entry of index.json as Docker names it."""
+    tag = name.rpartition(":")[2]
+    return entry | {"annotations": {"io.containerd.image.name": name, "org.opencontainers.image.ref.name": tag}}
+
+
+def podman_name(entry: dict[str, Any], name: str) -> dict[str, Any]:
+    """The entry of index.json as Podman and skopeo name it."""
+    return entry | {"annotations": {"org.opencontainers.image.ref.name": name}}

@@ -79,6 +79,9 @@ class FakeHost:
         answer = self.answers.get(f"{module} {given.get('state')}", self.answers.get(module, {}))
         return answer(given) if callable(answer) else dict(answer)
 
+    def call_all(self, calls):
+        return [self.call(one.module, one.arguments, check_mode=one.check_mode) for one in calls]
+
     def run_phase(self, module, arguments, label, polled):
         self.answers.setdefault(module, {"measurements": {"duration": 1.0}})
         return self.call(module, arguments)

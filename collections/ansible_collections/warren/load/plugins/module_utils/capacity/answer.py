@@ -123,12 +123,25 @@ def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None
     return f"{bound}; at {at} the limit was {LIMITED_BY[root['of']]}, not Warren: {root['evidence']}"
 
 
+def searched_target(dimension: str, *, has_global: bool) -> str | None:
+    """Return the key of TARGETS for which a search finds the limit, if there is one.
+
+    A global service has a container on every node, so the containers run out long before the services do.
+    """
+    if dimension == "services" and has_global:
+        return "containers"
+    return next((name for name, (own, _setting) in TARGETS.items() if own == dimension), None)
+
+
 def _capacity_measurement(name: str, conclusions: Data, held: Data | None, failed: Data | None) -> Data:
     """Return the cluster's capacity in nodes, services or containers, as a measurement that objectives can check."""
     dimension, setting = TARGETS[name]
     value = held[name] if held else conclusions["holds"]
     capacity: Data = {"value": value, "unit": name}
-    if conclusions["dimension"] != dimension:
+    has_global = any(row.get("per_node") for row in conclusions["sizes"])
+    if name != searched_target(conclusions["dimension"], has_global=has_global):
+        if conclusions["dimension"] == dimension:
+            return capacity | {"unjudged": "global services are judged by their containers"}
         if held and held.get("per_node") and name == "containers":
             setting = TARGETS["services"][1]  # a global service has no replicas to raise
         return capacity | {"capped": setting} if held else {"value": None, "unit": name}

@@ -20,10 +20,21 @@ from .loop import Stop
 from .status import Lease, Status
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator, Sequence
+    from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 CAPTURE_SECONDS = 10.0
 CAPTURE_LEAD = 4.0  # maximum seconds for a profiling request to reach the hosts
+
+
+def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
+    """Convert the values of the ``limits`` option to floats. Raise ValueError if one is not a number."""
+    parsed = {}
+    for name, limit in limits.items():
+        try:
+            parsed[name] = float(str(limit))
+        except ValueError:
+            raise ValueError(f"limits: {name} is {limit!r}; give a number") from None
+    return parsed
 
 
 class Reporter:
@@ -106,6 +117,10 @@ class Reporter:
     def extend(self) -> None:
         """Restart the countdown to the deadline. Used by phases that should time out only when progress stops."""
         self._lease.extend()
+
+    def allow_extra(self, seconds: float) -> None:
+        """Raise the limit on the total time of a phase that keeps extending its deadline."""
+        self._lease.extra = seconds
 
     async def pause(self, seconds: float) -> None:
         """Sleep for ``seconds``, or until a stop is requested or the deadline passes."""

@@ -16,12 +16,12 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.files import replacing
 from ansible_collections.warren.load.plugins.module_utils.node.csv_cells import format_cell
 
-from .calls import BATCH
+from .recording import BATCH
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable, Sequence
 
-    from .calls import Recording
+    from .recording import Recording
 
 
 class Table:

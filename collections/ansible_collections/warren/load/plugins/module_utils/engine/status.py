@@ -104,6 +104,7 @@ class Lease:
         self._since = clock()  # when the countdown to the deadline started
         self._began = self._since
         self._extended = False
+        self.extra = 0.0  # seconds that a phase with much to do may take beyond MAX_DEADLINE_FACTOR deadlines
         self._held = os.path.lexists(self._path)
         self._checked_at = self._since - LEASE_PERIOD
         self._mtime = 0
@@ -125,8 +126,9 @@ class Lease:
             if self._extended:
                 return f"nothing has changed for {self._deadline:g} s, so the deadline was reached"
             return f"the deadline of {self._deadline:g} s has passed"
-        if self._deadline is not None and now - self._began >= MAX_DEADLINE_FACTOR * self._deadline:
-            return f"it has taken {MAX_DEADLINE_FACTOR} times its deadline of {self._deadline:g} s"
+        if self._deadline is not None and now - self._began >= MAX_DEADLINE_FACTOR * self._deadline + self.extra:
+            over = "over " if self.extra else ""
+            return f"it has taken {over}{MAX_DEADLINE_FACTOR} times its deadline of {self._deadline:g} s"
         if self._held and self._lost is None and now - self._checked_at >= LEASE_PERIOD:
             self._checked_at = now
             self._lost = self._check_file(now)

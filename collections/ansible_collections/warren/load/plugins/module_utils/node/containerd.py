@@ -13,6 +13,7 @@ from __future__ import annotations
 import os
 import re
 import select
+import socket
 import socket as sockets
 import subprocess
 import time
@@ -49,6 +50,13 @@ class ContainerdError(Exception):
 def socket_path() -> str:
     """Return the path of the first containerd socket that exists, or else the system's default path."""
     return next((path for path in SOCKETS if os.path.exists(path)), SOCKETS[-1])
+
+
+def is_listening() -> bool:
+    """Return whether containerd's socket accepts a connection."""
+    with socket.socket(socket.AF_UNIX) as probe:
+        probe.settimeout(1.0)
+        return probe.connect_ex(socket_path()) == 0
 
 
 def run_ctr(address: str, *words: str, timeout: float = CTR_TIMEOUT, lenient: bool = False) -> str:
@@ -163,7 +171,11 @@ def pull(address: str, image: str, timeout: float) -> None:
     """Pull an image in the same way as Warren does. Raises ContainerdError."""
     # Warren uses plain HTTP for registries on localhost.
     local = image.startswith(("127.0.0.1:", "localhost:", "[::1]:"))
-    run_ctr(address, "images", "pull", *(["--plain-http"] if local else []), image, timeout=timeout)
+    options = ["--plain-http"] if local else []
+    # Unlike Warren, ctr 2 also fetches the manifests of other platforms, which an archive may lack.
+    if "--skip-metadata" in run_ctr(address, "images", "pull", "--help"):
+        options.append("--skip-metadata")
+    run_ctr(address, "images", "pull", *options, image, timeout=timeout)
 
 
 def wait_for_removal(address: str, ids: Iterable[str], stall_timeout: float) -> dict[str, str]:

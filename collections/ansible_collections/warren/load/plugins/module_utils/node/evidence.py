@@ -21,8 +21,8 @@ from typing import TYPE_CHECKING, Any, TypedDict
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 
-from . import commands, containerd, host, process_table
-from .sampler import log_lines, metrics_page, sampling
+from . import commands, containerd, host, process_table, targets
+from .sampler import log_lines, metrics_page
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -140,8 +140,8 @@ def _container_counts() -> dict[str, int | str]:
 
 
 def _process_row(spec: dict[str, Any]) -> ProcessState:
-    target = sampling.Target(**{key: value for key, value in spec.items() if key != "version"})
-    pid, why = sampling.find(target)
+    target = targets.Target(**{key: value for key, value in spec.items() if key != "version"})
+    pid, why = targets.find(target)
     usage = process_table.usage(pid) if pid else None
     log = log_lines.find_log(target.log_file, pid, target.kind)
     row: ProcessState = {

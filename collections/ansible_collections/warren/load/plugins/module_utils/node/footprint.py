@@ -17,8 +17,8 @@ from typing import IO, TYPE_CHECKING, NamedTuple, TypedDict
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import commands, containerd, containers, process_table
-from .profiler import profiling
-from .sampler import metrics_page, sampling
+from .sampler import metrics_page
+from .targets import Target, base_url, find, serves_metrics_page
 
 if TYPE_CHECKING:
     from collections.abc import Mapping, Sequence
@@ -136,7 +136,7 @@ def _read_meta(stream: IO[bytes], offset: int) -> tuple[int, int, int, int] | No
     return (page_size, freelist, pages, transaction) if magic == MAGIC else None
 
 
-def measure_footprint(targets: list[sampling.Target]) -> Footprint:
+def measure_footprint(targets: list[Target]) -> Footprint:
     """Measure the resources that each target process holds. The heap is measured after a forced garbage collection.
 
     The result has ``rows`` (one for each running process), ``unavailable`` (messages about what could not be
@@ -145,7 +145,7 @@ def measure_footprint(targets: list[sampling.Target]) -> Footprint:
     rows, unavailable = [], []
     unreadable = Tally()
     for target in targets:
-        pid, why = sampling.find(target)
+        pid, why = find(target)
         if pid is None:
             unavailable.append(f"The footprint of {target.name} is unknown: {why}.")
             continue
@@ -156,7 +156,7 @@ def measure_footprint(targets: list[sampling.Target]) -> Footprint:
     return {"rows": rows, "unavailable": unavailable, "unreadable": unreadable.rows(), "time": time.time()}
 
 
-def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> ProcessFootprint:
+def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootprint:
     for _collection in range(FORCED_GC_COUNT - 1):
         _pprof_page(target, pid, "heap?gc=1")
     heap_page = _pprof_page(target, pid, "heap?gc=1&debug=1")
@@ -192,12 +192,12 @@ def _footprint_row(target: sampling.Target, pid: int, unreadable: Tally) -> Proc
     }
 
 
-def _pprof_page(target: sampling.Target, pid: int, query: str) -> str:
+def _pprof_page(target: Target, pid: int, query: str) -> str:
     """Fetch a pprof page of the process as text. Return "" on failure, or if the process serves no pprof pages."""
-    if not (target.metrics_url or target.pprof_url) or not sampling.serves_metrics_page(target, pid):
+    if not (target.metrics_url or target.pprof_url) or not serves_metrics_page(target, pid):
         return ""
     try:
-        return metrics_page.get(f"{profiling.base_url(target)}/{query}", PPROF_TIMEOUT, largest=MAX_PPROF_BYTES)
+        return metrics_page.get(f"{base_url(target)}/{query}", PPROF_TIMEOUT, largest=MAX_PPROF_BYTES)
     except (OSError, ValueError):
         return ""
 

@@ -66,16 +66,17 @@ def last_cursor(location: str) -> str:
 
 
 @contextmanager
-def open_log(location: str, after: str = "", lines: int = 0) -> Iterator[IO[bytes]]:
+def open_log(location: str, after: str = "", lines: int = 0, *, with_times: bool = False) -> Iterator[IO[bytes]]:
     """Yield a binary stream of the unit's log, including entries in rotated journal files.
 
     If ``after`` is given, the stream starts after that journal cursor. If ``lines`` is given, only that many lines
-    from the end are included. The caller must read the stream to its end. Raises OSError if journalctl fails, because
-    the output is then incomplete.
+    from the end are included. With ``with_times``, each entry begins with its Unix time and its source. The caller must
+    read the stream to its end. Raises OSError if journalctl fails, because the output is then incomplete.
     """
     words = [*READ, _unit_option(location)]
     words += [f"--after-cursor={after}"] if after not in ("", START) else []
     words += [f"--lines={lines}"] if lines else []
+    words += ["--output=short-unix"] if with_times else []
     # Stream the output, because the log of a long run may not fit in memory.
     with subprocess.Popen(  # pylint: disable=ansible-bad-function
         words, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL

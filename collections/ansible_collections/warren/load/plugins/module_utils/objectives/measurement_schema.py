@@ -132,6 +132,7 @@ _PROCESS = Fields(
                 "lost": Leaf(),
                 "crash": Items(Leaf()),
                 "size": Leaf("KB"),
+                "heartbeats_failed": Leaf("1"),
                 "longest": Fields({"bytes": Leaf("B"), "text": Leaf()}),
                 **{level: Leaf("1") for level in ("error", "warning", "refused")},
                 **{f"first_{level}": Leaf() for level in ("error", "warning", "refused")},
@@ -467,6 +468,7 @@ _INVARIANTS = Fields(
         **dict.fromkeys(("containers_skipped", "containers_moved"), Leaf("containers")),
         **dict.fromkeys(("services", "creates_lost", "deletes_lost", "writes_lost"), Leaf("services")),
         "examples": Each(Items(Leaf())),
+        "workers_ready": Items(Leaf()),
         "unreadable": _UNREADABLE,
     }
 )
@@ -501,6 +503,7 @@ MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
         "invariants": _INVARIANTS,
+        "workers": Fields({"lost": Leaf("nodes"), "lost_names": Items(Leaf())}),
         "failing": _FAILING,
         "rpcs": Fields({"rows": Items(_RPC), "refused": Leaf("calls")}),
         "sites": Items(_SITE),
@@ -744,6 +747,7 @@ MEASUREMENTS = Fields(
                 "orphans_found": Leaf("records"),
                 "forced": Leaf("records"),
                 "stuck": Leaf("records"),
+                "why_left": Items(Leaf()),
                 "writes": Leaf("calls"),
                 "failures": _COUNTS,
                 "runs": Items(Leaf()),

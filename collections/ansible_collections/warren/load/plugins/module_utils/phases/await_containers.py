@@ -30,7 +30,6 @@ from .await_report import (
     scheduler_ticks,
 )
 from .container_ids import service_histories
-from .create import CAP, CAPPED
 from .early_sightings import PollResults, from_journal
 from .observing import Observer, check_positive, check_run_id, is_running, nanoseconds, ready_workers
 from .placement import Sizes, Slot, journaled_size, size_of, slot_of, slots
@@ -38,6 +37,7 @@ from .probe_services import ProbeServices, check_probes
 from .record_watch import ENDED, Changes, watched_records
 from .retries import Retries
 from .slow_calls import profile_probes_if_slow
+from .workload import CAP, CAPPED
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster

@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
-import math
 import time
 import typing as t
 from pathlib import Path
@@ -16,11 +15,11 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import owning_run, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
-    TARGETS,
     WARREN,
     add_conclusions,
     bracketing_rows,
     rank_failures,
+    searched_target,
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses
 from ansible_collections.warren.load.plugins.module_utils.capacity.load import LeftoversError, Load, LoadSize
@@ -140,8 +139,7 @@ class _Search:
         options, began = self._options, time.monotonic()
         if self._deadline - began < options.seconds or self._reporter.stopped():
             return None
-        base = LoadSize(options.services, options.replicas, self._load.nodes, options.rate)
-        shape = dataclasses.replace(base, **{options.dimension: size})
+        shape = self._shape(size)
         counts = self._counts(shape)
         step = f"{self._reporter.step}-{len(self.rows) + 1}"
         part = self._reporter.part(step, self._label(size, recovery, counts), self._deadline - began)
@@ -152,6 +150,11 @@ class _Search:
         self.rows.append(row)
         self._reporter.event("size", **row)
         return row
+
+    def _shape(self, size: int) -> LoadSize:
+        options = self._options
+        base = LoadSize(options.services, options.replicas, self._load.nodes, options.rate)
+        return dataclasses.replace(base, **{options.dimension: size})
 
     def _counts(self, shape: LoadSize) -> dict[str, int]:
         work = workload(self._options.kinds, self._options.image, shape.replicas)
@@ -173,14 +176,23 @@ class _Search:
     def _objective_sizes(self) -> list[int]:
         """Return the load sizes that appear as limits in the objectives, such as a required number of nodes."""
         options = self._options
-        each = options.services if options.dimension == "replicas" else 1
-        paths = [
-            f"capacity.{name}" for name, (dimension, _setting) in TARGETS.items() if dimension == options.dimension
-        ]
+        has_global = any(kind.mode == GLOBAL for kind in workload(options.kinds, options.image, 1).kinds)
+        target = searched_target(options.dimension, has_global=has_global)
+        if target is None:
+            return []
         limits = [
             limit
             for row in options.objective_rows()
-            if row.path in paths
+            if row.path == f"capacity.{target}"
             for limit in row.limits_at(options.scale).values()
+            if not isinstance(limit, str)
         ]
-        return [math.ceil(limit / each) for limit in limits if not isinstance(limit, str)]
+        return [self._smallest_size_with(limit, target) for limit in limits]
+
+    def _smallest_size_with(self, count: float, target: str) -> int:
+        """Return the smallest size that has ``count`` nodes, services or containers, or else one beyond the largest."""
+        low, high = 1, self.most + 1
+        while low < high:
+            middle = (low + high) // 2
+            low, high = (low, middle) if self._counts(self._shape(middle))[target] >= count else (middle + 1, high)
+        return low

@@ -76,6 +76,7 @@ __all__ = [
 
 
 DISCARD_TIMEOUT = 60.0  # time limit in seconds for deleting services on a cluster that is about to be discarded
+SECONDS_PER_RECORD = 2.0  # a cleanup that keeps making progress may take this much longer for each container record
 
 
 @dataclasses.dataclass(frozen=True)
@@ -137,6 +138,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     found = _initial_counts(cleanup, options)
     if cleanup.left and not options.check_mode:
         reporter.event("cleanup", services=found["services_found"], containers=found["containers_found"])
+        reporter.extend()  # on an overloaded manager, the final checks can take the whole deadline
+        reporter.allow_extra(SECONDS_PER_RECORD * len(cleanup.containers))
         measuring = cleanup.deletes.measuring() if counting else contextlib.nullcontext()
         async with renewing(cluster, options.run_id), measuring:
             await _remove(cleanup, options, reporter)
@@ -224,15 +227,18 @@ async def _release(cluster: Cluster, cleanup: Cleanup, options: Options, reporte
         if cleanup.claim_records and not reporter.ended_early:
             cleanup.last_delete, cleanup.leftovers.waiting = time.monotonic(), False
             await _remove(cleanup, options, reporter)
-    left = [one for one in cleanup.containers_left.values() if one.id not in cleanup.stuck]
-    tried = [one for one in left if one.id in cleanup.failed_once or one.desired_state != "running"]
-    reporter.problems += why_left(tried)
-    if untried := len(left) - len(tried):
-        reporter.problems.append(f"the purge had not reached {many(untried, 'container record')}")
+    reporter.problems += _why_records_are_left(cleanup)
     if cleanup.stuck:
         reporter.problems.append(
             f"{len(cleanup.stuck)} container records cannot be purged, as their nodes are no longer registered"
         )
+
+
+def _why_records_are_left(cleanup: Cleanup) -> list[str]:
+    left = [one for one in cleanup.containers_left.values() if one.id not in cleanup.stuck]
+    tried = [one for one in left if one.id in cleanup.failed_once or one.desired_state != "running"]
+    untried = len(left) - len(tried)
+    return why_left(tried) + [f"the purge had not reached {many(untried, 'container record')}"] * bool(untried)
 
 
 def _initial_counts(cleanup: Cleanup, options: Options) -> dict[str, int]:
@@ -259,6 +265,8 @@ def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
     names += [one.service_name for one in cleanup.containers.values()]
     probes = (cleanup.probes if options.one_run else set()) - cleanup.services_left - cleanup.containers_left.keys()
     by_warren, records = cleanup.leftovers.removed_by_warren, len(cleanup.containers_left)
+    why = [] if options.discard or options.check_mode else _why_records_are_left(cleanup)
+    failed = [f"{many(count, 'call')} failed with {error}" for error, count in cleanup.failures.most_common(1)]
     discarded = {"containers_discarded": records, "services_discarded": len(cleanup.services_left - cleanup.undeleted)}
     return {
         "services_deleted": len(cleanup.services.keys() - cleanup.services_left - probes),
@@ -270,6 +278,7 @@ def _final_counts(cleanup: Cleanup, options: Options) -> dict[str, t.Any]:
         **(discarded if options.discard else {}),
         "forced": len(cleanup.forced),
         "stuck": len(cleanup.stuck),
+        **({"why_left": why + failed} if why else {}),
         "writes": cleanup.writes,
         "failures": dict(cleanup.failures.most_common()),
         "runs": sorted({run_id for name in names if (run_id := owning_run(name)) is not None}),

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 if t.TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+    from ansible_collections.warren.load.plugins.module_utils.engine.journal import Journal
 
     from .messages import ContainerRecord
 
@@ -45,13 +45,20 @@ class ServiceRow(t.TypedDict, total=False):
     retired: list[str]
 
 
+class Journaling(t.Protocol):
+    """The part of a Reporter that this file uses. Importing Reporter would send the load engine to every worker."""
+
+    phase: str
+    journal: Journal
+
+
 class ContainerRecorder:
     """Records each of the run's container ids in a journal, the first time that a poll returns the container.
 
     ``into`` is the journal to write to. The default is the phase's own journal.
     """
 
-    def __init__(self, reporter: Reporter, into: journal.Journal | None = None) -> None:
+    def __init__(self, reporter: Journaling, into: journal.Journal | None = None) -> None:
         self._phase = reporter.phase
         self._journal = into or reporter.journal
         self._known = {each for row in service_histories(journal.read(self._journal.path)) for each in row["ids"]}

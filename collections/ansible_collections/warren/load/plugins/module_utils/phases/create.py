@@ -31,7 +31,7 @@ from .observing import Observer, check_positive, check_run_id, most_frequent, re
 from .retries import Retries
 from .slow_calls import SlowCalls
 from .timed_reads import TimedReads
-from .workload import GLOBAL, Workload, workload
+from .workload import CAP, CAPPED, GLOBAL, Workload, workload
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -40,8 +40,6 @@ if t.TYPE_CHECKING:
 STATUSES = ("created", "found", "failed", "ambiguous")
 COLUMNS = ("origin_unix_s", "service", "sent_s", "done_s", "status", "attempts", "id", "error")
 LEAST_DEADLINE = 0.1
-CAP = "warren_load_create_rate"
-CAPPED = "capped"  # journal event: the create rate was limited by the user's setting, not by Warren
 SCHEDULE_TOLERANCE = 1.05  # service creation is on schedule if it takes at most this multiple of the planned duration
 DRAIN = 30.0  # seconds to wait for in-flight creates after the last one is sent
 

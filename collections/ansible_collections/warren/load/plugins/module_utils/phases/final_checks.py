@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import time
 import typing as t
 from collections import Counter
@@ -16,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import failing_services, invariants, lost_writes, read_checks
-from .observing import ELECTION_SECONDS, Observer, nanoseconds
+from .observing import ELECTION_SECONDS, Observer, nanoseconds, ready_workers
 from .placement import Spread
 from .record_watch import Changes
 from .retries import Retries
@@ -52,6 +53,7 @@ class FinalChecks:
         self._wanted: Counter[str] = Counter()
         self._replies: ReplySummary | None = None
         self._records: list[ContainerRecord] = []
+        self._ready: list[str] | None = None
         self.spread: Spread | None = None
         self.polled_at = 0.0
 
@@ -80,6 +82,8 @@ class FinalChecks:
         else:
             kept = [one for one in records if one.service_id in listed]
             self._replies = await read_checks.check(leader, self._reporter, services, kept, self._reads)
+            with contextlib.suppress(WarrenError):  # the check of the reads has reported it
+                self._ready = ready_workers(await Observer(self._cluster, time_left=self._reporter.time_left).nodes())
 
     async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
         """Find out where the containers of the global services are, and give them time to follow the ready nodes."""
@@ -101,7 +105,8 @@ class FinalChecks:
         events = list(journal.read(path, damaged.callback_for(path.name)))
         found = invariants.check(events, self._wanted, self.polled_at, self.spread)
         failing = failing_services.measure(events, self._records, self.polled_at)
-        checked = {"invariants": {**found, "unreadable": damaged.rows()}, "replies": self._replies}
+        others = {"workers_ready": self._ready, "unreadable": damaged.rows()}
+        checked = {"invariants": {**found, **others}, "replies": self._replies}
         return {**checked, "failing": failing} if failing else dict(checked)
 
 

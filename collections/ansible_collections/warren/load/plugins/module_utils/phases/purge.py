@@ -8,6 +8,9 @@ reconciler, however, marks a failed record for shutdown, and deletes a record th
 A purge therefore takes two reconciler passes: report every record as failed, then report it as complete as soon as it
 is marked for shutdown. One pass before the purge shows whether it is needed (see leftovers.py). A cluster that is about
 to be discarded needs no purge.
+
+Each heartbeat of a real worker sets its records back to "running", so a report counts only if the reconciler's next
+pass begins before the next heartbeat. The reconciler then commits its changes one at a time, behind all other writes.
 """
 
 from __future__ import annotations
@@ -32,6 +35,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import (
     run_id_of_probe,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.node import supervision
@@ -55,6 +59,10 @@ if t.TYPE_CHECKING:
 WRITE_DEADLINE = 10.0  # seconds per write, including retries after a leader change
 FAST_POLL_INTERVAL = 0.1  # seconds between polls while workers keep resetting records to "running"
 POLL_INTERVAL_FACTOR = 10  # wait at least this many times a poll's duration between polls, to keep the load low
+# The reconciler's period is twice the heartbeat's, so a heartbeat that comes just before one pass does so every time.
+# If Warren has not advanced the purge for RACE_AFTER seconds, poll this often to get a report in between the two.
+RACE_POLL_INTERVAL, RACE_AFTER = 0.005, 15.0
+REPORT_SECONDS = HEARTBEAT  # poll again after sending reports for this long, as heartbeats have undone the first ones
 # Seconds between the signals that tell hollow workers to leave container states out of their heartbeats.
 # Hollow workers report container states again 60 s after the last signal, in case the cleanup has been killed.
 SIGNAL_INTERVAL = 20.0
@@ -131,6 +139,9 @@ class Cleanup:
         self.retries = Retries(reporter)
         self._steps: dict[str, int] = {}  # the furthest purge step that each service and record has reached, by id
         self._steps_taken = 0
+        self._advanced_at = time.monotonic()  # when Warren last deleted or retired something
+        self._retired = 0  # how many of the remaining records are marked for shutdown
+        self._reports_cut_short = False
         self._ids, self._deleted = _journaled_ids(journal.read(reporter.journal.path), options)
         self._never_listed = self._ids - self._deleted.keys()
         self._attempts: Counter[str] = Counter()  # the number of answered delete calls, by service id
@@ -202,16 +213,20 @@ class Cleanup:
         self.retries.failed(error)
 
     def _record_step(self, item_id: str, step: int) -> None:
-        """Record that a service or record has reached a purge step, and extend the deadline if that is progress.
+        """Record that a service or record has reached a purge step, and extend the deadline if Warren took that step.
 
         The deadline only guards against a stall. Workers can reset a record's state, so each step counts only once.
         """
         if step > self._steps.get(item_id, 0):
             self._steps_taken += step - self._steps.get(item_id, 0)
             self._steps[item_id] = step
-            if not self._silent and item_id not in self._late:
-                self._reporter.extend()
-                self.progress()
+            if item_id in self._late:
+                return
+            if step in (STOPPING, GONE):
+                self._advanced_at = time.monotonic()
+                if not self._silent:
+                    self._reporter.extend()
+            self.progress()
 
     async def _read(self, observer: Observer) -> None:
         services = [service for service in await observer.services() if self._options.owns(service.name)]
@@ -232,6 +247,7 @@ class Cleanup:
         # Skip the containers of the reservation placeholder service, because Warren would only replace them.
         self.containers_left = {one.id: one for one in records if one.service_id not in self.claims}
         self.claim_records = len(records) - len(self.containers_left)
+        self._retired = sum(one.desired_state != "running" for one in self.containers_left.values())
         if not self.services_left:
             self._empty_since = min(self._empty_since, time.monotonic())
         for new in self.containers_left.keys() - self.containers.keys():
@@ -302,21 +318,33 @@ class Cleanup:
             self._reporter.progress(services, len(self.services), "deletes", deleted, now=now)
         elif self.left and self._steps_taken:
             steps = GONE * (len(self.services) + len(self.containers))
-            self._reporter.progress(self._steps_taken, steps, "steps", text, now=now)
+            self._reporter.progress(self._steps_taken, steps, "steps", text + self._under_way(), now=now)
         else:
             self._reporter.progress(gone, len(self.containers), "records", text, now=now)
 
-    async def write(self, method: str, requests: Iterable[t.Any]) -> None:
-        """Send idempotent requests concurrently, stopping at the first failure. The next poll shows what to resend."""
-        waiting = iter(list(requests))
+    def _under_way(self) -> str:
+        """Say how far Warren has got with the records that remain."""
+        if self._retired:
+            return f", {self._retired} marked for shutdown"
+        return ", waiting for Warren's reconciler" if self.failed_once else ""
+
+    async def write(self, method: str, requests: Iterable[t.Any], seconds: float = math.inf) -> None:
+        """Send idempotent requests concurrently, until one fails or ``seconds`` have passed.
+
+        The next poll shows what to resend.
+        """
+        waiting, end = iter(list(requests)), min(self.until, time.monotonic() + seconds)
         broken = False
 
         async def sender() -> None:
             nonlocal broken
             for request in waiting:
-                if broken or self._reporter.stopped() or time.monotonic() >= self.until:
+                if broken or self._reporter.stopped() or time.monotonic() >= end:
                     return
                 self.writes += 1
+                if method != "DeleteService" and request.actual_state == "failed":
+                    reported = self.forced if request.container_id in self.failed_once else self.failed_once
+                    reported.add(request.container_id)
                 sent = time.monotonic()
                 deadline = max(0.1, min(WRITE_DEADLINE, self._reporter.time_left()))
                 timed = self.deletes.time_delete(request.id) if method == "DeleteService" else contextlib.nullcontext()
@@ -367,17 +395,13 @@ class Cleanup:
 
         Return whether there was anything to report.
         """
-        updates = []
-        for one in self.leftovers.to_purge():
-            if (report := next_report(one)) is None:
-                continue
-            if report.actual_state == "failed":
-                if one.id in self.failed_once:
-                    self.forced.add(one.id)
-                self.failed_once.add(one.id)
-            updates.append(report)
+        updates = [report for one in self.leftovers.to_purge() if (report := next_report(one)) is not None]
+        # A slow manager takes only some of the reports, so finish the records that are furthest along.
+        updates.sort(key=lambda report: -REPORTED[report.actual_state])
+        began = time.monotonic()
         if updates:
-            await self.write("UpdateContainerStatus", updates)
+            await self.write("UpdateContainerStatus", updates, REPORT_SECONDS)
+        self._reports_cut_short = time.monotonic() - began >= REPORT_SECONDS
         return bool(updates)
 
     async def find_stuck(self) -> None:
@@ -407,7 +431,7 @@ class Cleanup:
 
     async def run(self) -> None:
         while True:
-            more = True
+            more, self._reports_cut_short = True, False
             started = time.monotonic()
             try:
                 more = await self.step()
@@ -427,8 +451,17 @@ class Cleanup:
         The jitter keeps the polls from running in step with the heartbeats and the reconciler. Without it, a heartbeat
         could reset the same record to "running" just before every reconciler pass.
         """
-        interval = min(self._options.interval, FAST_POLL_INTERVAL) if self.forced else self._options.interval
-        return max(interval * random.uniform(0.5, 1.5), POLL_INTERVAL_FACTOR * self._observer.last_time)
+        if self._reports_cut_short:
+            return 0.0
+        jitter, polite = random.uniform(0.5, 1.5), POLL_INTERVAL_FACTOR * self._observer.last_time
+        if not self.forced:
+            return max(self._options.interval * jitter, polite)
+        racing = time.monotonic() - self._advanced_at > RACE_AFTER and any(
+            one.id in self.forced and one.desired_state == "running" for one in self.containers_left.values()
+        )
+        if racing:
+            return max(RACE_POLL_INTERVAL, self._observer.last_time) * jitter
+        return max(min(self._options.interval, FAST_POLL_INTERVAL) * jitter, min(polite, HEARTBEAT / 2))
 
 
 def next_report(record: ContainerRecord) -> t.Any:

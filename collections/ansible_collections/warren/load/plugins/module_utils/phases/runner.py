@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.schema import PROT
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import KINDS, RENAMED
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import Stop, run
-from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter, parse_limits
 from ansible_collections.warren.load.plugins.module_utils.libraries import lacking
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.ownership.claims import renewing
@@ -42,7 +42,6 @@ from .methods import DEFAULT
 from .observing import most_frequent
 from .record_watch import watch_records
 from .retries import Retries
-from .slow_calls import parse_limits
 
 if t.TYPE_CHECKING:
     from collections.abc import Awaitable, Callable, Mapping

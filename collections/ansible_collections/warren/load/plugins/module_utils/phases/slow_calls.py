@@ -22,7 +22,11 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING, schedule
 from ansible_collections.warren.load.plugins.module_utils.engine.calls import open_loop
-from ansible_collections.warren.load.plugins.module_utils.engine.reporter import CAPTURE_LEAD, CAPTURE_SECONDS
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import (
+    CAPTURE_LEAD,
+    CAPTURE_SECONDS,
+    parse_limits,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
 from ansible_collections.warren.load.plugins.module_utils.stats.quantiles import quantile
 
@@ -40,22 +44,14 @@ if t.TYPE_CHECKING:
     from .calling import CallOptions, Calls
     from .probe_services import ProbeServices
 
+# Re-export parse_limits, which earlier releases defined in this file.
+__all__ = ["SlowCalls", "parse_limits", "profile_if_slow", "profile_probes_if_slow"]
+
 MAX_ROUNDS = 3  # maximum profiling rounds; enough to catch a stall that recurs every 30 s
 # Calls whose median exceeds this are profiled even within their limits, because they may waste CPU.
 COSTLY_MS, COSTLY_MS_PER_BYTE = 10.0, 0.0005
 MIN_SLOW_CALLS = 3  # minimum number of slow calls that triggers profiling
 MIN_SIGMAS = 3  # profile only if the slow call count exceeds the allowed count by this many standard deviations
-
-
-def parse_limits(limits: Mapping[str, object]) -> dict[str, float]:
-    """Convert the values of the ``limits`` option to floats. Raise ValueError if one is not a number."""
-    parsed = {}
-    for name, limit in limits.items():
-        try:
-            parsed[name] = float(str(limit))
-        except ValueError:
-            raise ValueError(f"limits: {name} is {limit!r}; give a number") from None
-    return parsed
 
 
 class SlowCalls:

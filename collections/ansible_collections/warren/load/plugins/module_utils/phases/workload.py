@@ -20,6 +20,8 @@ if t.TYPE_CHECKING:
     from collections.abc import Sequence
 
 REPLICATED, GLOBAL = "replicated", "global"
+CAP = "warren_load_create_rate"
+CAPPED = "capped"  # journal event: the create rate was limited by the user's setting, not by Warren
 
 
 @dataclasses.dataclass(frozen=True)

@@ -10,16 +10,23 @@ release.
 from __future__ import annotations
 
 import dataclasses
+import inspect
+import json
 import os
 import shlex
+import sys
 import typing as t
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
+from ansible import constants
 from ansible.errors import AnsibleError
+from ansible.executor import module_common
 from ansible.executor.task_result import CallbackTaskResult
 from ansible.inventory.data import InventoryData
 from ansible.inventory.host import Host
 from ansible.inventory.manager import IGNORED
+from ansible.module_utils._internal._ansiballz import _loader
+from ansible.module_utils.common.json import Direction, get_module_encoder
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import split_args
 from ansible.parsing.vault import EncryptedString
@@ -28,11 +35,13 @@ from ansible.playbook.block import Block
 from ansible.playbook.play import Play
 from ansible.playbook.task import Task
 from ansible.plugins.action import ActionBase
+from ansible.plugins.loader import module_loader
 from ansible.template import Templar
 from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from .paths import COLLECTION
 from .variables import Variables
 
 if t.TYPE_CHECKING:
@@ -48,6 +57,90 @@ __all__ = [
     "load_extra_vars",
     "split_args",
 ]
+
+ANSIBLE = os.path.dirname(constants.__file__)
+PROFILE = "legacy"  # how Ansible serializes the arguments and the result of a module that declares nothing else
+# Like the AnsiballZ wrapper, this imports nothing from the current folder or the script's.
+SCRIPT = """\
+#!{python}
+import sys
+del sys.path[: 0 if sys.flags.safe_path else 1]
+with open({launcher!a}, "rb") as file:
+    exec(compile(file.read(), file.name, "exec"))
+launch(*{arguments!a})
+"""
+
+
+class UnpackedLocalModules(ActionBase):
+    """Runs the collection's modules from their installed files if they run on the controller, in Ansible's own Python.
+
+    Ansible would zip each module with all its imports, and Python would compile that source at every start. The module
+    still gets its own process, which Ansible starts as usual. Anywhere else, the module is packed.
+    """
+
+    def _configure_module(
+        self, module_name: str, module_args: dict[str, object], task_vars: dict[str, t.Any]
+    ) -> tuple[t.Any, str]:
+        if self._shares_installation(task_vars):
+            path = module_loader.find_plugin(module_name, ".py", collection_list=self._task.collections) or ""
+            if (name := _import_name(path)) and (script := launch_script(name, module_args)):
+                return module_common._BuiltModule(
+                    b_module_data=script,
+                    module_style="new",
+                    shebang=f"#!{sys.executable}",
+                    serialization_profile=PROFILE,
+                ), path
+        built, path = super()._configure_module(module_name=module_name, module_args=module_args, task_vars=task_vars)
+        return built, path
+
+    def _shares_installation(self, task_vars: dict[str, t.Any]) -> bool:
+        """Return whether the module has the controller's files, user and Python, and no setting needs AnsiballZ."""
+        if self._connection.transport != "local" or self._connection.become or constants.DEFAULT_KEEP_REMOTE_FILES:
+            return False
+        if self._task.delegate_to:
+            task_vars = task_vars["ansible_delegated_vars"][self._task.delegate_to]
+        if constants.config.get_config_value("PYTHON_MODULE_RLIMIT_NOFILE", variables=task_vars):
+            return False
+        try:
+            return bool(self._templar.template(task_vars.get("ansible_python_interpreter")) == sys.executable)
+        except AnsibleError:
+            return False  # Ansible reports the error when it packs the module
+
+
+def _import_name(path: str) -> str | None:
+    """Return the import name of one of our modules, or of the one with which Ansible starts them asynchronously."""
+    folder, file = os.path.split(path)
+    if folder == f"{COLLECTION}/plugins/modules":
+        return f"ansible_collections.warren.load.plugins.modules.{file.removesuffix('.py')}"
+    return "ansible.modules.async_wrapper" if path == f"{ANSIBLE}/modules/async_wrapper.py" else None
+
+
+def launch_script(import_name: str, module_args: dict[str, object]) -> bytes | None:
+    """Return a script that runs an installed module. Return None if Ansible's loader takes arguments unknown to us."""
+    encoder = get_module_encoder(PROFILE, Direction.CONTROLLER_TO_MODULE)
+    params = json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, cls=encoder)
+    arguments: dict[str, object] = {
+        "json_params": params.encode(),
+        "profile": PROFILE,
+        "module_fqn": import_name,
+        "modlib_path": os.path.normpath(f"{COLLECTION}/../../.."),
+        "extensions": {},
+        "init_globals": None,
+    }
+    expected = set(inspect.signature(_loader.run_module).parameters)
+    if "secrets" in expected:  # since ansible-core 2.22
+        arguments["secrets"] = module_common._secrets._secret_masker.secrets_in_json(params)
+    if expected != set(arguments):
+        return None
+    # Ansible keeps its packed modules in that folder too, and deletes it when the playbook ends.
+    cache = str(constants.DEFAULT_LOCAL_TMP)
+    return os.fsencode(
+        SCRIPT.format(
+            python=sys.executable,
+            launcher=os.path.join(os.path.dirname(__file__), "launcher.py"),
+            arguments=(COLLECTION, ANSIBLE, cache, _loader.__name__, arguments),
+        )
+    )
 
 
 class QuotedAsyncPython(ActionBase):

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
     FITTED,
     HOLLOW,
@@ -20,6 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.answer import
     bracketing_rows,
     rank_failures,
 )
+from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import MIN_FAILED_CALLS
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import (
     FIRST_SIZES,
     MAX_SIZES,
@@ -27,10 +29,10 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.options impor
     size_that_fits,
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS, format_load_size
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, heartbeat_errors
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, workload
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
-from ansible_collections.warren.load.plugins.module_utils.units import clock, many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import clock, many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import STARVATION_THRESHOLD
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import manager_waits, process_waits
@@ -251,7 +253,7 @@ def _fixed_load(options: Options) -> str:
 def add_sampler_readings(
     measurements: Measurements, resources: Measurements, clocks: Mapping[str, tuple[float, float]]
 ) -> Measurements:
-    """Add the memory and CPU readings from other hosts to the results for each load size of a capacity search.
+    """Add other hosts' memory and CPU readings, and real workers' failed heartbeats, to each size of a search.
 
     Return only the measurements that changed.
     """
@@ -283,12 +285,42 @@ def add_sampler_readings(
             beyond = [Failure(cause="memory", of=WARREN, evidence=text)]
         starved = max((one.mean(window) or 0.0 for one in hollow), default=0.0)
         failures = [_reattribute_failure(one, starved) for one in t.cast("list[Failure]", row["failures"])]
+        if not any(one["cause"] == "heartbeats" and one["of"] == WARREN for one in failures):
+            beyond += _failed_heartbeats(resources, window, clocks)
         sizes.append(row | added | {"failures": failures + beyond})
     found: Measurements = {"capacity": add_conclusions(search | {"sizes": sizes})}
     if own := tree_at(measurements, "resources"):
         note = {"unjudged": "the peak includes sizes that failed; the capacity search judges each size separately"}
         found["resources"] = own | {name: tree_at(own, name) | note for name in PEAKS if own.get(name)}
     return found
+
+
+def _failed_heartbeats(
+    resources: Measurements, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
+) -> list[Failure]:
+    """Return a failure if the real workers logged enough errors for heartbeats that they sent in ``window``."""
+    # A late heartbeat is logged when its deadline passes, so the first errors belong to the time before the window.
+    sent_within = window[0] + min(HEARTBEAT, (window[1] - window[0]) / 2), window[1]
+    failed = {}
+    for worker in rows_at(resources, "workers"):
+        start, end = _on_clock_of(worker, sent_within, clocks)
+        totals = next(iter(counters.decode(text_at(worker, f"counters.{heartbeat_errors.METRIC}"))), [])
+        before, after = (max((total for at, total in totals if at <= moment), default=0) for moment in (start, end))
+        if after > before:
+            failed[text_at(worker, "name")] = int(after - before)
+    if (count := sum(failed.values())) < MIN_FAILED_CALLS:
+        return []
+    evidence = f"{some(list(failed), 2)} logged {many(count, 'late or failed heartbeat')}"
+    return [Failure(cause="heartbeats", of=WARREN, evidence=evidence)]
+
+
+def _on_clock_of(
+    process: Measurements, window: tuple[float, float], clocks: Mapping[str, tuple[float, float]]
+) -> tuple[float, float]:
+    """Convert two times from the generator's clock to that of a process's host."""
+    ahead, within = clocks.get(text_at(process, "host"), (0.0, 0.0))
+    shift = ahead if abs(ahead) > within else 0.0
+    return window[0] + shift, window[1] + shift
 
 
 def _commits_within(
@@ -325,8 +357,7 @@ def _readings_within(
     ``window`` is on the generator's clock. ``clocks`` has each host's clock offset and its uncertainty.
     """
     for manager in rows_at(resources, "managers"):
-        ahead, within = clocks.get(text_at(manager, "host"), (0.0, 0.0))
-        start, end = (moment + (ahead if abs(ahead) > within else 0.0) for moment in window)
+        start, end = _on_clock_of(manager, window, clocks)
         for life in counters.decode(text_at(manager, f"counters.{name}")):
             if points := [point for point in life if start <= point[0] <= end]:
                 yield points

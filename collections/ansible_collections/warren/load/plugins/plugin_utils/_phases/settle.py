@@ -26,7 +26,7 @@ class Settle(Phase):
         return {"seconds": _seconds_per_round(options)}
 
     def deadline(self, options: Options) -> float:
-        return _seconds_per_round(options) + options["cleanup_deadline"]
+        return _seconds_per_round(options) + options["cleanup_deadline"] + options["containers"] / 5
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         load.clear()

@@ -12,6 +12,7 @@ import itertools
 from collections.abc import Mapping, Sequence
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import FoldInput, Observations
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
@@ -86,7 +87,11 @@ def fold(
         rows_at(observations.profiles, "profiles.captures"),
         Path(observations.profiles_dir),
     )
+    # Faults and searches lose workers on purpose.
+    required = () if observations.fault_target or "capacity" in results else observations.required_workers
+    workers = invariants.lost_workers(records.values(), required)
     found = {
+        "workers": workers,
         "cost": _cost(folding),
         "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
         "rpcs": rpcs.rpc_totals(
@@ -124,6 +129,8 @@ def fold(
     ):
         measurements["cost"] = tree_at(measurements, "cost") | {"waste": wasted}
     problems = [text for result in results.values() for text in result.get("problems") or []]
+    if lost := texts_at(workers, "lost_names"):
+        problems.append(f"Warren lost {folded(lost)}: ready at the start of the run, but not at its end.")
     audit = {name: part for result in results.values() for name, part in (result.get("audit") or {}).items()}
     audits = {
         "managers": process_figures.disturbance(observations.resources),

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import typing as t
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 
@@ -15,6 +15,12 @@ from .state import Result
 
 Arguments = Mapping[str, object]
 """The arguments of a module. Those that are None are omitted."""
+
+
+class Call(t.NamedTuple):
+    module: str
+    arguments: Arguments
+    check_mode: bool = False
 
 
 class StageError(Exception):
@@ -28,6 +34,9 @@ class StageError(Exception):
 class Host(t.Protocol):
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
         """Run one of the collection's modules. The result has "failed" set if it fails or the host is unreachable."""
+
+    def call_all(self, calls: Sequence[Call]) -> list[Result]:
+        """Run modules that `_monitor` knows with one command, and return what call() would return for each."""
 
     def run_phase(self, module: str, arguments: Arguments, label: str, polled: Callable[[Result], None]) -> Result:
         """Run a phase's module and show live progress. Call ``polled`` with the module's status after each poll."""

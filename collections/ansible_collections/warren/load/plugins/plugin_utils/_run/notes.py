@@ -40,7 +40,10 @@ def slow_disk_notes(run: Run) -> list[str]:
     started = (one for watched in run.state.watched.values() for one in watched["samplers"])
     sync, name = max(((ms, name) for one in started for name, ms in one.get("sync_times", {}).items()), default=(0, ""))
     containers = run.settings["containers"]
-    limit = sync_limit_ms(containers)
+    # A global service has a container on each worker. Warren puts all other replicas on one.
+    per_node = run.settings.get("per_node", 0)
+    nodes = run.settings["nodes"] if per_node else 1
+    limit = sync_limit_ms(containers, nodes, containers - per_node * (nodes - 1))
     if sync <= limit or run.settings["simulated"]:
         return []
     return [

@@ -104,6 +104,17 @@ class Outcome:
         results += [{**result, "started": True} for result in self.stopped_samplers]
         return process_figures.merge_sampler_results(results, len(self._run.settings["managers"]), self.span)
 
+    def _required_workers(self) -> list[str]:
+        """Return the workers that were ready at the start, except hollow fleets and excused unreachable hosts."""
+        settings = self._run.settings
+        ready = self._state.preflight.get("workers_ready", [])
+        results = (*self.started_samplers, *self.stopped_samplers)
+        unreachable = {one["item"]["host"] for one in results if one.get("unreachable")}.intersection(ready)
+        missing = set(settings["worker_hosts"]).difference(ready)
+        excused = unreachable if len(unreachable | missing) <= settings["workers_to_spare"] else set()
+        fleet = {name for name in ready if settings["hollow_workers"] and name.startswith(settings["hollow_prefix"])}
+        return [name for name in ready if name not in excused | fleet.difference(settings["worker_hosts"])]
+
     @overridable("load_outcome")
     def folded(self) -> model.Outcome:
         """The steps' combined results: measurements, the generator's self-check, each phase's status, and problems."""
@@ -120,6 +131,7 @@ class Outcome:
             workers=run.settings["container_hosts"],
             has_hollow_workers="hollow" in run.marks,
             has_both_kinds=run.workers.mixed,
+            required_workers=self._required_workers(),
             fault_target=run.fault["role"] if run.fault else "",
             foreign=not run.settings["ours"],
             managers=len(run.settings["managers"]),

@@ -66,7 +66,19 @@ class Run:
     @cached
     def settings(self) -> Settings:
         """The settings as this host sees them."""
-        return t.cast(Settings, dict(self.variables.get("load_cluster")))
+        settings = t.cast(Settings, dict(self.variables.get("load_cluster")))
+        if absent := self.absent_hosts:
+            settings["samplers"] = [one for one in settings["samplers"] if one["host"] not in absent]
+            settings["profilers"] = [one for one in settings["profilers"] if one["host"] not in absent]
+            settings["container_hosts"] = [name for name in settings["container_hosts"] if name not in absent]
+        return settings
+
+    @cached
+    def absent_hosts(self) -> set[str]:
+        """The hosts that take no part in the run, because their worker did not start and they have no other job."""
+        missing = {name for name, one in self.state.missing_workers.items() if not one["after_fault"]}
+        busy = (*self.variables.group("managers"), *self.variables.group("generators")) if missing else ()
+        return missing.difference(busy, self.state.preflight.get("workers_ready", ()) if missing else ())
 
     @property
     def id(self) -> str:
@@ -288,7 +300,7 @@ class Run:
 
     @overridable("load_cleanup_deadline")
     def cleanup_deadline(self) -> float:
-        return self.settings["cleanup_deadline"] + max(0, self.sizes["records"] - self.settings["containers"]) / 5
+        return self.settings["cleanup_deadline"]
 
     @cached
     def pull_seconds(self) -> float:
@@ -316,7 +328,8 @@ class Run:
 
     @overridable("load_lock_expiry")
     def lock_expiry(self) -> float:
-        return self.schedule.max_seconds + float(self.cleanup_deadline) + self.pull_seconds + MARGIN
+        cleanup = float(self.cleanup_deadline) + self.sizes["records"] / 5
+        return self.schedule.max_seconds + cleanup + self.pull_seconds + MARGIN
 
     @overridable("load_sample_interval")
     def sample_interval(self) -> float:
@@ -383,7 +396,7 @@ class Run:
         nodes = (
             [] if self.generator_inspects_managers else self.settings["manager_hosts"] + self.settings["worker_hosts"]
         )
-        return list(dict.fromkeys([self.settings["generator"], *nodes]))
+        return [name for name in dict.fromkeys([self.settings["generator"], *nodes]) if name not in self.absent_hosts]
 
     @overridable("load_samplers_on")
     def sampler_hosts(self) -> list[str]:

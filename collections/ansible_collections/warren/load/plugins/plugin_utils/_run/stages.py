@@ -10,7 +10,20 @@ from collections.abc import Callable
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from . import captures, check, cleanup, conclude, faults, generators, prepare, sandbox_hosts, steps, survey, watch
+from . import (
+    captures,
+    check,
+    cleanup,
+    conclude,
+    faults,
+    generators,
+    prepare,
+    sandbox_hosts,
+    steps,
+    survey,
+    watch,
+    worker_hosts,
+)
 from .host import Host
 from .run import Run
 from .state import Result
@@ -85,6 +98,9 @@ RUN_STAGES: dict[str, Callable[[Run, Host], Result | None]] = {
     "begin": check.begin,
     "replace": survey.replace,
     "create_sandbox_hosts": sandbox_hosts.create,
+    "choose_workers": worker_hosts.choose,
+    "record_missing_worker": worker_hosts.record_missing,
+    "count_workers": worker_hosts.count,
     "prepare_generator": generators.prepare_generator,
     "inspect": inspect,
     "ask_about_fault": faults.query_targets,

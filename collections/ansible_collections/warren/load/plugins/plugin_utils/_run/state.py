@@ -102,6 +102,14 @@ class Difference(t.TypedDict):
     kept: bool  # whether the node was meant to outlive a run
 
 
+class MissingWorker(t.TypedDict):
+    """Why a worker did not start."""
+
+    reason: str
+    unreachable: bool
+    after_fault: bool  # whether it was to be restarted after a fault
+
+
 class Job(t.TypedDict):
     """A module that runs in the background: its async job id, and the last profiling request forwarded for it."""
 
@@ -185,6 +193,8 @@ class State:
     refusal = StoredValue(Lifetime.CHECK, "")  # in check mode, why the survey would refuse the run
     replaces = StoredValue(Lifetime.CHECK, False)  # whether the running cluster is to be replaced
     replaces_kept = StoredValue(Lifetime.CHECK, False)  # whether the new cluster outlives the run, as the old one did
+    kept_workers = StoredValue[list[str]](Lifetime.CHECK, [])  # the hosts whose worker needs no start
+
     id = StoredValue(Lifetime.RUN, "")
     # When resuming a killed run, the results of the steps that it had already finished.
     resumed = StoredValue[dict[str, Result]](Lifetime.RUN, {})
@@ -219,6 +229,8 @@ class State:
         self.builds = FileMapping[dict[str, dict[str, str]]](self.folder / Lifetime.CHECK / "builds")  # by source
         self.surveyed = FileMapping[Result](self.folder / Lifetime.CHECK / "surveyed")  # by host
         self.differences = FileMapping[list[Difference]](self.folder / Lifetime.CHECK / "differences")  # by host
+        self.running_workers = FileMapping[Result](self.folder / Lifetime.CHECK / "running-workers")  # labels by host
+        self.missing_workers = FileMapping[MissingWorker](self.folder / Lifetime.CHECK / "missing-workers")
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
         # Inspection results are kept for the whole playbook, because hosts may be inspected before a run starts.
         self.inspected = FileMapping[Result](self.folder / Lifetime.PLAYBOOK / "inspected")

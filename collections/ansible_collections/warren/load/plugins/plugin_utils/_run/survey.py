@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings import start_settings
 
-from . import builds, memory_fit, sandbox_hosts, watch
+from . import builds, memory_fit, sandbox_hosts, watch, worker_hosts
 from .host import Host, StageError, require_success
 from .run import Run
 from .state import Difference, Lifetime, Result
@@ -45,7 +45,11 @@ def choose_hosts_for_cluster(run: Run, host: Host) -> None:
 
 def survey(run: Run, host: Host) -> None:
     """Record the state of this host, and how its nodes differ from what its settings ask for."""
-    report = run.state.surveyed[run.host] = watch.host_info(run, host)
+    report = watch.host_info(run, host, worker_hosts.registry(run))
+    worker_hosts.note_running_worker(run, report)
+    if "processes" in report:
+        report["processes"] = [one for one in report["processes"] if one["name"] != worker_hosts.REGISTRY]
+    run.state.surveyed[run.host] = report
     found = []
     for process in rows_at(report, "processes"):
         labels = {name: str(value) for name, value in tree_at(process, "labels").items()}

@@ -8,11 +8,13 @@ If one of these stages fails on a host, that host's metrics are missing, but the
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process, Profiler, Sampler
 
 from . import captures
-from .host import Host
+from .host import Call, Host
 from .run import Run
 from .state import CollectionResults, MonitoringResults, Result
 
@@ -22,27 +24,36 @@ MAX_SIGNALLED_HOSTS = 10  # if more hosts are profiled, only managers are notifi
 def inspect(run: Run, host: Host) -> None:
     """Record the host's system information, free resources and Warren binary, for the preflight checks."""
     if run.host in run.hosts_to_inspect and not run.check_mode:
-        run.state.inspected[run.host] = host_info(run, host)
+        unchanged = run.host in run.state.kept_workers
+        run.state.inspected[run.host] = run.state.surveyed[run.host] if unchanged else host_info(run, host)
 
 
-def host_info(run: Run, host: Host) -> Result:
+def host_info(run: Run, host: Host, others: Sequence[Process] = ()) -> Result:
     arguments = {"name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
-    return host.call("host_info", {**arguments, "processes": run.settings["node_processes"]})
+    return host.call("host_info", {**arguments, "processes": [*run.settings["node_processes"], *others]})
 
 
 def watch(run: Run, host: Host, name: str) -> None:
     """Pull the images on host ``name``, and start its sampler and profiler, which run until the run's lock expires."""
     settings = run.settings
     images = settings["images"] if name in settings["container_hosts"] else []
-    found = MonitoringResults(by=run.host, pulls=[], samplers=[], profilers=[])
+    pulls = images if settings["pull_before"] else []
+    samplers = [one for one in settings["samplers"] if one["host"] == name]
+    profilers = [one for one in settings["profilers"] if one["host"] == name and settings["profile"]]
+    patience = run.variables.get("load_pull_patience")
+    calls = [
+        *(Call("containers", {"pull": image, "patience": patience}) for image in pulls),
+        *(Call("sampler", _sampler_arguments(run, one, images)) for one in samplers),
+        *(Call("profile", _profiler_arguments(run, one)) for one in profilers),
+    ]
     with run.phase("resources"):
-        for image in images if settings["pull_before"] else ():
-            arguments = {"pull": image, "patience": run.variables.get("load_pull_patience")}
-            found["pulls"].append(host.call("containers", arguments) | {"item": [name, image]})
-        for sampler in (one for one in settings["samplers"] if one["host"] == name):
-            found["samplers"].append(host.call("sampler", _sampler_arguments(run, sampler, images)) | {"item": sampler})
-        for profiler in (one for one in settings["profilers"] if one["host"] == name and settings["profile"]):
-            found["profilers"].append(host.call("profile", _profiler_arguments(run, profiler)) | {"item": profiler})
+        replies = iter(host.call_all(calls))
+    found = MonitoringResults(
+        by=run.host,
+        pulls=[next(replies) | {"item": [name, image]} for image in pulls],
+        samplers=[next(replies) | {"item": one} for one in samplers],
+        profilers=[next(replies) | {"item": one} for one in profilers],
+    )
     run.state.watched[name] = found
     run.state.collected.pop(name, None)
 
@@ -97,30 +108,35 @@ def uncollected_hosts(run: Run) -> dict[str, str]:
 
 def collect(run: Run, host: Host, name: str) -> None:
     """Remove the containers that Warren left on host ``name``, then stop the host's sampler and profiler."""
-    watched, found = run.state.watched[name], CollectionResults(removals=[], samplers=[], profilers=[])
+    watched = run.state.watched[name]
+    samplers = [one["item"] for one in watched["samplers"] if "pid" in one]
+    profilers = [one["item"] for one in watched["profilers"] if "pid" in one]
+    removal = _container_removal(run, name)
     planned = run.state.plan is not None  # a rejected run has no plan, and no data is fetched for it
+    stop_sampler = {
+        "state": "stopped",
+        "label": name,
+        "steady_from": steady_load_start(run),
+        "steady_to": run.state.cleanup.get("measurements", {}).get("first_delete"),
+        "shortest": run.variables.get("load_shortest_trend"),
+        **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
+    }
+    stop_profiler = {"state": "stopped", **({"run_id": run.id, "fetch_to": str(run.profiles_dir)} if planned else {})}
+    calls = [
+        *([removal] * len(samplers) if removal else []),
+        *(Call("sampler", {**stop_sampler, "dir": one["dir"]}) for one in samplers),
+        *(Call("profile", {**stop_profiler, "dir": one["dir"]}) for one in profilers),
+    ]
     with run.phase("resources"):
-        for item in (one["item"] for one in watched["samplers"] if "pid" in one):
-            found["removals"].append(_remove_containers(run, host, name) | {"item": item})
-            arguments = {
-                "state": "stopped",
-                "dir": item["dir"],
-                "label": name,
-                "steady_from": steady_load_start(run),
-                "steady_to": run.state.cleanup.get("measurements", {}).get("first_delete"),
-                "shortest": run.variables.get("load_shortest_trend"),
-                **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
-            }
-            found["samplers"].append(host.call("sampler", arguments) | {"item": item})
-        for item in (one["item"] for one in watched["profilers"] if "pid" in one):
-            kept = {"run_id": run.id, "fetch_to": run.profiles_dir} if planned else {}
-            found["profilers"].append(
-                host.call("profile", {"state": "stopped", "dir": item["dir"], **kept}) | {"item": item}
-            )
-    run.state.collected[name] = found
+        replies = iter(host.call_all(calls))
+    run.state.collected[name] = CollectionResults(
+        removals=[(next(replies) if removal else {"skipped": True}) | {"item": one} for one in samplers],
+        samplers=[next(replies) | {"item": one} for one in samplers],
+        profilers=[next(replies) | {"item": one} for one in profilers],
+    )
 
 
-def _remove_containers(run: Run, host: Host, name: str) -> Result:
+def _container_removal(run: Run, name: str) -> Call | None:
     cleanup = run.state.cleanup
     # Remove nothing while a service still exists, because Warren would replace its containers.
     if (
@@ -128,11 +144,11 @@ def _remove_containers(run: Run, host: Host, name: str) -> Result:
         or "containers" not in cleanup
         or cleanup["measurements"]["services_left"]
     ):
-        return {"skipped": True}
+        return None
     ids = [one for service in cleanup["containers"]["services"] for one in service["ids"]]
     arguments = {"ids": ids, "patience": run.variables.get("load_stop_time")}
     # With keep_left enabled, run the module in check mode, which counts the containers but removes none.
-    return host.call("containers", arguments, check_mode=run.settings["keep_left"])
+    return Call("containers", arguments, check_mode=run.settings["keep_left"])
 
 
 def steady_load_start(run: Run) -> float | None:

@@ -7,6 +7,8 @@
 from __future__ import annotations
 
 import base64
+import contextlib
+import functools
 import typing as t
 
 from ansible.errors import AnsibleError
@@ -15,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import Frame, failure_reason
 
 if t.TYPE_CHECKING:
+    from collections.abc import Sequence
     from pathlib import Path
 
     from ansible.plugins.action import ActionBase
@@ -35,8 +38,37 @@ def fetch(
     ``task_vars`` is deprecated and ignored. If an older caller passes it in the position of ``limit``, the default
     limit applies.
     """
-    limit = limit if isinstance(limit, int) else DEFAULT_MAX_BYTES
-    content = bytearray()
+    dest.write_bytes(_read_rest(action, source, b"", limit if isinstance(limit, int) else DEFAULT_MAX_BYTES))
+
+
+class Fetcher:
+    """Copies files from a host. One command reads the first chunk of all ``sources``, which is all that most have."""
+
+    def __init__(self, action: ActionBase, sources: Sequence[str]) -> None:
+        self._action, self._sources = action, sources
+
+    def __call__(self, source: str, dest: Path) -> None:
+        """Copy a file to ``dest``. Raises AnsibleError or OSError."""
+        first = self._first_chunks.get(source)
+        whole = first is not None and len(first) < CHUNK_BYTES
+        dest.write_bytes(first or b"" if whole else _read_rest(self._action, source, first or b"", DEFAULT_MAX_BYTES))
+
+    @functools.cached_property
+    def _first_chunks(self) -> dict[str, bytes]:
+        """The chunks that arrived intact. Any other file is read by itself, which tells what is wrong with it."""
+        commands = (
+            f"{_read_command(self._action, source, 0, CHUNK_BYTES)} || echo '!'; echo ," for source in self._sources
+        )
+        parts = Frame().run(self._action._low_level_execute_command, "; ".join(commands))["stdout"].split(",")
+        chunks = {}
+        for source, text in zip(self._sources, parts[:-1], strict=False):
+            with contextlib.suppress(ValueError):
+                chunks[source] = base64.b64decode("".join(text.split()), validate=True)
+        return chunks if len(parts) == len(self._sources) + 1 else {}
+
+
+def _read_rest(action: ActionBase, source: str, first: bytes, limit: int) -> bytes:
+    content = bytearray(first)
     while True:
         wanted = min(CHUNK_BYTES, limit + 1 - len(content))
         chunk = _read(action, source, len(content), wanted)
@@ -44,17 +76,19 @@ def fetch(
         if len(content) > limit:
             raise AnsibleError(f"{source} has more than {untrusted.megabytes(limit)}")
         if len(chunk) < wanted:
-            break
-    dest.write_bytes(content)
+            return bytes(content)
+
+
+def _read_command(action: ActionBase, source: str, offset: int, size: int) -> str:
+    quoted = action._connection._shell.quote(source)
+    readable = f"head -c 1 <{quoted} >/dev/null"  # check first, because the pipeline would hide a read error
+    return f"{readable} && tail -c +{offset + 1} <{quoted} 2>/dev/null | head -c {size} | base64"
 
 
 def _read(action: ActionBase, source: str, offset: int, size: int) -> bytes:
     """Return at most ``size`` bytes of the remote file, starting at ``offset``."""
-    quoted = action._connection._shell.quote(source)
-    readable = f"head -c 1 <{quoted} >/dev/null"  # check first, because the pipeline would hide a read error
-    command = f"{readable} && tail -c +{offset + 1} <{quoted} 2>/dev/null | head -c {size} | base64"
     # The action may be a user's own, which frames nothing.
-    reply = Frame().run(action._low_level_execute_command, command)
+    reply = Frame().run(action._low_level_execute_command, _read_command(action, source, offset, size))
     if reply["rc"]:
         raise AnsibleError(f"{source} cannot be read ({failure_reason(reply)})")
     try:

@@ -16,9 +16,9 @@ import typing as t
 from pathlib import Path
 
 from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible.plugins.action import ActionBase
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import UnpackedLocalModules
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -74,7 +74,7 @@ class Frame:
         return (inside.partition("\n")[2] if begin else inside), bool(begin and end)
 
 
-class FramedAction(ActionBase):
+class FramedAction(UnpackedLocalModules):
     """Base class for action plugins whose commands are all framed.
 
     That includes the commands with which Ansible finds Python, creates a temporary folder and runs a module.

@@ -22,6 +22,12 @@ def unreachable_reason(error: AnsibleConnectionFailure) -> str:
     return f"the host cannot be reached ({' '.join(str(error).split()).rstrip('.')})"
 
 
+def unreached_result(host: object, error: AnsibleConnectionFailure) -> dict[str, object]:
+    """Return the result of a task that failed because ``host`` is unreachable."""
+    message = f"{host}: {unreachable_reason(error)}. Run cleanup.yml later if the run left anything."
+    return {"failed": True, "unreached": True, "msg": message}
+
+
 class ReachingAction(FramedAction):
     """Base class for action plugins that run the module of the same name, and fail if the host is unreachable."""
 
@@ -37,12 +43,7 @@ class ReachingAction(FramedAction):
         try:
             return self.act(task_vars)
         except AnsibleConnectionFailure as error:
-            host = task_vars.get("inventory_hostname", "a host")
-            return {
-                "failed": True,
-                "unreached": True,
-                "msg": f"{host}: {unreachable_reason(error)}. Run cleanup.yml later if the run left anything.",
-            }
+            return unreached_result(task_vars.get("inventory_hostname", "a host"), error)
 
     def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         """Run the module."""

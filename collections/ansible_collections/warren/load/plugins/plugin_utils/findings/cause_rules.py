@@ -6,16 +6,17 @@
 from __future__ import annotations
 
 import json
-import math
 import re
 import shlex
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import WORKER_CAUSES, bracketing_rows
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results import raft_times
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    count_at,
     text_at,
     texts_at,
     tree_at,
@@ -48,12 +49,8 @@ _RPCS = {"reads": "ListServices", "creates": "CreateService", "cleanup": "Delete
 def disk(evidence: Evidence) -> Iterator[Finding]:
     syncing = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
     slow: list[tuple[float, str]] = []
-    fullest = max(evidence.counts("await.placement").values(), default=0)
-    # The limit assumes a commit for each container of a heartbeat, so it counts only if heartbeats were late.
-    late = evidence.count("hollow.missed_deadlines") or "containers" in {
-        causes.family({"id": one}) for one in evidence.missed
-    }
-    limit = raft_times.sync_limit_ms(fullest) if late else math.inf
+    containers, nodes, fullest = _load_with_late_heartbeats(evidence)
+    limit = raft_times.sync_limit_ms(containers, nodes, fullest)
     for row in evidence.processes("managers"):
         name, sync, apply = (
             row.get("name"),
@@ -62,7 +59,8 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         )
         share = value_at(syncing.get(str(name)), "share") or 0.0
         if sync and sync > min(SLOW_SYNC, limit):
-            why = f"for {many(fullest, 'container')} on a worker, " * (limit < SLOW_SYNC)
+            workers = "a worker" if fullest == containers else many(nodes, "worker")
+            why = f"for {many(containers, 'container')} on {workers}, " * (limit < SLOW_SYNC)
             why += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
             measured = f"a sync took {quantity(sync, 'ms')} before the load ({why})"
             slow.append((sync, f"The disk of {name} is slow: {measured}{_commit_time(row)}"))
@@ -78,6 +76,28 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             yield Finding("disk-full", "warning", sentence, "Free space in the manager's data directory.")
     if slow:
         yield Finding("slow-disk", "warning", max(slow)[1], "Put the managers' data on a faster disk.")
+
+
+def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
+    """Return (containers, workers, containers of the fullest worker), or zeros if the workers kept up.
+
+    The limit for a sync assumes a commit for each container of a heartbeat, which another Warren may not make.
+    """
+    if sizes := evidence.table("capacity.sizes"):
+        failed = bracketing_rows(sizes)[1]
+        if not (failed and any(one["cause"] in (*WORKER_CAUSES, "scheduler") for one in failed["failures"])):
+            return 0, 0, 0
+        containers, nodes = failed["containers"], failed["nodes"]
+        # Warren puts the replicas of all other services on one worker.
+        return containers, nodes, containers - failed.get("per_node", 0) * max(0, nodes - 1)
+    late = (
+        evidence.count("hollow.missed_deadlines")
+        or any(value_at(row, "log.heartbeats_failed") for row in evidence.processes("workers"))
+        or "containers" in {causes.family({"id": one}) for one in evidence.missed}
+    )
+    if not (late and (placed := evidence.counts("await.placement").values())):
+        return 0, 0, 0
+    return sum(placed), max(len(placed), count_at(evidence.environment, "workers_ready") or 0), max(placed)
 
 
 def network(evidence: Evidence) -> Iterator[Finding]:

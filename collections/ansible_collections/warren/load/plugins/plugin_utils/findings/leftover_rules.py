@@ -143,11 +143,12 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "Known in v1.6.0: docs/known-defects.md#deleted-services.",
         )
     if left > stuck:
+        why = "; ".join(texts_at(evidence.measurements, "cleanup.why_left"))
         yield Finding(
             "records-left",
             "problem",
             f"{many(left - stuck, 'container record')} of the run {'was' if left - stuck == 1 else 'were'} left "
-            "because the cleanup ended early",
+            f"because the cleanup ended early{f' ({why})' if why else ''}",
             "Run cleanup.yml to remove them.",
         )
     orphans = evidence.count("cleanup.orphans_found")

@@ -27,6 +27,8 @@ from .provider import (
 
 IPV4_HOURLY_PRICE = 0.005  # USD per hour for a public IPv4 address
 DISK_GB_HOURLY_PRICE = 0.08 / 730  # USD per GB and hour for a gp3 volume
+IO2_GB_HOURLY_PRICE, IO2_IOPS_HOURLY_PRICE = 0.125 / 730, 0.065 / 730
+IO2_IOPS = 3000  # as many as gp3 has; Warren waits for each sync, so it gains from io2's latency and not from more IOPS
 SUBNET_PREFIX = 20  # the prefix length of a subnet; each zone gets one subnet
 RESERVED_ADDRESSES = 5  # addresses that AWS reserves in every subnet
 # Matches the EC2 instance families that count towards AWS's vCPU quota for Standard instances.
@@ -124,6 +126,11 @@ class Aws(Provider):
     def surcharge(self, facts: Facts) -> float:
         return IPV4_HOURLY_PRICE + facts["disk_gb"] * DISK_GB_HOURLY_PRICE
 
+    def manager_surcharge(self, facts: Facts) -> float:
+        if facts["manager_disk_type"] != "io2":
+            return 0.0
+        return facts["disk_gb"] * (IO2_GB_HOURLY_PRICE - DISK_GB_HOURLY_PRICE) + IO2_IOPS * IO2_IOPS_HOURLY_PRICE
+
     def cost_note(self, facts: Facts) -> str:
         burstable = any(re.match(r"t\d", name) for name in facts["types"].values())
         excluded = "traffic, tax and the CPU credits of busy T instances" if burstable else "traffic and tax"
@@ -134,7 +141,9 @@ class Aws(Provider):
         return "choose another warren_load_zone or warren_load_machine_types"
 
     def check_limits(self, facts: Facts, mine: t.Sequence[Row], missing: t.Mapping[str, int]) -> Findings:
-        found = Findings(values={"user_data": user_data(facts["expires"])})
+        found = Findings(values={"user_data": user_data(facts["expires"]), "volumes": _volumes(facts)})
+        if missing["manager"] and facts["manager_disk_type"] == "io2":
+            found.lines.append(("disk", f"io2 with {IO2_IOPS} IOPS for new managers, gp3 for the other hosts"))
         limits = _typed(facts["capacity"])
         if not limits:
             return found
@@ -170,6 +179,13 @@ def user_data(expires: str) -> str:
         'shutdown -P "+$(( minutes > 0 ? minutes : 0 ))"\n'
     )
     return cloud_config(write_files=[{"path": EXPIRY_SCRIPT, "permissions": "0755", "content": script}])
+
+
+def _volumes(facts: Facts) -> dict[str, dict[str, object]]:
+    """Return the root volume of each host role, as the option ``ebs`` of the module ec2_instance takes it."""
+    usual: dict[str, object] = {"volume_size": facts["disk_gb"], "volume_type": "gp3", "delete_on_termination": True}
+    faster = {"volume_type": "io2", "iops": IO2_IOPS} if facts["manager_disk_type"] == "io2" else {}
+    return {role: {**usual, **(faster if role == "manager" else {})} for role in ROLES}
 
 
 def _typed(limits: t.Mapping[str, object]) -> _Limits:

@@ -83,7 +83,7 @@ def derive(public: Public, inputs: ExternalInputs) -> Facts:
     everywhere = public.get("all_regions")
     missing = list(_missing_prerequisites(cloud, inputs))
     access_errors = [*missing, *dict.fromkeys(errors)]
-    types = _types(public, cloud)
+    types = _given_types(public)
     counts = {"manager": len(hosts["managers"]), "worker": len(hosts["workers"])}
     counts["generator"] = public.get("generator_hosts")
     use = suitability.intended_use(public, inputs.services_file)
@@ -103,9 +103,11 @@ def derive(public: Public, inputs: ExternalInputs) -> Facts:
         "zone": public.get("zone"),
         "owner": owner,
         "counts": counts,
-        "types": types,
+        "types": {**cloud.types, **types},
+        "_untyped_roles": [role for role in ROLES if role not in types],
         "image": public.get("machine_image") or cloud.image,
         "disk_gb": public.get("machine_disk"),
+        "manager_disk_type": public.get("manager_disk_type"),
         "spot": spot,
         "everywhere": everywhere,
         "ssh_from": _ssh_networks(public),
@@ -179,18 +181,18 @@ def _inventory_files(source: str, ending: str, around: ExternalInputs) -> t.Iter
         yield os.path.join(source, ending)
 
 
-def _types(public: Public, cloud: Provider) -> dict[str, str]:
+def _given_types(public: Public) -> dict[str, str]:
     given = public.given("machine_types")
     if given is None:
-        return dict(cloud.types)
+        return {}
     if isinstance(given, str) and given.strip():
         return dict.fromkeys(ROLES, given.strip())
     if isinstance(given, t.Mapping) and set(given) <= {f"{role}s" for role in ROLES}:
-        return {role: str(given.get(f"{role}s") or cloud.types[role]) for role in ROLES}
+        return {role: str(given[f"{role}s"]) for role in ROLES if given.get(f"{role}s")}
     public.errors.append(
         f"warren_load_machine_types is {given!r}: give one type for all, or types for managers, workers and generators."
     )
-    return dict(cloud.types)
+    return {}
 
 
 def _prices(public: Public) -> dict[str, float]:

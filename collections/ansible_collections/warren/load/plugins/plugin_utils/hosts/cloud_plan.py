@@ -35,6 +35,7 @@ def plan(facts: Facts, existing: t.Sequence[Row], now: dt.datetime) -> Plan:
     foreign = sorted({row["owner"] for row in mine} - {facts["owner"]})
     cloud = CLOUDS[facts["provider"]]
     limits = cloud.check_limits(facts, mine, missing)
+    facts = {**facts, "types": limits.values.get("_types") or facts["types"]}
     suits = suitability.check(cloud, facts, mine, missing) if any(missing.values()) else Findings()
     duplicate = other_regions.duplicate_cluster_errors(facts) if any(missing.values()) else []
     errors = [*duplicate, *limits.errors, *suits.errors]
@@ -116,6 +117,6 @@ def describe_cost(facts: Facts, missing: t.Mapping[str, int]) -> str:
             f'\'{{"warren_load_machine_prices": {{"{unknown[0]}": 0.1}}}}\''
         )
     hour = math.fsum(missing[role] * facts["prices"][facts["types"][role]] for role in ROLES if missing[role])
-    hour += sum(missing.values()) * cloud.surcharge(facts)
+    hour += sum(missing.values()) * cloud.surcharge(facts) + missing["manager"] * cloud.manager_surcharge(facts)
     currency, note = cloud.currency, cloud.cost_note(facts)
     return f"about {hour:.2f} {currency} an hour, {hour * facts['hours']:.2f} {currency} until then ({note})"

@@ -12,6 +12,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
+from . import hetzner_types
 from .first_boot import cloud_config
 from .provider import ROLES, TAG, Facts, Findings, MachineType, Provider, Row, fields_from_tags, nested_mapping
 
@@ -19,24 +20,12 @@ MAX_NETWORK_SERVERS = 100  # maximum servers in one private network
 RESERVED_ADDRESSES = 3  # the network, gateway and broadcast addresses
 
 
-class _Location(t.TypedDict, total=False):
-    name: str
-    available: bool | None
-
-
-class _ServerType(t.TypedDict, total=False):
-    name: str
-    memory: float  # in GB
-    architecture: str
-    locations: list[_Location]
-
-
 class _Network(t.TypedDict, total=False):
     subnetworks: list[dict[str, str]]
 
 
 class _Limits(t.TypedDict, total=False):
-    types: list[_ServerType]
+    types: list[hetzner_types.ServerType]
     networks: list[_Network]
     zone: str
 
@@ -62,7 +51,7 @@ class Hetzner(Provider):
     minimum_version = "6.4.0"
     needs: t.Mapping[str, str] = {"requests": "requests", "dateutil": "python-dateutil"}
     secrets = ("HCLOUD_TOKEN",)
-    types = dict.fromkeys(ROLES, "cx23")
+    types = dict.fromkeys(ROLES, "cx23")  # until the stock is known; see hetzner_types
     currency = "EUR"
     names_hosts = True
     at_expiry = "hosts-list then marks the hosts as expired, but they keep running"
@@ -85,10 +74,7 @@ class Hetzner(Provider):
         }
 
     def machine_types(self, limits: t.Mapping[str, object]) -> dict[str, MachineType]:
-        return {
-            each["name"]: MachineType(each["memory"] * 1024, "arm64" if each["architecture"] == "arm" else "amd64")
-            for each in _typed(limits).get("types", [])
-        }
+        return {each["name"]: hetzner_types.machine_type(each) for each in _typed(limits).get("types", [])}
 
     def cost_note(self, facts: Facts) -> str:
         return "hourly prices including tax; excludes traffic"
@@ -100,7 +86,8 @@ class Hetzner(Provider):
         found = Findings(values={"user_data": cloud_config()})
         _check_location(facts, mine, found)
         if any(missing.values()):
-            _check_availability(facts, {facts["types"][role] for role in ROLES if missing[role]}, bool(mine), found)
+            roles = [role for role in ROLES if missing[role]]
+            hetzner_types.choose(facts, _typed(facts["capacity"]).get("types"), roles, mine, found)
         total = len(mine) + sum(missing.values())
         limit = min(MAX_NETWORK_SERVERS, ipaddress.ip_network(facts["network"]).num_addresses - RESERVED_ADDRESSES)
         if any(missing.values()) and total > limit:
@@ -137,29 +124,6 @@ def _check_location(facts: Facts, own_servers: t.Sequence[Row], found: Findings)
             f"The network of {facts['name']} is in {min(zones)}, but {place} is in {limits['zone']}: run hosts-down "
             "first."
         )
-
-
-def _check_availability(facts: Facts, types: t.Collection[str], has_servers: bool, found: Findings) -> None:
-    """Refuse machine types that cannot be ordered in the location, and name the alternatives."""
-    place, listed = facts["place"], _typed(facts["capacity"]).get("types", [])
-    if not any(each.get("locations") for each in listed):
-        found.lines.append(("stock", "not checked: Hetzner did not list its machine types"))
-        return
-    # The `available` field is returned only by hetzner.hcloud 6.9.0 and later.
-    places = {
-        each["name"]: {entry["name"] for entry in each["locations"] if entry.get("available") is not False}
-        for each in listed
-    }
-    if not (lacking := sorted(name for name in types if place not in places.get(name, ()))):
-        return
-    remedies = []
-    if other_places := sorted(set.intersection(*(places.get(name, set()) for name in types))):
-        first = "run hosts-down and " if has_servers else ""
-        remedies.append(f"{first}set locations in hcloud.yml to {' or '.join(other_places)}")
-    if other_types := sorted(name for name in places if place in places[name]):
-        remedies.append(f"choose warren_load_machine_types from {', '.join(other_types)}")
-    remedy = ", or ".join(remedies) or "check locations in hcloud.yml and warren_load_machine_types, or try again later"
-    found.errors.append(f"Hetzner does not offer {', '.join(lacking)} in {place} at the moment: {remedy}.")
 
 
 def prices(pricing: t.Mapping[str, list[_Product]], location: str) -> dict[str, float]:

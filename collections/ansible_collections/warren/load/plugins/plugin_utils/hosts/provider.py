@@ -41,6 +41,8 @@ class Choices(t.TypedDict, total=False):
     images: t.Mapping[str, object]  # by host role: manager, worker or generator
     zone: str
     subnet: str
+    volumes: t.Mapping[str, t.Mapping[str, object]]  # by host role
+    _types: dict[str, str]  # the machine type of each role
 
 
 class Plan(Choices):
@@ -82,6 +84,7 @@ class Facts(t.TypedDict):
     counts: dict[str, int]
     types: dict[str, str]
     disk_gb: int
+    manager_disk_type: str
     ssh_from: list[str]
     ssh_public_key: str
     hours: float
@@ -100,6 +103,7 @@ class Facts(t.TypedDict):
     there: t.NotRequired[t.Sequence[Row]]
     plan: t.NotRequired[Plan]
     table: t.NotRequired[str]
+    _untyped_roles: list[str]  # the roles for which the user gave no machine type
     _other_regions: t.NotRequired[list[str]]
     _removal: t.NotRequired[RemovalReport]
 
@@ -170,6 +174,10 @@ class Provider(abc.ABC):
 
     def surcharge(self, facts: Facts) -> float:
         """Return a host's hourly cost on top of the price of its machine type."""
+        return 0.0
+
+    def manager_surcharge(self, facts: Facts) -> float:
+        """Return a manager's hourly cost on top of surcharge()."""
         return 0.0
 
     def shortage_remedy(self, facts: Facts) -> str:

@@ -63,6 +63,7 @@ _COMMIT_BOUND_FAMILIES = {
     "failover",
     "rollout",
     "cleanup",
+    "capacity",
 }
 # _WAITS_FOR_HARDWARE: a finding whose id ends in one of these is about a wait that slow hardware can explain.
 # _WAITS_IN_CODE: a finding whose id ends in one of these is about a sleep in Warren's code, not about a busy host.

@@ -5,11 +5,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.units import number
 
-from .measurement import count_at, tree_at, value_at
+from .measurement import count_at, texts_at, tree_at, value_at
 from .model import Measurements, Record
 
 
@@ -35,6 +35,14 @@ def invariant_metrics(records: Iterable[Record], measurements: Measurements) -> 
         expected = count_at(measurements, "await.expected") or 0
         found["containers_running"] = max(0, min(running, expected - (count_at(last, "containers_missing") or 0)))
     return found
+
+
+def lost_workers(records: Iterable[Record], required: Sequence[str]) -> Measurements:
+    """Return the ``required`` workers that were not ready at a final check, or {} if no check listed the nodes."""
+    checks = (tree_at(record, "measurements.invariants") for record in records)
+    listings = [texts_at(one, "workers_ready") for one in checks if one.get("workers_ready") is not None]
+    lost = [name for name in required if any(name not in ready for ready in listings)]
+    return {"lost": len(lost), "lost_names": lost} if required and listings else {}
 
 
 def failing_metrics(records: Iterable[Record]) -> Measurements:

@@ -31,9 +31,12 @@ def histogram_mean_ms(manager: Measurements, histogram: str) -> float | None:
     return 1e3 * gained[0] / gained[1] if gained[1] > 0 else None
 
 
-def sync_limit_ms(containers: int) -> float:
-    """Return the slowest disk sync at which a worker with this many containers still meets its heartbeat's deadline.
+def sync_limit_ms(containers: int, nodes: int = 0, fullest: int | None = None) -> float:
+    """Return the slowest disk sync at which the heartbeats of a cluster with this many containers meet their deadline.
 
-    Warren v1.6.0 commits each container of a heartbeat in turn, and syncs twice for the log and twice for the database.
+    Warren v1.6.0 commits the node and each container of a heartbeat in turn. It applies the commits of all workers one
+    by one, with two syncs of the database each. Two more syncs write the Raft log. Workers share those, so they add up
+    only for the ``fullest`` worker, which by default has all containers.
     """
-    return 1e3 * HEARTBEAT / (4 * containers) if containers else math.inf
+    syncs = max(2 * (containers + nodes), 4 * (containers if fullest is None else fullest))
+    return 1e3 * HEARTBEAT / syncs if syncs else math.inf

@@ -143,11 +143,17 @@ def _disk_and_log(row: Measurements, start: float, work: _Work) -> Iterator[tupl
 
 
 def _intervals(row: Measurements) -> list[_Interval]:
-    """Return what happened between each two scrapes, or [] if commits were not counted."""
+    """Return what happened between each two answered scrapes, or [] if commits were not counted.
+
+    The bytes written are also read when a busy manager does not answer a scrape. Its commits are unknown at that time.
+    """
     commits = _series(row, "commits")
+    # The commits are recorded only when they change, but the allocations at every answer.
+    answered = sorted(when for when, _value in (*commits, *_series(row, "allocated")))
     totals = [
         (when, written, commits[max(0, bisect.bisect(commits, (when + 0.5, 0.0)) - 1)][1])
         for when, written in (_series(row, "written") if commits[1:] else ())
+        if bisect.bisect(answered, when - 0.5) < bisect.bisect(answered, when + 0.5)
     ]
     return [
         _Interval(two[0], *(b - a for a, b in zip(one, two, strict=True))) for one, two in itertools.pairwise(totals)

@@ -143,7 +143,7 @@ def _hosts(cluster: Cluster) -> HostSettings:
     need_root = inventory.hosts_to_check(around) if cluster.ours else [cluster.generator]
     return {
         "local": around.local,
-        "logins": inventory.hosts_to_check(around, include_root=not public.get("state_dir")),
+        "logins": inventory.hosts_to_check(around, include_root=True),
         "refusals": list(inventory.login_errors(around, need_root)),
         # The run's lock is stored on a manager host, where all controllers can see it even if Warren is down.
         # lock_host is empty if the inventory has no manager host that we log in to.

@@ -92,6 +92,7 @@ TextName = t.Literal[
     "netns_range",
     "machine_types",
     "machine_image",
+    "manager_disk_type",
     "machine_prices",
     "owner",
     "zone",

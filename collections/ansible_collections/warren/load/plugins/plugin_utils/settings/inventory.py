@@ -100,8 +100,8 @@ def abbreviate_names(names: t.Sequence[str]) -> str:
 def hosts_to_check(around: Surroundings, include_root: bool = False) -> list[str]:
     """Return the remote hosts on which to test privilege escalation, to detect a wrong or missing sudo password.
 
-    Hosts whose login user is root are skipped unless ``include_root`` is true. Set it to also find clusters in the old
-    state folder on those hosts.
+    Hosts whose login user is root are skipped unless ``include_root`` is true. Set it to also find Python, and
+    clusters in the old state folder, on those hosts.
     """
     hosts = (
         host for group in ("managers", "workers", HOLLOW_GROUP, "generators") for host in around.groups.get(group, [])

@@ -109,7 +109,7 @@ def deadlines(public: Public, services: int, containers: int, rate: float) -> De
     return {
         "create_deadline": public.get("create_deadline", 120.0 + max(2.0, 1 / rate if rate else 0.0) * services),
         "await_deadline": public.get("await_deadline", max(300.0, containers / 10)),
-        "cleanup_deadline": public.get("cleanup_deadline", 120.0 + containers / 5),
+        "cleanup_deadline": public.get("cleanup_deadline", 120.0),
     }
 
 

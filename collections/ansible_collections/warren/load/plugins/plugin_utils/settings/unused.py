@@ -55,7 +55,7 @@ CLOUDS = ("aws", "hetzner")
 PROVIDERS = {
     **dict.fromkeys(HOST_CREATION - {"manager_hosts", "worker_hosts", "generator_hosts", "answer_deadline"}, CLOUDS),
     **dict.fromkeys(("netns_range", "netns_latency", "netns_loss"), ("netns",)),
-    **dict.fromkeys(("machine_disk", "zone", "all_regions"), ("aws",)),
+    **dict.fromkeys(("machine_disk", "manager_disk_type", "zone", "all_regions"), ("aws",)),
 }
 FAULT_KINDS = {
     "packet_loss": ("fault_loss", "fault_interface"),

@@ -15,7 +15,7 @@
       - assign_public_ip: true
     volumes:
       - device_name: "{{ aws_hosts_plan.images[aws_hosts_batch.role].root_device_name }}"
-        ebs: {volume_size: "{{ aws_hosts_settings.disk_gb }}", volume_type: gp3, delete_on_termination: true}
+        ebs: "{{ aws_hosts_plan.volumes[aws_hosts_batch.role] }}"
     metadata_options: {http_tokens: required}
     instance_initiated_shutdown_behavior: terminate
     user_data: "{{ aws_hosts_user_data }}"

@@ -53,8 +53,8 @@ argument_specs:
         type: raw
       warren_load_missing_workers:
         description: >-
-          Percentage of the hosts in the group C(workers) that may be unreachable or down. If more are missing,
-          C(cluster_up) fails and load tests are refused. Number, 0 to 100.
+          Percentage of the hosts in the group C(workers) that may be unreachable, or fail to install their runtime or to join.
+          If more are missing, C(cluster_up) fails and load tests are refused. Number, 0 to 100.
         type: float
         default: 10
       warren_load_wipe:
@@ -135,6 +135,12 @@ argument_specs:
         description: Disk size of AWS hosts in GB. Integer, 8 or more.
         type: raw
         default: 20
+      warren_load_manager_disk_type:
+        description: >-
+          Volume type of new managers on AWS. V(io2) has faster syncs, and gets 3000 IOPS like V(gp3). One of V(gp3),
+          V(io2).
+        type: str
+        default: gp3
       warren_load_machine_prices:
         description: >-
           A dictionary of hourly prices by machine type, to correct the estimate.
@@ -302,8 +308,8 @@ argument_specs:
         type: raw
       warren_load_cleanup_deadline:
         description: >-
-          If the cleanup makes no progress for this long, it stops and reports what is left. By default 120 s plus 0.2 s
-          for each container. Duration in seconds, 1 or more.
+          If Warren removes nothing for this long, the cleanup stops and reports what is left. By default 120 s.
+          Duration in seconds, 1 or more.
         type: raw
       # Latency
       warren_load_latency_calls:

@@ -7,8 +7,8 @@
 
 Workers pull images as 127.0.0.1:5000/NAME:TAG, because containerd uses plain HTTP for loopback addresses. The archive
 can come from `docker save`, `podman save`, `skopeo copy ... oci-archive:` or `ctr images export`. The server implements
-the pull API of https://github.com/opencontainers/distribution-spec, and serves blobs straight from the archive without
-unpacking it.
+the pull API of https://github.com/opencontainers/distribution-spec, and serves blobs straight from the tar file. A
+compressed archive is first decompressed into a temporary file.
 
 The script needs only the standard library and this collection, which it finds in a parent directory or on PYTHONPATH.
 """
@@ -16,18 +16,24 @@ The script needs only the standard library and this collection, which it finds i
 from __future__ import annotations
 
 import argparse
+import contextlib
 import hashlib
+import importlib
 import json
 import os
 import posixpath
 import re
+import shutil
+import subprocess
 import sys
 import tarfile
+import tempfile
 import threading
 import weakref
+from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any
+from typing import IO, Any, cast
 
 sys.path += [str(each) for each in Path(__file__).resolve().parents if (each / "ansible_collections/warren").is_dir()]
 
@@ -44,6 +50,19 @@ NAME = "org.opencontainers.image.ref.name"
 FULL_NAME = "io.containerd.image.name"
 # Maps a compressed layer's magic bytes to its media type suffix, from which clients choose the decompressor.
 PACKED = ((b"\x1f\x8b", "+gzip"), (b"\x28\xb5\x2f\xfd", "+zstd"))
+# Maps a pattern for the first bytes of a compressed archive to the Python module and the program that can read it.
+COMPRESSIONS = {
+    rb"\x1f\x8b": ("gzip", "gzip"),
+    rb"BZh[1-9]1AY&SY": ("bz2", "bzip2"),
+    rb"\xfd7zXZ\x00": ("lzma", "xz"),
+    rb"\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18": ("compression.zstd", "zstd"),
+}
+# The annotations with which BuildKit and containerd mark attestations and signatures.
+ATTACHMENT_MARKS = {"vnd.docker.reference.type", "io.containerd.manifest.subject"}
+# What Docker and Podman put before a short name, in order of precedence.
+IMPLIED_PREFIXES = ("", "localhost/", "docker.io/library/", "docker.io/")
+
+Descriptor = dict[str, Any]
 
 
 class ArchiveError(Exception):
@@ -70,44 +89,59 @@ class Images:
         self.path = path
         self.blobs: dict[str, Blob] = {}
         self.names: dict[str, str] = {}
+        self._manifests: set[str] = set()  # the digests of the blobs that are manifests or indexes
+        self._pullable: dict[str, Descriptor | None] = {}
         try:
-            self._stream = open(path, "rb")  # noqa: SIM115
+            self._stream: IO[bytes] = open(path, "rb")  # noqa: SIM115
             weakref.finalize(self, self._stream.close)
             self._signature = _file_signature(os.fstat(self._stream.fileno()))
+            self._stream = _decompressed(self._stream, path)
+            weakref.finalize(self, self._stream.close)
+            self._stream_signature = _file_signature(os.fstat(self._stream.fileno()))
             with tarfile.open(fileobj=self._stream, mode="r:") as archive:
                 members = {}
                 for member in archive:
                     members[_member_path(member.name)] = member
                     if len(members) > MAX_FILES:
                         raise ArchiveError(f"{path} has more than {MAX_FILES} files: save fewer images in one archive.")
-            if "index.json" in members:
-                self._read_layout(members)
+            incomplete = self._read_layout(members) if "index.json" in members else []
             # Docker 25.0.0 wrote OCI manifests without layers (moby/moby#47065), so fall back to manifest.json.
-            if "manifest.json" in members and not all(map(self._is_complete, self.names.values())):
+            if "manifest.json" in members and (incomplete or not self.names):
                 self.names.clear()
-            if "manifest.json" in members and not self.names:
                 self._read_docker(members)
-            incomplete = [name for name, digest in self.names.items() if not self._is_complete(digest)]
+                saved = {prefix + name for name in self.names for prefix in IMPLIED_PREFIXES}
+                incomplete = [name for name in incomplete if name not in saved and not name.startswith("sha256:")]
         except OSError as error:
             raise ArchiveError(f"{path} cannot be read: {error.strerror}.") from error
         except RecursionError:
             raise ArchiveError(f"{path} has a manifest that is nested too deeply: save the image again.") from None
         except (tarfile.TarError, ValueError, KeyError, TypeError, AttributeError) as error:
-            raise ArchiveError(f"{path} is not an image archive (a tar file, not compressed): {error}.") from error
-        if not self.names:
-            raise ArchiveError(f"{path} holds no image: write it with docker save, podman save or ctr images export.")
+            raise ArchiveError(f"{path} is not an image archive ({error}): save the image again.") from error
         if incomplete:
             raise ArchiveError(f"{path} holds {incomplete[0]} without all of its layers: save the image again.")
+        if not self.names:
+            raise ArchiveError(f"{path} holds no image: write it with docker save, podman save or ctr images export.")
 
     def digest(self, repository: str, reference: str) -> str:
-        """Resolve a tag or digest to a digest, or "". If the archive has only one image, any name matches it."""
-        if reference in self.blobs:
-            return reference
-        matches = [digest for name, digest in self.names.items() if f"/{name}".endswith(f"/{repository}:{reference}")]
-        if matches:
-            return matches[0]
-        digests = set(self.names.values())
-        return digests.pop() if len(digests) == 1 and not reference.startswith("sha256:") else ""
+        """Resolve a tag or digest to the digest of a manifest. Return "" if it names no image, or more than one.
+
+        A name may leave out leading parts, such as the registry. If the archive has only one image, any tag matches it.
+        """
+        if ":" in reference:
+            return reference if reference in self._manifests else ""
+        wanted = f"{repository}:{reference}"
+        candidates = (
+            *([prefix + wanted] for prefix in IMPLIED_PREFIXES),
+            [re.sub(r"^(docker\.io/)?(library/)?", "", wanted)],  # as Docker lists its own names
+            [name for name in self.names if name.partition("/")[2] == wanted and re.match(r"[^/]*[.:]", name)],
+            [name for name in self.names if name.endswith(f"/{wanted}")],
+            [reference],  # an OCI layout may name its images by tag alone
+            self.names,
+        )
+        for names in candidates:
+            if digests := {self.names[name] for name in names if name in self.names}:
+                return digests.pop() if len(digests) == 1 else ""
+        return ""
 
     def has_changed(self) -> bool:
         """Return whether the archive file has been replaced or modified since it was opened."""
@@ -121,7 +155,8 @@ class Images:
         if blob.content is not None:
             return blob.content[begin : begin + max_bytes]
         part = os.pread(self._stream.fileno(), min(max_bytes, blob.size - begin), blob.offset + begin)
-        if (not part and begin < blob.size) or _file_signature(os.fstat(self._stream.fileno())) != self._signature:
+        changed = _file_signature(os.fstat(self._stream.fileno())) != self._stream_signature
+        if changed or (not part and begin < blob.size):
             raise ValueError("it is cut short, or was written again meanwhile")
         return part
 
@@ -130,61 +165,104 @@ class Images:
             raise ValueError(f"a manifest in it has more than {MAX_MANIFEST_BYTES >> 20} MB")
         return json.loads(self.read_blob(blob))
 
-    def _read_layout(self, members: dict[str, tarfile.TarInfo]) -> None:
-        """Read an OCI image layout. Blobs are named by digest, and get their media types from the indexes."""
+    def _read_layout(self, members: dict[str, tarfile.TarInfo]) -> list[str]:
+        """Read an OCI image layout, whose blobs are named by digest. Return the names of its incomplete images."""
         for name, member in members.items():
             found = re.fullmatch(r"blobs/(sha256|sha512)/([0-9a-f]+)", name)
             if found and member.isfile():
                 self.blobs[f"{found[1]}:{found[2]}"] = _blob(member, "application/octet-stream")
+        images: dict[str, dict[str, Descriptor]] = {}
+        listed = []
         for each in self._json(_blob(members["index.json"]))["manifests"]:
-            digest = each["digest"]
-            self._record_media_type(digest, each.get("mediaType"))
-            annotations = each.get("annotations") or {}
-            for image_name in (annotations.get(FULL_NAME), annotations.get(NAME), digest):
-                if image_name:
-                    self.names.setdefault(image_name, digest)
+            image = self._pullable_part(each)
+            if not self._is_attachment(each):
+                annotations = each.get("annotations") or {}
+                listed.append(name := str(annotations.get(FULL_NAME) or annotations.get(NAME) or each["digest"]))
+                if image:
+                    images.setdefault(name, {})[image["digest"]] = image
+        for name, variants in images.items():
+            # A name can have an entry for each platform. Of two for the same platform, the later one counts.
+            entries = list(reversed(variants.values()))
+            if len(entries) > 1:
+                entries = [self._add_manifest({"manifests": list(map(self._with_platform, entries))}, "index")]
+            self.names[name] = entries[0]["digest"]
+        return [name for name in listed if name not in images]
 
-    def _record_media_type(self, digest: str, media_type: str | None, depth: int = MAX_INDEX_DEPTH) -> None:
-        """Record the media type of a manifest or index, and recursively of the manifests that an index lists."""
-        blob = self.blobs.get(digest)
-        if blob is None:
-            return  # the manifest is for an architecture that was not exported
+    def _pullable_part(self, descriptor: Descriptor, depth: int = MAX_INDEX_DEPTH) -> Descriptor | None:
+        """Return the descriptor to serve in place of ``descriptor``, or None if the archive lacks a part of the image.
+
+        An index often lists platforms that were not saved, and containerd 2 fetches the manifests of all of them. Such
+        an index is replaced by one of the complete images. The original is still served by its digest.
+        """
+        digest = descriptor["digest"]
+        if digest not in self.blobs:
+            return None
         if not depth:
             raise ValueError("an index in it refers to itself")
-        content = self._json(blob)
-        kind = "index" if "manifests" in content else "manifest"
-        resolved_type = media_type or content.get("mediaType") or f"{OCI}{kind}.v1+json"
-        self.blobs[digest] = Blob(str(resolved_type), blob.size, blob.offset)
-        for each in content.get("manifests", []):
-            self._record_media_type(each["digest"], each.get("mediaType"), depth - 1)
+        if digest not in self._pullable:
+            blob = self.blobs[digest]
+            content = self._json(blob)
+            kind = "index" if "manifests" in content else "manifest"
+            media_type = str(descriptor.get("mediaType") or content.get("mediaType") or f"{OCI}{kind}.v1+json")
+            self.blobs[digest] = Blob(media_type, blob.size, blob.offset, blob.content)
+            self._manifests.add(digest)
+            served: Descriptor | None = {"mediaType": media_type, "digest": digest, "size": blob.size}
+            if kind == "index":
+                parts = [self._pullable_part(each, depth - 1) for each in content["manifests"]]
+                images = [each for each in parts if each and not self._is_attachment(each)]
+                if not images:
+                    served = None
+                elif [each and each["digest"] for each in parts] != [each["digest"] for each in content["manifests"]]:
+                    served = self._add_manifest({**content, "mediaType": media_type, "manifests": images}, kind)
+            elif not self._has_layers(content):
+                served = None
+            self._pullable[digest] = served
+        served = self._pullable[digest]
+        return {**descriptor, **served} if served else None
 
-    def _is_complete(self, digest: str) -> bool:
-        """Return whether the archive has all layers of an image. For an index, one complete architecture is enough."""
-        if digest not in self.blobs:
-            return False
-        content = self._json(self.blobs[digest])
-        if "manifests" in content:
-            return any(self._is_complete(each["digest"]) for each in content["manifests"])
-        layers = [each["digest"] for each in content.get("layers") or []]
-        config = self.blobs.get(content["config"]["digest"])
-        if config is None or not all(layer in self.blobs for layer in layers):
-            return False
-        unpacked = (self._json(config).get("rootfs") or {}).get("diff_ids") or []
-        return len(layers) >= len(unpacked)
+    def _config(self, manifest: dict[str, Any]) -> dict[str, Any]:
+        """Return an image's configuration, or an empty one if it is missing or the manifest is not an image's."""
+        blob = self.blobs.get((manifest.get("config") or {}).get("digest", ""))
+        return self._json(blob) if blob and "subject" not in manifest else {}
+
+    def _has_layers(self, manifest: dict[str, Any]) -> bool:
+        layers = manifest.get("layers") or []
+        unpacked = (self._config(manifest).get("rootfs") or {}).get("diff_ids") or []
+        present = all(each["digest"] in self.blobs for each in [manifest["config"], *layers])
+        return present and len(layers) >= len(unpacked)
+
+    def _is_attachment(self, descriptor: Descriptor) -> bool:
+        """Return whether a manifest is an attestation or a signature, which describes an image and cannot be run."""
+        blob = self.blobs.get(descriptor["digest"])
+        content = self._json(blob) if blob else {}
+        system = (descriptor.get("platform") or self._config(content)).get("os")
+        marked = not ATTACHMENT_MARKS.isdisjoint(descriptor.get("annotations") or {})
+        return marked or "subject" in content or system == "unknown"
+
+    def _with_platform(self, descriptor: Descriptor) -> Descriptor:
+        config = self._config(self._json(self.blobs[descriptor["digest"]]))
+        platform = {key: config[key] for key in ("os", "architecture", "variant") if key in config}
+        return {"platform": platform, **descriptor} if platform else descriptor
+
+    def _add_manifest(self, fields: dict[str, Any], kind: str) -> Descriptor:
+        """Generate a manifest or an index that the archive does not have."""
+        document: dict[str, Any] = {"schemaVersion": 2, "mediaType": f"{OCI}{kind}.v1+json", **fields}
+        content = json.dumps(document).encode()
+        digest = f"sha256:{hashlib.sha256(content).hexdigest()}"
+        self.blobs[digest] = Blob(document["mediaType"], len(content), content=content)
+        self._manifests.add(digest)
+        return {"mediaType": document["mediaType"], "digest": digest, "size": len(content)}
 
     def _read_docker(self, members: dict[str, tarfile.TarInfo]) -> None:
-        """Read the archive format of Docker before 25, crane and kaniko, and generate the OCI manifests it lacks."""
+        """Read the archive format of Podman, crane and Docker before 25, and generate the OCI manifests it lacks."""
         for image in self._json(_blob(members["manifest.json"])):
             config = self._add_blob(_resolve_member(members, image["Config"]), f"{OCI}config.v1+json")
             layers = [self._add_blob(_resolve_member(members, name), f"{OCI}layer.v1.tar") for name in image["Layers"]]
-            manifest = {"schemaVersion": 2, "mediaType": f"{OCI}manifest.v1+json", "config": config, "layers": layers}
-            content = json.dumps(manifest).encode()
-            digest = f"sha256:{hashlib.sha256(content).hexdigest()}"
-            self.blobs[digest] = Blob(f"{OCI}manifest.v1+json", len(content), content=content)
-            for name in [*(image.get("RepoTags") or []), digest]:
-                self.names[name] = digest
+            digest = self._add_manifest({"config": config, "layers": layers}, "manifest")["digest"]
+            for name in image.get("RepoTags") or [digest]:
+                self.names[str(name)] = digest
 
-    def _add_blob(self, member: tarfile.TarInfo, media_type: str) -> dict[str, Any]:
+    def _add_blob(self, member: tarfile.TarInfo, media_type: str) -> Descriptor:
         blob = _blob(member)
         hashed = hashlib.sha256()
         position = 0
@@ -224,7 +302,7 @@ class Handler(BoundedHandler):
             except ArchiveError as error:
                 self._send_oci_error("UNAVAILABLE", with_body, 503, str(error))
                 return
-            digest = self.images.digest(found[1], found[3])
+            digest = self.images.digest(found[1], found[3]) if found[2] == "manifests" else found[3]
             blob = self.images.blobs.get(digest)
             if blob is None:
                 self._send_oci_error("MANIFEST_UNKNOWN" if found[2] == "manifests" else "BLOB_UNKNOWN", with_body)
@@ -261,6 +339,56 @@ class Handler(BoundedHandler):
         message = why or f"{self.path} is not in the archive"
         content = json.dumps({"errors": [{"code": code, "message": message}]}).encode()
         self._send(Blob("application/json", len(content), content=content), "", with_body, status)
+
+
+def _decompressed(stream: IO[bytes], path: str) -> IO[bytes]:
+    """Return ``stream`` if it is not compressed, or else an unnamed temporary file with its content."""
+    head = os.pread(stream.fileno(), 10, 0)
+    tools = next((tools for pattern, tools in COMPRESSIONS.items() if re.match(pattern, head)), None)
+    if tools is None:
+        return stream
+    # Prefer /var/tmp, because /tmp is often in memory, which the containers need.
+    folder = os.environ.get("TMPDIR") or ("/var/tmp" if os.access("/var/tmp", os.W_OK) else tempfile.gettempdir())
+    room = shutil.disk_usage(folder).free // 2  # containerd needs as much again
+    with contextlib.ExitStack() as on_failure:
+        copy = on_failure.enter_context(tempfile.TemporaryFile(dir=folder))
+        try:
+            with _decompressor(stream, path, *tools) as content:
+                while part := content.read(1 << 20):
+                    if copy.tell() + len(part) > room:
+                        raise ArchiveError(
+                            f"{path} would fill more than half of the free space in {folder}: save fewer images in "
+                            "one archive, or give the host a larger disk."
+                        )
+                    copy.write(part)
+        except ArchiveError:
+            raise
+        except Exception as error:  # each compression module has its own exceptions
+            raise ArchiveError(f"{path} cannot be decompressed ({error}): save the image again.") from error
+        copy.seek(0)
+        on_failure.pop_all()
+    return copy
+
+
+@contextlib.contextmanager
+def _decompressor(stream: IO[bytes], path: str, module: str, program: str) -> Iterator[IO[bytes]]:
+    """Open a compressed stream with ``module``, or with ``program`` if this Python lacks the module."""
+    try:
+        library = importlib.import_module(module)
+    except ImportError:
+        library = None
+    if library:
+        with library.open(stream) as content:
+            yield content
+        return
+    if not shutil.which(program):
+        raise ArchiveError(
+            f"{path} is compressed with {program}, which this host lacks: install {program}, or decompress the archive."
+        )
+    with subprocess.Popen([program, "-dc"], stdin=stream, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL) as child:
+        yield cast("IO[bytes]", child.stdout)
+    if child.returncode:
+        raise ValueError(f"{program} exited with {child.returncode}")
 
 
 def _file_signature(status: os.stat_result) -> tuple[int, ...]:

@@ -21,8 +21,8 @@
         command -v containerd >/dev/null || echo missing $(command -v apt-get)
         exit 1
   register: containerd_service
-  changed_when: "'started' in containerd_service.stdout_lines"
-  failed_when: false
+  changed_when: "'started' in containerd_service.stdout_lines | default([])"
+  failed_when: containerd_service.unreached is defined
   when: not containerd_here
 
 - name: Install containerd or say why it does not run
@@ -86,6 +86,8 @@
     files: "{{ {} if containerd_here else containerd_programs }}"
     pid_file: "{{ containerd_dir }}/registry.json"
     log_file: "{{ containerd_dir }}/registry.log"
+    identity: "{{ lookup('warren.load._run', 'archive_stamp') }}"
+    labels: {archive: "{{ lookup('warren.load._run', 'archive_stamp') }}"}
     on_change: restart
     ready_ports: ["127.0.0.1:{{ containerd_port }}"]
   when: containerd_archive != ''

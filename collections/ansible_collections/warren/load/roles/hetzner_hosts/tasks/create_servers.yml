@@ -9,7 +9,7 @@
   hetzner.hcloud.server:
     # Add the cluster's name, because server names must be unique in a project that other clusters may share.
     name: "{{ hetzner_hosts_settings.name }}-{{ item }}"
-    server_type: "{{ hetzner_hosts_settings.types[item.split('-')[0]] }}"
+    server_type: "{{ hetzner_hosts_chosen_types[item.split('-')[0]] }}"
     image: "{{ hetzner_hosts_settings.image }}"
     location: "{{ hetzner_hosts_settings.place }}"
     ssh_keys: ["{{ hetzner_hosts_key }}"]

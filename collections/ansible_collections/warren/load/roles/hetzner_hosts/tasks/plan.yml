@@ -1,5 +1,5 @@
 ---
-# Finds the address to allow SSH from, the prices, and the hosts that are missing.
+# Finds the address to allow SSH from, the prices, the machine types, and the hosts that are missing.
 - name: Look up the public address of this machine
   ansible.builtin.uri:
     url: "{{ hetzner_hosts_address_url }}"
@@ -43,10 +43,19 @@
   failed_when: false
   no_log: true
 
+# Not with server_type_info, which omits the stock before hetzner.hcloud 6.9.0.
 - name: Fetch the machine types
-  hetzner.hcloud.server_type_info:
+  ansible.builtin.uri:
+    url: "{{ hetzner_hosts_api }}/server_types?per_page=50&page={{ item }}"
+    headers:
+      Authorization: "Bearer {{ lookup('ansible.builtin.env', 'HCLOUD_TOKEN') }}"
+  loop: "{{ range(1, 11) | list }}"
+  loop_control:
+    break_when: not hetzner_hosts_types.json.meta.pagination.next_page | default(0, true)
   register: hetzner_hosts_types
+  check_mode: false
   failed_when: false
+  no_log: true
 
 - name: Find the existing network
   hetzner.hcloud.network_info:
@@ -58,10 +67,11 @@
   ansible.builtin.set_fact:
     hetzner_hosts_ssh_from: "{{ hetzner_hosts_facts.ssh_from }}"
     hetzner_hosts_plan: "{{ hetzner_hosts_facts.plan }}"
+    hetzner_hosts_chosen_types: "{{ hetzner_hosts_facts.types }}"
     hetzner_hosts_labels: "{{ hetzner_hosts_facts.tags }}"
   vars:
     hetzner_hosts_limits:
-      types: "{{ hetzner_hosts_types.hcloud_server_type_info | default([]) }}"
+      types: "{{ hetzner_hosts_types.results | selectattr('json.server_types', 'defined') | map(attribute='json.server_types') | flatten }}"
       networks: "{{ hetzner_hosts_networks.hcloud_network_info | default([]) }}"
       zone: "{{ hetzner_hosts_zones[hetzner_hosts_settings.place] | default('eu-central') }}"
   # The loop runs the lookup once. A variable would run it at each use, with a later expiry each time.

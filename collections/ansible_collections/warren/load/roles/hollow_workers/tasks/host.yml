@@ -31,7 +31,12 @@
     files: "{{ hollow_workers_host_files }}"
     pid_file: "{{ hollow_workers_cluster.worker_dir }}/pid.json"
     log_file: "{{ hollow_workers_cluster.worker_dir }}/log"
-    labels: {role: hollow-worker, run: "{{ hollow_workers_for_run }}"}
+    labels:
+      role: hollow-worker
+      run: "{{ hollow_workers_for_run }}"
+      manager: "{{ hollow_workers_leader.api_address }}"
+      flags: "{{ hollow_workers_cluster['_flags'].hollow | join(' ') }}"
+      simulator: "{{ lookup('warren.load._run', 'simulator_checksum') }}"
     on_change: restart
     # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
     kept_labels: [run]

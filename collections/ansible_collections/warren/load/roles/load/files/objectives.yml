@@ -610,6 +610,22 @@
   advice:
     - Read containerd's log on the host that the finding names.
 
+- id: workers-kept
+  label: Workers lost
+  sentence: Every worker that is ready at the start of the run is still ready at its end.
+  junit_name: Every worker that is ready at the start of the run is still ready at its end.
+  source: "load testing guide, Overview: Cluster stability"
+  statistic: count
+  path: workers.lost
+  unit: nodes
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  if_missing: the run had only a fleet of hollow workers, lost workers on purpose, or did not list the nodes at its end
+  advice:
+    - Read the log of the worker that the finding names, and look for failed heartbeats.
+
 - id: process-stability
   label: Crashed or restarted
   sentence: No manager or worker process crashes or restarts during the run.

@@ -33,7 +33,7 @@
         --manager {{ manager_leader_address | quote }}
         {{ '' if manager_cluster.binary else manager_token_flags | map('quote') | join(' ') }}
   register: manager_token
-  until: manager_token.rc == 0
+  until: manager_token.rc | default(1) == 0
   retries: 5
   delay: 1
   run_once: true

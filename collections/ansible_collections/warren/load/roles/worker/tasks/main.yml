@@ -51,7 +51,7 @@
     - not ansible_check_mode
 
 - name: Start the worker
-  warren.load.process:
+  warren.load._join:
     name: "{{ inventory_hostname }}"
     argv: "{{ worker_argv + (['--token', worker_new_token] if worker_program.dialect == 'containers' else []) }}"
     # The token that the manager printed at startup identifies the cluster, so only a new cluster restarts the worker.
@@ -67,6 +67,9 @@
       run: "{{ worker_for_run }}"
       sha256: "{{ worker_program.sha256 | default('') }}"
       memory_profile_rate: "{{ worker_cluster.memory_profile_rate }}"
+      manager: "{{ worker_leader.api_address }}"
+      cpu: "{{ worker_cpu }}"
+      memory: "{{ worker_memory }}"
     # After a change of leader the worker is restarted, as the old leader refuses its heartbeats.
     on_change: restart
     # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
@@ -81,10 +84,6 @@
     ready_pattern: Worker is running
     ready_timeout: 60
   register: worker_start
-  # Retry, because Warren's worker waits only 10 s for its certificate, and a slow manager needs longer when several workers join.
-  until: worker_start.log_tail | default([]) | last | default('') is not search('DeadlineExceeded')
-  retries: 4
-  delay: "{{ range(1, 10) | random }}"
   vars:
     worker_argv: >-
       {{ [worker_program.path, 'worker', 'start', '--node-id', inventory_hostname, '--manager', worker_leader.api_address,

@@ -27,11 +27,15 @@ from urllib.parse import urlsplit
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page, sampling
+from ansible_collections.warren.load.plugins.module_utils.node.targets import PORTS, base_url
 
 from . import download
 
 if TYPE_CHECKING:
     from types import FrameType
+
+# Re-export the names that earlier releases defined in this file, so that old imports keep working.
+__all__ = ["PORTS", "base_url"]
 
 
 READY = "Profiling"
@@ -70,7 +74,6 @@ MOMENTS: dict[str, tuple[str, ...]] = {
 # The stages of a run at which a garbage collection is forced, so that the heap profile shows only live memory.
 # No garbage collection is forced during a load, because that would disturb the measurement.
 FORCED_GC_MOMENTS = ("baseline", "settled", "after", "now")
-PORTS = {"manager": 9090, "worker": 6060}
 
 
 class ProfileRow(TypedDict, total=False):
@@ -93,11 +96,6 @@ class ProfileRow(TypedDict, total=False):
     cost: float | None
     load: dict[str, float | None]
     silent: bool  # true if the process is unreachable, which skips its remaining profiles (field not saved to disk)
-
-
-def base_url(target: sampling.Target) -> str:
-    """Return the base URL of a process's profiles, such as ``http://127.0.0.1:9090/debug/pprof``."""
-    return target.profiles_url or f"http://127.0.0.1:{PORTS.get(target.kind, 9090)}/debug/pprof"
 
 
 def process_cpu_seconds(pid: int) -> float | None:

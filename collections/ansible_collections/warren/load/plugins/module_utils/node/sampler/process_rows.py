@@ -12,11 +12,13 @@ import platform
 from typing import TYPE_CHECKING
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
+    journald,
     process_table,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
     counters,
     disk_and_network,
+    heartbeat_errors,
     rising_usage,
     sampling,
 )
@@ -26,6 +28,7 @@ from .growth_rates import MIN_COUNT_WINDOW, MIN_MEMORY_WINDOW, count_growth, mem
 from .series_files import Series, read_metric
 
 if TYPE_CHECKING:
+    from .log_lines import LogPosition
     from .row_types import Containers, ProcessRow, SamplerRow
 
 
@@ -199,6 +202,18 @@ def add_counters(rows: list[ProcessRow], series: dict[str, Series], path: str) -
             "commits": counters.encode(commits.get(name, {}), restarts),
             "commit_time": counters.encode(commit_time.get(name, {}), restarts),
         }
+
+
+def add_heartbeat_errors(rows: list[ProcessRow], marks: dict[str, LogPosition], path: str) -> None:
+    """Add the failed heartbeats of each worker whose log was read: their number, and their times."""
+    followed = read_metric(path, heartbeat_errors.METRIC)
+    for row in rows:
+        if row["kind"] == "worker" and (log := row.get("log")):
+            begin, counts = marks[row["name"]], followed.get(row["name"], {})
+            if begin.path.startswith(journald.PREFIX) and (log["error"] or log["refused"]):
+                counts = heartbeat_errors.from_journal(begin.path, begin.cursor)
+            log[heartbeat_errors.METRIC] = int(max((count or 0 for count in counts.values()), default=0))
+            row["counters"][heartbeat_errors.METRIC] = counters.encode(counts, [])
 
 
 def sampler_row(own: Series, pages: dict[str, dict[str, float]], interval: float) -> SamplerRow | None:

@@ -36,7 +36,7 @@ from . import captures, data_folder, disk_and_network, fleet_stats, log_lines, s
 from .cpu_contention import add_contention
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message, why_not_found
 from .growth_rates import MIN_MEMORY_WINDOW
-from .process_rows import add_counters, row_from_metrics, row_from_samples, sampler_row
+from .process_rows import add_counters, add_heartbeat_errors, row_from_metrics, row_from_samples, sampler_row
 from .series_files import Series, data_lines, read_metric, read_metrics, read_parse_failures, read_series
 
 if TYPE_CHECKING:
@@ -81,7 +81,10 @@ def start(
     state_folder.make(folder)
     managers = {target.name: sampling.find(target)[0] for target in targets if target.kind == "manager"}
     round_trips = {name: disk_and_network.measure_round_trip(address) for name, address in (peers or {}).items()}
+    paths = {target.name: _log_location(target) or "" for target in targets}
+    of_workers = {target.name: paths[target.name] for target in targets if target.kind == "worker"}
     settings = {
+        "worker_logs": {name: path for name, path in of_workers.items() if os.path.isfile(path)},
         "run_id": run_id,
         "memory_limits": dict(memory_limits or {}),
         "syncs": {name: disk_and_network.measure_sync_times(pid) for name, pid in managers.items() if pid},
@@ -94,7 +97,6 @@ def start(
         "image_at_hand": images_pulled,
         "stats": {target.name: fleet_stats.read(target.stats_file) for target in targets if target.stats_file},
     }
-    paths = {target.name: _log_location(target) for target in targets}
     marks = {name: asdict(log_lines.end_position(path)) for name, path in paths.items() if path}
     for name, content in (("settings.json", settings), ("logs.json", marks)):
         state_folder.write(os.path.join(folder, name), json.dumps(content))
@@ -205,6 +207,7 @@ def collect(
     result["unavailable"] += [sentence.format(all_of(names)) for sentence, names in missing.items()]
     add_contention(result["rows"], series, os.path.join(folder, FILES["metrics"]), window)
     add_counters(result["rows"], series, os.path.join(folder, FILES["metrics"]))
+    add_heartbeat_errors(result["rows"], marks, os.path.join(folder, FILES["metrics"]))
     if not ran and own.times:
         result["unavailable"].append(
             f"The sampler on {platform.node()} ended {now - own.times[-1]:.0f} s before the run did: there is no data "

@@ -32,20 +32,26 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     containerd_events,
     containers,
     csv_cells,
-    identity,
     process_table,
     state_folder,
     warren_nodes,
 )
+from ansible_collections.warren.load.plugins.module_utils.node.targets import (
+    LOOPBACK,
+    Target,
+    find,
+    serves_metrics_page,
+)
 
-from . import captures, data_folder, disk_and_network, metrics_page
+from . import captures, data_folder, disk_and_network, heartbeat_errors, metrics_page
 
 if TYPE_CHECKING:
     from types import FrameType
 
+# Re-export the names that earlier releases defined in this file, so that old imports keep working.
+__all__ = ["LOOPBACK", "Target", "find", "serves_metrics_page"]
 
 READY = "Sampling"
-LOOPBACK = ("127.0.0.1", "localhost", "::1")
 OWN = "-"
 COLUMNS = "time,name,pid,start,rss_bytes,private_bytes,cpu_s,open_files,threads"
 METRIC_COLUMNS = "time,name,metric,value"
@@ -96,40 +102,8 @@ class Settings(TypedDict, total=False):
     memory_limits: dict[str, float]  # memory use in MB that triggers a heap profile, per process kind (sampler only)
     syncs: dict[str, list[float]]  # each manager's disk sync durations in ms, measured before the load (sampler only)
     round_trips: dict[str, float]  # round-trip time in ms to each peer, measured before the load (sampler only)
+    worker_logs: dict[str, str]  # the log file of each worker that has one (sampler only)
     cpu_seconds: float  # the duration of a CPU profile (profiler only)
-
-
-@dataclass(frozen=True)
-class Target:
-    """A process to sample, with its metrics and pprof URLs and its log file.
-
-    The process is found by ``pid``, or else as identity.find() describes. A ``transient`` process, such as the load
-    engine, starts and stops with the phases of a run, so its exit is not a crash. ``stats_file`` is where a process
-    that runs hollow workers writes its stats.
-    """
-
-    name: str
-    kind: str = "manager"
-    pid_file: str | None = None
-    match: str | None = None
-    listens: str | None = None
-    metrics_url: str | None = None
-    pprof_url: str | None = None
-    log_file: str | None = None
-    transient: bool = False
-    pid: int | None = None
-    stats_file: str | None = None
-    api_addresses: list[str] | None = None
-
-    @property
-    def profiles_url(self) -> str:
-        """The base URL of the process's profiles, such as ``http://127.0.0.1:9090/debug/pprof``, or "" if unknown."""
-        if self.pprof_url:
-            return self.pprof_url.partition("/debug/pprof")[0] + "/debug/pprof"
-        if not self.metrics_url:
-            return ""
-        page = urlsplit(self.metrics_url)
-        return f"{page.scheme}://{page.netloc}{page.path.rpartition('/')[0]}/debug/pprof"
 
 
 @dataclass
@@ -156,27 +130,6 @@ class TargetState:
     expected: set[str] = field(default_factory=set)
 
 
-def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
-    """Find the target's process. Return ``(pid, "")``, or ``(None, reason)`` if it is not found."""
-    if target.pid:
-        runs = process_table.start_time(target.pid) is not None
-        return (target.pid, "") if runs else (None, f"no process has pid {target.pid}")
-    if not everywhere:
-        return identity.find(pid_file=target.pid_file)
-    return identity.find(**{key: getattr(target, key) for key in identity.SELECTORS})
-
-
-def serves_metrics_page(target: Target, pid: int) -> bool:
-    """Return whether the process ``pid`` serves the target's metrics page. Return True if this cannot be checked.
-
-    Only loopback URLs can be checked. Warren's HTTP port is fixed, so only one manager on a host can listen on it.
-    """
-    where = urlsplit(target.metrics_url or target.pprof_url or "")
-    if where.hostname not in LOOPBACK:
-        return True
-    return process_table.is_listening(pid, where.port or 80) is not False
-
-
 def benchmark_cpu() -> float:
     """Run a fixed CPU benchmark three times, and return the shortest CPU time in seconds."""
     durations = []
@@ -196,6 +149,7 @@ class Sampler:
         self.interval = interval
         self.scrape = scrape
         self.captures = captures.Captures(folder, {})
+        self.worker_logs: dict[str, heartbeat_errors.Follower] = {}
         self.rounds = 0
         self.scrapes = 0
         self.scrape_seconds = 0.0
@@ -220,7 +174,7 @@ class Sampler:
                 self._record_unreadable(PROCESS_TABLE, watch, [str(error)])
         rows.append(self._usage_line(now, OWN, process_table.usage(os.getpid())))
         self._write(self._resources, "".join(rows))
-        self._write(self._metrics, self._contention_lines(now))
+        self._write(self._metrics, self._contention_lines(now) + self._heartbeat_lines())
         self._start_captures()
         if pages:
             self.rounds += 1
@@ -277,6 +231,8 @@ class Sampler:
     def close(self) -> None:
         """Stop recording container events, and close the output files."""
         self.captures.close()
+        for log in self.worker_logs.values():
+            log.close()
         if self._containerd is not None:
             self._containerd.close()
         for stream in (self._resources, self._metrics, self._unreadable):
@@ -422,6 +378,14 @@ class Sampler:
             f"{now:.2f},{csv_cells.format_cell(watch.target.name)},{name},{value}\n" for name, value in values
         )
 
+    def _heartbeat_lines(self) -> str:
+        """Return a metrics.csv line for each worker that has logged a failed heartbeat since the last sample."""
+        return "".join(
+            f"{time.time():.2f},{csv_cells.format_cell(name)},{heartbeat_errors.METRIC},{log.count}\n"
+            for name, log in self.worker_logs.items()
+            if log.poll()
+        )
+
     def _contention_lines(self, now: float) -> str:
         """Return metrics.csv lines with the CPU contention counters.
 
@@ -517,6 +481,9 @@ def main(arguments: list[str]) -> int:
     interval = settings["interval"] if process_table.has_proc() else max(MIN_PS_INTERVAL, settings["interval"])
     sampler = Sampler(targets, os.path.dirname(arguments[0]), interval, settings["scrape"])
     sampler.captures = captures.Captures(sampler.folder, settings.get("memory_limits", {}))
+    sampler.worker_logs = {
+        name: heartbeat_errors.Follower(log) for name, log in settings.get("worker_logs", {}).items()
+    }
     if settings.get("images"):
         sampler.watch_containers()
     try:

@@ -22,5 +22,5 @@
     msg: >-
       The cluster at {{ cluster_foreign | join(', ') }} still runs, and is left alone: it was not started by cluster-up or a load test on this controller.
   vars:
-    cluster_foreign: "{{ cluster_answers.results | selectattr('msg', 'defined') | map(attribute='cluster_address') }}"
+    cluster_foreign: "{{ cluster_answers.results | selectattr('msg', 'defined') | rejectattr('unreached', 'defined') | map(attribute='cluster_address') }}"
   when: cluster_foreign | length > 0

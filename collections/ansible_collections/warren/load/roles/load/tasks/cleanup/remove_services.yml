@@ -45,15 +45,14 @@
     - name: Remove services and container records
       when: load_dead | length > 0
       vars:
-        load_leftovers_deadline: >-
-          {{ load_cluster.cleanup_deadline if warren_load_cleanup_deadline is defined else 120 + (load_found.container_records | int) / 5 }}
+        load_leftovers_deadline: "{{ load_cluster.cleanup_deadline }}"
       block:
         - name: Lock the cluster
           warren.load.run_lock:
             path: "{{ load_cluster.lock_file }}"
             cluster: "{{ load_cluster.name }}"
             run_id: cleanup
-            expiry: "{{ load_leftovers_deadline | float + 60 }}"
+            expiry: "{{ load_leftovers_deadline | float + (load_found.container_records | int) / 5 + 60 }}"
           changed_when: false
 
         - name: Remove what earlier runs left
@@ -69,7 +68,8 @@
           ansible.builtin.fail:
             msg: >-
               {{ load_left.services_left }} services and {{ load_left.containers_left }} container records of earlier runs are still there:
-              {{ load_cleanup.stopped or 'the reason is unknown' }}. Check that a majority of the managers is running, and run this playbook
+              {{ ([load_cleanup.stopped] + load_cleanup.problems | default([])) | select | join('; ') or 'the reason is unknown' }}.
+              Check that a majority of the managers is running, and run this playbook
               again{{ ', or take the sandbox down (playbook cluster-down)' if load_cluster.sandbox else '' }}.
           vars:
             load_left: "{{ load_cleanup.measurements }}"

@@ -6,8 +6,14 @@
 
 from __future__ import annotations
 
+import bz2
+import gzip
 import json
+import lzma
 import os
+import shutil
+import subprocess
+import sys
 import threading
 import time
 import urllib.error
@@ -24,15 +30,18 @@ from ansible_collections.warren.load.tests.support.image_archives import (
     LAYER,
     MANIFEST,
     PACKED,
+    Store,
     as_files,
     configured,
     described,
     digest,
     docker,
     docker_25_0_0,
+    docker_name,
     encoded,
     layout,
     load,
+    podman_name,
     write,
 )
 
@@ -201,3 +210,176 @@ def test_a_wrong_archive_is_a_sentence(
     monkeypatch.setattr("sys.argv", ["image_registry", "--archive", str(path)])
     assert registry.main() == 1
     assert said in capsys.readouterr().err
+
+
+def status(url: str) -> int:
+    try:
+        get(url)
+    except urllib.error.HTTPError as error:
+        error.close()
+        return error.code
+    return 200
+
+
+def layers_of(base: str, name: str, reference: str) -> list[bytes]:
+    """Fetch everything that the reference leads to, on all platforms, and return the layers."""
+    content, headers = get(f"{base}/v2/{name}/manifests/{reference}")
+    assert digest(content) == headers["Docker-Content-Digest"]
+    document = json.loads(content)
+    if "manifests" not in document:
+        return [get(f"{base}/v2/{name}/blobs/{each['digest']}")[0] for each in document["layers"]]
+    assert headers["Content-Type"] == document["mediaType"]
+    for each in document["manifests"]:
+        assert len(get(f"{base}/v2/{name}/manifests/{each['digest']}")[0]) == each["size"]
+    return [layer for each in document["manifests"] for layer in layers_of(base, name, each["digest"])]
+
+
+@pytest.mark.parametrize("nested", [False, True])
+@pytest.mark.parametrize("saved", ["nothing", "metadata"])
+def test_a_tag_lists_only_the_platforms_that_were_saved(serve: Any, tmp_path: Path, saved: str, nested: bool) -> None:
+    store = Store()
+    arm, amd = store.image("arm", "linux/arm64", saved), store.image("amd")
+    index = store.index(arm, amd, store.attestation(amd, saved), store.attestation(arm))
+    base = serve(store.write(tmp_path / "a.tar", docker_name(store.index(index) if nested else index, "a.io/nap:1")))
+    assert layers_of(base, "nap", "1") == layers_of(base, "archived", "latest") == [b"amd"]
+
+
+def test_a_digest_gets_exactly_its_content(serve: Any, tmp_path: Path) -> None:
+    store = Store()
+    arm, amd = store.image("arm", "linux/arm64", "nothing"), store.image("amd")
+    index = store.index(arm, amd)
+    base = serve(store.write(tmp_path / "a.tar", docker_name(index, "docker.io/library/nap:1")))
+    for entry in (index, amd):
+        assert digest(get(f"{base}/v2/nap/manifests/{entry['digest']}")[0]) == entry["digest"]
+    for path in (
+        f"manifests/{arm['digest']}",
+        f"manifests/{digest(b'amd')}",
+        f"manifests/sha512:{'0' * 128}",
+        "blobs/1",
+    ):
+        assert status(f"{base}/v2/nap/{path}") == 404
+
+
+def test_a_complete_index_keeps_its_digest(serve: Any, tmp_path: Path) -> None:
+    store = Store()
+    amd = store.image("amd")
+    index = store.index(amd, store.image("arm", "linux/arm64"), store.attestation(amd))
+    base = serve(store.write(tmp_path / "a.tar", docker_name(index, "docker.io/library/nap:1")))
+    assert digest(get(f"{base}/v2/nap/manifests/1")[0]) == index["digest"]
+
+
+def test_attestations_and_signatures_are_no_images(serve: Any, tmp_path: Path) -> None:
+    store = Store()
+    image = store.image("amd")
+    attached = [store.attestation(image), store.attestation(image, "nothing"), store.image("signed", subject=image)]
+    tags = [docker_name(image, f"docker.io/library/nap:{tag}") for tag in ("1", "latest")]
+    base = serve(store.write(tmp_path / "a.tar", *attached, *tags))
+    assert layers_of(base, "archived", "latest") == [b"amd"]
+
+    absent = store.image("absent", saved="metadata")
+    only_attested = docker_name(store.index(absent, store.attestation(absent)), "nap:2")
+    with pytest.raises(registry.ArchiveError, match="holds nap:2 without all of its layers"):
+        registry.Images(str(store.write(tmp_path / "b.tar", only_attested)))
+
+
+@pytest.mark.parametrize("named", [docker_name, podman_name])
+@pytest.mark.parametrize("order", [1, -1])
+def test_similar_names_get_their_own_images(serve: Any, tmp_path: Path, named: Any, order: int) -> None:
+    pulls = {
+        "team/web:1": "docker.io/team/web:1",
+        "web:1": "docker.io/library/web:1",
+        "web:2": "localhost/web:2",
+        "quay.io/team/web:1": "quay.io/team/web:1",
+        "db:1": "registry.k8s.io/db:1",
+        "a/db:1": "ghcr.io/a/db:1",
+        "a/job:1": "ghcr.io/a/job:1",
+        "b/job:1": "ghcr.io/b/job:1",
+    }
+    store = Store()
+    entries = [named(store.image(name), name) for name in pulls.values()]
+    base = serve(store.write(tmp_path / "a.tar", *entries[::order]))
+    for short, name in pulls.items():
+        assert layers_of(base, *short.split(":")) == layers_of(base, *name.split(":")) == [name.encode()]
+    for path in ("job/manifests/1", "other/manifests/2", "web/manifests/3"):
+        assert status(f"{base}/v2/{path}") == 404
+
+
+def test_short_names_of_classic_docker_match_their_full_names(serve: Any, tmp_path: Path) -> None:
+    tags = {"a": ["team/web:1"], "b": ["web:1", "web:stable"]}
+    listed = [{"Config": "c.json", "RepoTags": names, "Layers": [layer]} for layer, names in tags.items()]
+    base = serve(write(tmp_path / "a.tar", {"manifest.json": encoded(listed), "c.json": b"{}", "a": b"a", "b": b"b"}))
+    for name in ("web:1", "web:stable", "library/web:1", "docker.io/library/web:1"):
+        assert layers_of(base, *name.split(":")) == [b"b"]
+    assert layers_of(base, "docker.io/team/web", "1") == [b"a"]
+
+
+def test_images_may_be_named_by_tag_alone(serve: Any, tmp_path: Path) -> None:
+    store = Store()
+    base = serve(store.write(tmp_path / "a.tar", *(podman_name(store.image(tag), tag) for tag in ("v1", "v2"))))
+    assert layers_of(base, "web", "v2") == [b"v2"]
+
+
+def test_a_name_with_an_entry_for_each_platform_has_them_all(serve: Any, tmp_path: Path) -> None:
+    store = Store()
+    entries = [
+        docker_name(store.image(each, each), "docker.io/library/nap:1") for each in ("linux/arm64", "linux/amd64")
+    ]
+    del entries[0]["platform"]
+    base = serve(store.write(tmp_path / "a.tar", *entries))
+    listed = json.loads(get(f"{base}/v2/nap/manifests/1")[0])["manifests"]
+    found = {each["platform"]["architecture"]: layers_of(base, "nap", each["digest"]) for each in listed}
+    assert found == {"amd64": [b"linux/amd64"], "arm64": [b"linux/arm64"]}
+
+
+def test_a_complete_image_does_not_stand_in_for_an_incomplete_one(tmp_path: Path) -> None:
+    store = Store()
+    entries = [
+        docker_name(store.image(name, saved=saved), name) for name, saved in (("a:1", "all"), ("b:1", "metadata"))
+    ]
+    listed = encoded([{"Config": "c", "RepoTags": ["a:1"], "Layers": []}])
+    with pytest.raises(registry.ArchiveError, match="holds b:1 without all of its layers"):
+        registry.Images(str(store.write(tmp_path / "a.tar", *entries, **{"manifest.json": listed, "c": b"{}"})))
+
+
+def zstd(content: bytes) -> bytes:
+    if sys.version_info >= (3, 14):
+        return pytest.importorskip("compression.zstd").compress(content)
+    if not shutil.which("zstd"):
+        pytest.skip("zstd not installed")
+    return subprocess.run(["zstd", "-c"], input=content, capture_output=True, check=True).stdout
+
+
+@pytest.mark.parametrize("compress", [gzip.compress, bz2.compress, lzma.compress, zstd])
+def test_an_archive_may_be_compressed(serve: Any, tmp_path: Path, compress: Any) -> None:
+    archive = docker(tmp_path / "images.tar", {"a": LAYER})
+    compressed = compress(archive.read_bytes())
+    archive.write_bytes(compressed)
+    base = serve(archive)
+    assert pull(base, "ours/web", "1") == [configured(LAYER), LAYER]
+    archive.write_bytes(compress(layout(tmp_path / "next.tar", "redis:7").read_bytes()))
+    assert b"redis" in pull(base, "redis", "7")[0]
+    archive.write_bytes(compressed[:-9])
+    with pytest.raises(registry.ArchiveError, match="cannot be decompressed"):
+        registry.Images(str(archive))
+
+
+def test_a_program_decompresses_what_python_cannot(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    archive = docker(tmp_path / "images.tar", {"a": LAYER})
+    archive.write_bytes(gzip.compress(archive.read_bytes()))
+    monkeypatch.setitem(sys.modules, "gzip", None)
+    assert list(registry.Images(str(archive)).names) == ["ours/web:1"]
+    archive.write_bytes(archive.read_bytes()[:-9])
+    with pytest.raises(registry.ArchiveError, match="gzip exited with 1"):
+        registry.Images(str(archive))
+    monkeypatch.setenv("PATH", str(tmp_path))
+    with pytest.raises(registry.ArchiveError, match="install gzip, or decompress the archive"):
+        registry.Images(str(archive))
+
+
+def test_decompressing_does_not_fill_the_disk(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
+    archive = docker(tmp_path / "images.tar", {"a": bytes(1 << 20)})
+    archive.write_bytes(gzip.compress(archive.read_bytes()))
+    usage = shutil.disk_usage(tmp_path)._replace(free=2 << 20)
+    monkeypatch.setattr(shutil, "disk_usage", lambda path: usage)
+    with pytest.raises(registry.ArchiveError, match="more than half of the free space"):
+        registry.Images(str(archive))

@@ -210,3 +210,17 @@ def test_a_shim_that_containerd_forgot_is_counted_and_killed(tmp_path, monkeypat
         assert (found["running"], found["orphans"]) == ((1, {}) if ours else (0, {name: "running"}))
         assert (found["left"], found["orphans_left"]) == (0, 0)
         assert shim.stdout.read() == b""  # the container's process held it open, too
+
+
+@pytest.mark.parametrize(
+    ("usage", "options"),
+    [
+        ("   --all-metadata  Pull metadata for all platforms", ()),  # ctr 1.6
+        ("   --skip-metadata  Skips metadata for unused platforms", ("--skip-metadata",)),  # ctr 2.2
+    ],
+)
+def test_a_pull_fetches_only_the_platform_of_the_host(monkeypatch, usage, options):
+    calls = []
+    monkeypatch.setattr(containerd, "run_ctr", lambda _address, *words, **_options: calls.append(words) or usage)
+    containerd.pull("", "registry.k8s.io/pause:3.9", 10)
+    assert calls[-1] == ("images", "pull", *options, "registry.k8s.io/pause:3.9")

@@ -5,6 +5,8 @@
 from __future__ import annotations
 
 import asyncio
+import time
+import types
 
 import pytest
 
@@ -252,6 +254,7 @@ def test_where_no_manager_answers_any_more_it_gives_up(run_phase, cluster, monke
     ran = run_phase(cleanup, OPTIONS)
     assert ran.measurements["containers_left"] == 12
     assert ran.reporter.ended_early == "no manager has answered for 0 s"
+    assert "calls failed with Connection refused" in ran.measurements["why_left"][-1]
 
 
 def test_where_no_manager_ever_answers_that_is_raised(run_phase, cluster, monkeypatch):
@@ -337,7 +340,107 @@ def test_whatever_extends_the_deadline_shows_in_the_progress(run_phase, cluster,
     fill(cluster, services=1, replicas=1)
     ticking(cluster)
     run_phase(cleanup, OPTIONS)
-    assert {(step, 8, "1 of 1 services deleted, 0 of 1 records gone") for step in (5, 6, 7)} <= set(counts)
+    text, retired = "1 of 1 services deleted, 0 of 1 records gone, ", "1 marked for shutdown"
+    assert {(5, 8, text + "waiting for Warren's reconciler"), (6, 8, text + retired), (7, 8, text + retired)} <= set(
+        counts
+    )
+
+
+def test_our_own_reports_do_not_extend_the_deadline(run_phase, cluster, monkeypatch):
+    clock = [1000.0]
+    monkeypatch.setattr(status.Lease.__init__, "__defaults__", (lambda: clock[0], None))
+    fill(cluster)
+    cluster.services.clear()  # and the reconciler never ticks
+    write = cluster.write
+
+    async def slowly(*arguments):
+        clock[0] += 5.0
+        return await write(*arguments)
+
+    cluster.write = slowly
+    cluster.on_look = lambda _looks: clock.__setitem__(0, clock[0] + 5.0)
+    ran = run_phase(cleanup, OPTIONS, deadline=120.0)
+    assert clock[0] <= 1140.0
+    assert ran.measurements["why_left"] == [
+        "12 leftover container records: reported failed, but not yet processed by Warren's reconciler"
+    ]
+
+
+def test_slow_final_checks_do_not_use_up_the_time_for_the_deletes(run_phase, cluster, monkeypatch):
+    clock = [1000.0]
+    monkeypatch.setattr(status.Lease.__init__, "__defaults__", (lambda: clock[0], None))
+
+    async def slow_checks(*_arguments):
+        clock[0] += 130.0
+
+    monkeypatch.setattr(cleanup.FinalChecks, "before_deletes", slow_checks)
+    fill(cluster)
+    ticking(cluster)
+    assert run_phase(cleanup, OPTIONS, deadline=120.0).reporter.ended_early is None
+    assert cluster.services == cluster.containers == {}
+
+
+def test_a_large_cleanup_that_makes_progress_may_take_more_than_ten_deadlines(run_phase, cluster, monkeypatch):
+    clock = [1000.0]
+    monkeypatch.setattr(status.Lease.__init__, "__defaults__", (lambda: clock[0], None))
+    fill(cluster, services=10)
+
+    def on_look(_looks):
+        if not cluster.services and cluster.containers:
+            clock[0] += 1.0
+            cluster.containers.popitem()
+
+    cluster.on_look = on_look
+    ran = run_phase(cleanup, OPTIONS, deadline=2.0)
+    assert (clock[0], ran.reporter.ended_early) == (1030.0, None)
+
+
+def test_a_slow_manager_is_polled_between_reports_and_gets_the_last_ones_first(cluster, tmp_path, monkeypatch):
+    monkeypatch.setattr(purge, "REPORT_SECONDS", 0.05)
+    fill(cluster)
+    cluster.services.clear()
+    retired = list(cluster.containers.values())[-1]
+    retired.desired_state = "shutdown"
+    write = cluster.write
+
+    async def slowly(*arguments):
+        await asyncio.sleep(0.06)
+        return await write(*arguments)
+
+    cluster.write = slowly
+
+    async def main(stop):
+        with Reporter(tmp_path, "cleanup", 60, stop) as reporter:
+            cleaning = purge.Cleanup(cluster, cleanup.Options(RUN_ID, outstanding=1), reporter)
+            await cleaning.step()
+            return cleaning.failed_once, cleaning._pause()
+
+    assert loop.run(main) == (set(), 0.0)
+    assert [request.container_id for _method, request in cluster.writes] == [retired.id]
+
+
+def test_a_heartbeat_just_before_each_pass_of_the_reconciler_is_raced(run_phase, cluster, monkeypatch):
+    """In Warren's time, which only the pauses move, a heartbeat comes 20 ms before each pass."""
+    now = [0.0]
+
+    async def pause(_reporter, seconds):
+        before, now[0] = now[0], now[0] + max(seconds, 0.001)
+        if (before + 0.02) // 5 < (now[0] + 0.02) // 5:
+            for one in cluster.containers.values():
+                one.actual_state = "running" if one.desired_state == "running" else one.actual_state
+        if before // 10 < now[0] // 10:
+            passes.append(cluster.reconcile())
+
+    passes = []
+    monkeypatch.setattr(Reporter, "pause", pause)
+    monkeypatch.setattr(purge, "time", types.SimpleNamespace(monotonic=lambda: now[0], time=time.time))
+    monkeypatch.setattr(purge.Observer, "last_time", property(lambda _self: 0.001, lambda _self, _value: None), False)
+    monkeypatch.setattr(purge.random, "uniform", lambda _low, _high: 1.0)
+    monkeypatch.setattr(purge, "FAST_POLL_INTERVAL", 0.25)  # these polls never fall between the two
+    fill(cluster, services=1)
+    cluster.services.clear()
+    ran = run_phase(cleanup, cleanup.Options(RUN_ID), deadline=30.0)
+    assert (ran.measurements["containers_left"], len(passes)) == (0, 3)
 
 
 def deleting(cluster, monkeypatch, delete):

@@ -235,3 +235,40 @@ def test_the_report_compares_the_raft_commits_at_both_ends_of_the_bracket():
     facts = capacity.Capacity.sections["capacity"]({"measurements": measured})
     (commits,) = (one.text for one in facts if isinstance(one, Fact) and one.name == "Raft commits")
     assert commits == "80/s, 20 ms each, at 100 services; 90/s, 1500 ms each, at 200 services"
+
+
+def spread(services, *failures):
+    return size(services, *failures, nodes=100, per_node=services, containers=100 * services)
+
+
+@pytest.mark.parametrize(
+    ("sizes", "containers", "green"),
+    [
+        ((spread(120), spread(130, HEARTBEAT)), "pass", True),
+        ((spread(409),), "pass", True),
+        ((spread(13), spread(14, HEARTBEAT)), "fail", False),
+        ((spread(13),), "inconclusive", False),
+    ],
+)
+def test_global_services_are_judged_by_containers_and_nodes(sizes, containers, green):
+    rows, is_green = verdicts(answer(*sizes))
+    assert (rows["services"], rows["containers"], rows["nodes"], is_green) == ("not judged", containers, "pass", green)
+
+
+@pytest.mark.parametrize(
+    ("logged", "summary"),
+    [
+        (
+            ["1210:1", "1104:1 1215:2 1220:3"],
+            "holds 100 services, fails at 200: w0, w1 logged 3 late or failed heartbeats",
+        ),
+        (["1210:1", ""], "holds at least 300 services; nothing failed"),
+        # These were sent before the measurements began, or between them.
+        (["1201:1 1204:2", "1250:9"], "holds at least 300 services; nothing failed"),
+    ],
+)
+def test_real_workers_logs_show_late_heartbeats(logged, summary):
+    workers = [{"name": f"w{n}", "host": "h", "counters": {"heartbeats_failed": one}} for n, one in enumerate(logged)]
+    search = {"capacity": answer(size(100), size(200), size(300))}
+    measured = capacity.add_sampler_readings(search, {"workers": workers}, {"h": (1000, 0.1)})
+    assert measured["capacity"]["summary"] == summary

@@ -10,6 +10,8 @@ import shlex
 import pytest
 
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.findings import cause_rules
+from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
 from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
 from ansible_collections.warren.load.plugins.plugin_utils.report.problems import MAX_NEXT_STEPS
@@ -246,6 +248,28 @@ def test_a_disk_of_middling_speed_is_named_if_heartbeats_were_late(small, sync, 
     small["measurements"]["hollow"]["missed_deadlines"] = late
     found = report(small, disk={"sync_p50": sync}).findings
     assert any("The disk of manager-1 is slow" in one.sentence for one in found) == named
+
+
+def slow_disks(measurements, sync):
+    measurements.setdefault("resources", {})["managers"] = [{"name": "manager-1", "disk": {"sync_p50": sync}}]
+    return [one.sentence for one in cause_rules.disk(Evidence({"measurements": measurements}))]
+
+
+@pytest.mark.parametrize(("sync", "named"), [(9.0, True), (5.0, True), (3.0, False)])
+@pytest.mark.parametrize(
+    "late", [{"hollow": {"missed_deadlines": 3}}, {"resources": {"workers": [{"log": {"heartbeats_failed": 3}}]}}]
+)
+def test_the_containers_of_all_workers_count_for_the_disk(late, sync, named):
+    found = slow_disks({"await": {"placement": {f"worker-{n}": 6 for n in range(100)}}, **late}, sync)
+    assert ["(for 600 containers on 100 workers, limit 3.57 ms)" in one for one in found] == [True] * named
+
+
+@pytest.mark.parametrize(("cause", "named"), [("heartbeats", True), ("memory", False)])
+def test_a_capacity_search_names_the_disk_for_the_size_that_failed(cause, named):
+    held = {"size": 5, "containers": 500, "nodes": 100, "per_node": 5, "recovery": False, "failures": []}
+    failed = held | {"size": 6, "containers": 600, "per_node": 6, "failures": [{"cause": cause}]}
+    found = slow_disks({"capacity": {"sizes": [held, failed]}}, 5.0)
+    assert ["600 containers on 100 workers" in one for one in found] == [True] * named
 
 
 def test_a_late_heartbeat_is_one_finding(small):

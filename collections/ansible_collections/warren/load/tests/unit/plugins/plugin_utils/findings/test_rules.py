@@ -564,3 +564,10 @@ def test_only_a_peak_during_the_measured_calls_is_blamed_on_them(phase, blamed):
 def test_a_scenario_without_a_steady_load_gets_no_advice_on_the_memory_trend():
     growth = {"resources": {"managers": [{"name": "manager-1", "growth": {"why": "it was short"}}]}}
     assert sentences(growth, **judged_as("load")) == []
+
+
+def test_records_that_are_left_come_with_the_reason_and_the_remedy():
+    cleaned = {"containers_left": 3, "why_left": ["the purge had not reached 3 container records", "9 calls failed"]}
+    (found,) = (one for one in find({"measurements": {"cleanup": cleaned}}) if one.id == "records-left")
+    assert found.sentence.endswith("ended early (the purge had not reached 3 container records; 9 calls failed).")
+    assert found.because == "Run cleanup.yml to remove them."

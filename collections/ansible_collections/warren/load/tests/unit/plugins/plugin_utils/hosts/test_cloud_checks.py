@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variab
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 from ansible_collections.warren.load.tests.support import documented
 from ansible_collections.warren.load.tests.support.clouds import fake_warren
+from ansible_collections.warren.load.tests.support.hetzner_api import Hetzner
 
 from .test_cloud_hosts import NOW, facts, row
 
@@ -204,7 +205,8 @@ def test_a_hetzner_cluster_stays_in_one_location():
 
 def test_hetzner_must_have_the_missing_types_in_stock():
     types = [server_type("cx23", fsn1=False, nbg1=True, hel1=True), server_type("cx33", fsn1=True, hel1=True)]
-    stock: dict[str, Any] = {"account": {"types": types}, "warren_load_machine_types": {"workers": "cx33"}}
+    given = {"managers": "cx23", "workers": "cx33"}
+    stock: dict[str, Any] = {"account": {"types": types}, "warren_load_machine_types": given}
     assert refusal("hetzner", **stock).endswith(
         "cx23 in fsn1 at the moment: set locations in hcloud.yml to hel1, or choose warren_load_machine_types from "
         "cx33."
@@ -213,9 +215,57 @@ def test_hetzner_must_have_the_missing_types_in_stock():
     assert "run hosts-down and set locations" in refusal("hetzner", there, **stock)
     assert plan("hetzner", there, managers=1, generators=0, **stock)["errors"] == []
     assert "choose warren_load_machine_types from cx23" in refusal("hetzner", warren_load_machine_types="cx99")
-    before_6_9 = server_type("cx23") | {"locations": [{"name": "fsn1"}]}
-    assert plan("hetzner", account={"types": [before_6_9]})["errors"] == []
-    assert "stock       not checked" in plan("hetzner", account={"types": []})["text"]
+    unlisted = plan("hetzner", account={"types": []}, warren_load_machine_types="cx23")
+    assert ("stock       not checked" in unlisted["text"], unlisted["errors"]) == (True, [])
+    assert "none can be chosen: try again later" in refusal("hetzner", account={"types": []})
+
+
+def catalogue(*sold_out, retiring=None):
+    """The types of the fake API, dearest first. ``retiring`` is the time from which cx23 cannot be ordered."""
+    api = Hetzner()
+    api.sold_out = set(sold_out)
+    types = api.listed("server_types", {})["server_types"]
+    for location in types[0]["locations"] if retiring else ():
+        location["deprecation"] = {"announced": "2020-01-01T00:00:00Z", "unavailable_after": retiring}
+    return {"types": types[::-1]}
+
+
+@pytest.mark.parametrize(
+    ("account", "values", "manager", "worker"),
+    [
+        (catalogue(), {}, "cx23", "cx23"),
+        (catalogue("cx23"), {}, "cpx22", "cpx22"),
+        (catalogue("cx23", "cpx22"), {}, "cpx32", "cpx32"),
+        (catalogue(retiring="2020-04-01T00:00:00Z"), {}, "cpx22", "cpx22"),
+        (catalogue(retiring="2999-04-01T00:00:00Z"), {}, "cx23", "cx23"),
+        (catalogue(), {"scale": "medium"}, "cx23", "cpx32"),
+        (catalogue(), {"scale": "medium", "warren_load_worker_kind": "hollow"}, "cx23", "cx23"),
+        (catalogue("cx23"), {"warren_load_machine_types": {"workers": "cpx12"}}, "cpx22", "cpx12"),
+        (catalogue(), {"warren_load_machine_prices": {"cx23": 1}}, "cpx22", "cpx22"),
+        (catalogue(), {"there": [row("worker", type="cpx22", place="fsn1")]}, "cx23", "cpx22"),
+        (catalogue("cx23"), {"there": [row("worker", type="cx23", place="fsn1")]}, "cpx22", "cpx22"),
+    ],
+)
+def test_hetzner_hosts_get_the_cheapest_fitting_type_in_stock(account, values, manager, worker):
+    found = plan("hetzner", account=account, **values)
+    assert found["errors"] == []
+    assert found["_types"] == {"manager": manager, "worker": worker, "generator": manager}
+    assert f"  {worker}  worker-" in found["text"]
+
+
+def test_a_hetzner_type_has_the_architecture_of_the_binary(tmp_path):
+    arm = {"warren_load_binary": str(fake_warren(tmp_path / "warren", machine=183)), "managers": 1}
+    found = plan("hetzner", account=catalogue(), **arm)
+    assert (found["errors"], set(found["_types"].values())) == ([], {"cax11"})
+    assert "does not offer any arm64 type" in refusal("hetzner", account=catalogue("cax11"), **arm)
+
+
+def test_hetzner_types_that_do_not_fit_are_not_chosen():
+    assert refusal("hetzner", account=catalogue("cx23", "cpx22", "cpx32")) == (
+        "Hetzner does not offer any amd64 type with at least 2 vCPUs and 4 GB in fsn1 at the moment: choose "
+        "warren_load_machine_types from cax11, cpx12."
+    )
+    assert "not offer cx23" in refusal("hetzner", account=catalogue("cx23"), warren_load_machine_types="cx23")
 
 
 def test_each_role_gets_the_newest_image_of_its_architecture():

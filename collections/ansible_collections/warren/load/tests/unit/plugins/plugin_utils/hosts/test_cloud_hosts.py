@@ -187,6 +187,20 @@ def test_only_what_is_missing_is_planned_and_paid_for() -> None:
     assert "until       2026-11-23 20:00 UTC, in 8 h" in plan["text"]
 
 
+def test_only_managers_get_and_pay_for_the_faster_disk() -> None:
+    usual, faster = (
+        cloud_plan.plan(facts(managers=1, workers=2, warren_load_ssh_from="203.0.113.7", **more), [], NOW)
+        for more in ({}, {"warren_load_manager_disk_type": "io2"})
+    )
+    gp3 = {"volume_size": 20, "volume_type": "gp3", "delete_on_termination": True}
+    assert usual["volumes"] == dict.fromkeys(("manager", "worker", "generator"), gp3)
+    assert faster["volumes"] == usual["volumes"] | {"manager": gp3 | {"volume_type": "io2", "iops": 3000}}
+    # 3000 x 0.065 / 730, and 20 GB x (0.125 - 0.08) / 730
+    assert "about 0.28 USD an hour" in usual["text"]
+    assert "about 0.55 USD an hour" in faster["text"]
+    assert "io2 with 3000 IOPS for new managers" in faster["text"]
+
+
 def test_names_are_made_up_to_the_number_beside_those_that_are_taken() -> None:
     plan = cloud_plan.plan(facts("hetzner", workers=3), [row("worker", "worker-2")], NOW)
     assert plan["names"]["worker"] == ["worker-1", "worker-3"]

@@ -95,3 +95,31 @@ def test_objectives_and_comparisons_get_the_highest_cost_of_each_kind():
         "manager_written": {"value": 9, "unit": "MB"},
         "worker_written": {"value": 3, "unit": "MB"},
     }
+
+
+@pytest.mark.parametrize("unanswered", [range(1020, 1045), range(1040, 1100), range(990, 1030)])
+@pytest.mark.parametrize(("extra", "found"), [(0, []), (200 * MB, ["written"])])
+def test_commits_count_while_a_busy_manager_answers_no_scrapes(unanswered, extra, found):
+    """100 workers with two containers each. ``extra`` is written once, without a commit."""
+    times = range(START - 5, START + SECONDS + 1, 5)
+    commits = {at: 60 * (at - times[0]) for at in times}
+    written = {
+        at: 70_000 * count + extra * (at >= (1050 if 1010 in unanswered else 1010)) for at, count in commits.items()
+    }
+    series = {
+        "cpu": counter(0.1, 0.1),
+        "commits": counters.encode({at: count for at, count in commits.items() if at not in unanswered}, []),
+        "written": counters.encode(written, []),
+    }
+    disk = {"written": {"value": written[times[-1]] / MB}}
+    manager = {"name": "manager-1", "kind": "manager", "restarts": 0, "counters": series, "disk": disk}
+    rows = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}}, {})
+    assert [row["what"] for row in rows] == found
+
+
+def test_writes_count_while_a_manager_answers_but_commits_nothing():
+    series = {"commits": "995:0 1000:10 1005:20", "allocated": counter(1, 1), "written": counter(0, 4 * MB)}
+    manager = {"name": "m", "kind": "manager", "restarts": 0, "disk": {"written": {"value": 240}}}
+    manager["counters"] = series | {"cpu": counter(0.01, 0.01)}
+    (row,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}}, {})
+    assert row["what"] == "written"

@@ -35,6 +35,7 @@ FITTING = {
     "port_base": 20000,
     "managers": 5,
     "machine_disk": 30,
+    "manager_disk_type": "io2",
     "fault_seconds": 30,
     "probe_rate": 30,
 }  # where 20 does not

@@ -1,0 +1,12 @@
+---
+minor_changes:
+  - On AWS, ``warren_load_manager_disk_type=io2`` gives the managers a faster disk.
+  - A capacity search reads real workers' late heartbeats from their logs.
+  - >-
+    By default, a cleanup ends when Warren has made no progress for two minutes, whatever the size of the load, and says why records are left.
+    Its progress line counts the records that Warren has marked for shutdown.
+bugfixes:
+  - With global services, a capacity search judges containers and nodes. It no longer demands 500 services, and that JUnit case is skipped.
+  - A slow disk is named as a cause when the containers are spread over many workers, and in a capacity search.
+  - A busy manager that misses scrapes of its metrics no longer gets a finding for wasted writes.
+  - The cleanup no longer takes minutes if a real worker's heartbeat comes just before each pass of Warren's reconciler.

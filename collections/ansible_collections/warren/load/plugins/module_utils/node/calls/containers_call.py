@@ -1,0 +1,112 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The options and the work of module containers.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers
+from ansible_collections.warren.load.plugins.module_utils.phases.container_ids import ids_by_run
+from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+
+ARGUMENTS: dict[str, dict[str, object]] = {
+    "runs_dir": {"type": "path"},
+    "doing": {"type": "bool", "default": False},
+    "pull": {"type": "str"},
+    "ids": {"type": "list", "elements": "str", "default": []},
+    "known": {"type": "list", "elements": "str"},
+    "orphans": {"type": "bool", "default": False},
+    "patience": {"type": "float", "default": 0.0},
+}
+REQUIRED_IF = [("orphans", True, ["known"])]
+
+
+class _Params(t.TypedDict):
+    """The module's options, after Ansible has validated them."""
+
+    runs_dir: str | None
+    doing: bool
+    pull: str | None
+    ids: list[str]
+    known: list[str] | None
+    orphans: bool
+    patience: float
+
+
+class _Result(t.TypedDict):
+    changed: bool
+    running: int
+    stopped: int
+    left: int
+    orphans: dict[str, str]
+    orphans_left: int
+    silent: str
+    unreadable: Sequence[Mapping[str, object]]
+
+
+def clean(params: _Params, check_mode: bool) -> _Result:
+    """Remove the containers that the options select, and return the module's result. Raises ContainerdError."""
+    address = containerd.socket_path()
+    ids = set(params["ids"])
+    unreadable = Tally()
+    if ids:
+        containerd.container_states(
+            address, containerd.TEARDOWN_TIMEOUT, unreadable.callback_for(containerd.LIST_OUTPUT_LABEL)
+        )
+    found = containerd.wait_for_removal(address, ids, params["patience"])
+    orphans = {}
+    if params["known"] is not None:
+        present = containerd.states_with_orphans(address)
+        known = ids | set(params["known"])
+        orphans = {container: state for container, state in present.items() if container not in known}
+    spared = set() if params["orphans"] else set(orphans)
+    to_remove = {*found, *orphans} - spared
+    remaining = spared | (to_remove if check_mode else containerd.remove(address, to_remove))
+    states = list(found.values())
+    return {
+        "changed": bool(to_remove),
+        "running": states.count(containerd.RUNNING),
+        "stopped": states.count(containerd.STOPPED),
+        "left": sum(container in remaining for container in found),
+        "orphans": orphans,
+        "orphans_left": sum(container in remaining for container in orphans),
+        "silent": "",
+        "unreadable": unreadable.rows(),
+    }
+
+
+def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
+    """Return the module's result."""
+    if params["runs_dir"]:
+        return {"changed": False, "runs": ids_by_run(params["runs_dir"])}
+    if params["doing"]:
+        try:
+            activity = containerd.describe_progress(containerd.socket_path())
+        except containerd.ContainerdError as error:
+            activity = f"containerd does not answer ({error})"
+        return {"changed": False, "doing": activity}
+    image = params["pull"]
+    try:
+        if not image:
+            return dict(clean(t.cast("_Params", params), check_mode))
+        address = containerd.socket_path()
+        missing = bool(containerd.missing_images(address, [image]))
+        if missing and not check_mode:
+            containerd.pull(address, image, params["patience"])
+    except containerd.ContainerdError as error:
+        if image:
+            return {"failed": True, "msg": f"The image {image} cannot be pulled: {error}."}
+        # Containers keep running while containerd is down, so count their shim processes instead.
+        left = len(containers.shim_pids(set(params["ids"])))
+        counts = {"running": left, "stopped": 0, "left": left, "orphans": {}, "orphans_left": 0}
+        return {"changed": False, "silent": str(error), **counts}
+    return {"changed": missing, "silent": ""}

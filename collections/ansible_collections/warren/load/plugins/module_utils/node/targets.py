@@ -1,0 +1,76 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The processes that a run watches on a node, and how to find them and their pages.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from urllib.parse import urlsplit
+
+from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table
+
+LOOPBACK = ("127.0.0.1", "localhost", "::1")
+PORTS = {"manager": 9090, "worker": 6060}
+
+
+@dataclass(frozen=True)
+class Target:
+    """A process to sample, with its metrics and pprof URLs and its log file.
+
+    The process is found by ``pid``, or else as identity.find() describes. A ``transient`` process, such as the load
+    engine, starts and stops with the phases of a run, so its exit is not a crash. ``stats_file`` is where a process
+    that runs hollow workers writes its stats.
+    """
+
+    name: str
+    kind: str = "manager"
+    pid_file: str | None = None
+    match: str | None = None
+    listens: str | None = None
+    metrics_url: str | None = None
+    pprof_url: str | None = None
+    log_file: str | None = None
+    transient: bool = False
+    pid: int | None = None
+    stats_file: str | None = None
+    api_addresses: list[str] | None = None
+
+    @property
+    def profiles_url(self) -> str:
+        """The base URL of the process's profiles, such as ``http://127.0.0.1:9090/debug/pprof``, or "" if unknown."""
+        if self.pprof_url:
+            return self.pprof_url.partition("/debug/pprof")[0] + "/debug/pprof"
+        if not self.metrics_url:
+            return ""
+        page = urlsplit(self.metrics_url)
+        return f"{page.scheme}://{page.netloc}{page.path.rpartition('/')[0]}/debug/pprof"
+
+
+def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
+    """Find the target's process. Return ``(pid, "")``, or ``(None, reason)`` if it is not found."""
+    if target.pid:
+        runs = process_table.start_time(target.pid) is not None
+        return (target.pid, "") if runs else (None, f"no process has pid {target.pid}")
+    if not everywhere:
+        return identity.find(pid_file=target.pid_file)
+    return identity.find(**{key: getattr(target, key) for key in identity.SELECTORS})
+
+
+def serves_metrics_page(target: Target, pid: int) -> bool:
+    """Return whether the process ``pid`` serves the target's metrics page. Return True if this cannot be checked.
+
+    Only loopback URLs can be checked. Warren's HTTP port is fixed, so only one manager on a host can listen on it.
+    """
+    where = urlsplit(target.metrics_url or target.pprof_url or "")
+    if where.hostname not in LOOPBACK:
+        return True
+    return process_table.is_listening(pid, where.port or 80) is not False
+
+
+def base_url(target: Target) -> str:
+    """Return the base URL of a process's profiles, such as ``http://127.0.0.1:9090/debug/pprof``."""
+    return target.profiles_url or f"http://127.0.0.1:{PORTS.get(target.kind, 9090)}/debug/pprof"

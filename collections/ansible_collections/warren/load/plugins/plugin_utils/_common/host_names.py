@@ -1,0 +1,41 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Name many hosts in one short text. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import itertools
+import re
+from collections.abc import Iterable
+
+from ansible_collections.warren.load.plugins.module_utils.units import some
+
+MAX_ITEMS = 10
+MIN_RANGE = 4  # fewer consecutive hosts are named one by one
+NUMBERED = re.compile(r"(.*?)(\d+)")
+
+
+def folded(hosts: Iterable[str], most: int = MAX_ITEMS) -> str:
+    """Return the names in order, with ranges as in an inventory: ``manager-1, worker-[1:99]``."""
+    items: list[str] = []
+    sizes: list[int] = []
+    for _key, group in itertools.groupby(enumerate(sorted(map(_split, set(hosts)))), lambda one: _run_key(*one)):
+        run = [host for _index, host in group]
+        if len(run) >= MIN_RANGE:
+            items.append(f"{run[0][0]}[{run[0][2]}:{run[-1][2]}]")
+            sizes.append(len(run))
+        else:
+            items += [prefix + digits for prefix, _number, digits in run]
+            sizes += [1] * len(run)
+    return some(items[:most] + [""] * sum(sizes[most:]), most)
+
+
+def _split(name: str) -> tuple[str, int, str]:
+    found = NUMBERED.fullmatch(name)
+    return (found[1], int(found[2]), found[2]) if found else (name, -1, "")
+
+
+def _run_key(index: int, host: tuple[str, int, str]) -> tuple[str, int]:
+    """Return a key that is equal for hosts with consecutive numbers."""
+    return host[0], (host[1] - index if host[2] else -index - 2**32)

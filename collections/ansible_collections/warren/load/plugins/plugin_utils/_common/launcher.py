@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Takes the place of the AnsiballZ wrapper for a module that runs from its installed files. PRIVATE to the collection.
+
+ansible_compat.py executes this file in the module's process, before the collection can be imported.
+"""
+
+from __future__ import annotations
+
+import importlib
+import marshal
+import os
+import sys
+from importlib.machinery import FileFinder, SourceFileLoader
+from importlib.util import source_hash
+from types import CodeType
+
+
+def compiled(path: str, source: bytes, cache: str) -> CodeType:
+    """Compile a file, or load what an earlier module compiled into the folder ``cache``. The folder may be gone."""
+    kept = f"{cache}/{source_hash(os.fsencode(path) + source).hex()}.code"
+    try:
+        with open(kept, "rb") as file:
+            code: CodeType = marshal.loads(file.read())
+    except (OSError, EOFError, ValueError):
+        code = compile(source, path, "exec", dont_inherit=True)
+        try:
+            with open(part := f"{kept}.{os.getpid()}", "wb") as file:
+                file.write(marshal.dumps(code))
+            os.replace(part, kept)
+        except OSError:
+            pass
+    return code
+
+
+def launch(collection: str, ansible: str, cache: str, loader: str, arguments: dict[str, object]) -> None:
+    """Run a module through Ansible's ``loader``. The collection's bytecode goes to ``cache``, not to __pycache__."""
+
+    class CachingLoader(SourceFileLoader):
+        def get_code(self, fullname: str) -> CodeType:
+            return compiled(self.path, self.get_data(self.path), cache)
+
+    def find_in_collection(path: str) -> FileFinder:
+        if path != collection and not path.startswith(f"{collection}/plugins"):
+            raise ImportError
+        return FileFinder(path, (CachingLoader, [".py"]))
+
+    sys.path_hooks.insert(0, find_in_collection)
+    sys.path[:] = [os.path.normpath(f"{collection}/../../.."), *sys.path, os.path.dirname(ansible)]
+    importlib.import_module(loader).run_module(**arguments)

@@ -1,0 +1,136 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide which worker hosts need a start, and whether enough of them have joined. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Mapping
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
+from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.joins import Joins
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, tree_at
+from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process
+
+from .host import Host, StageError
+from .run import Run
+from .state import MissingWorker, Result
+
+REGISTRY = "registry of the image archive"
+MAX_HEARTBEAT_AGE = 3 * HEARTBEAT
+
+
+def archive_stamp(run: Run) -> str:
+    """Return a text that changes with the image archive, or "" if there is no archive."""
+    archive = Path(run.settings["image_archive"])
+    return f"{archive.stat().st_size}-{archive.stat().st_mtime_ns}" if archive.is_file() else ""
+
+
+def simulator_checksum(_run: Run) -> str:
+    return f"{zlib.crc32(simulator_archive.build()):08x}"
+
+
+def registry(run: Run) -> list[Process]:
+    """Return the registry that this host needs, for module host_info."""
+    if run.settings["worker_kind"] != "real" or not run.settings["image_archive"]:
+        return []
+    return [Process(name=REGISTRY, kind="other", pid_file=f"{run.settings['worker_dir']}/containerd/registry.json")]
+
+
+def note_running_worker(run: Run, report: Result) -> None:
+    """Record this host's worker if a start would change nothing on the host. ``report`` is from module host_info."""
+    labels = {one["name"]: tree_at(one, "labels") for one in rows_at(report, "processes")}
+    worker = next((one for one in labels.values() if one.get("role") in ("worker", "hollow-worker")), {})
+    settings = run.settings
+    if settings["worker_kind"] == "real":
+        given = {name: run.variables.get(f"worker_{name}") for name in ("cpu", "memory")}
+        wanted = {name: value for name, value in given.items() if value is not None}
+        wanted |= {"role": "worker", "memory_profile_rate": settings["memory_profile_rate"]}
+        has_runtime = report.get("containerd_running") and (
+            not registry(run) or labels.get(REGISTRY, {}).get("archive") == archive_stamp(run)
+        )
+    else:
+        wanted, has_runtime = {"role": "hollow-worker", "flags": " ".join(settings["_flags"]["hollow"])}, True
+    # A worker that a killed run left behind is started, so that this run takes it over and stops it.
+    if has_runtime and _has_labels(worker, wanted | {"run": ""}):
+        run.state.running_workers[run.host] = worker
+
+
+def _has_labels(labels: Mapping[str, object], wanted: Mapping[str, object]) -> bool:
+    return all(str(labels.get(name)) == str(value) for name, value in wanted.items())
+
+
+def choose(run: Run, host: Host) -> None:
+    """Record the running workers that send their heartbeats to the leader. Nothing is done on their hosts."""
+    state, settings = run.state, run.settings
+    running = dict(state.running_workers)
+    state.running_workers.clear()  # a later start cannot rely on this survey
+    state.kept_workers = []
+    if not state.restores:
+        state.missing_workers.clear()
+    if not running or state.replaces or not run.has_libraries:
+        return
+    cluster = host.call("cluster_info", settings["connection"])
+    leader = next((one["api_address"] for one in settings["managers"] if one["name"] == cluster.get("leader")), "")
+    simulator = simulator_checksum(run) if settings["hollow_hosts"] else None
+    ready = (one for one in cluster.get("node_list", ()) if one["status"] == "ready")
+    alive = {one["name"] for one in ready if (one["heartbeat_age"] or 0) < MAX_HEARTBEAT_AGE}
+    state.kept_workers = [
+        name
+        for name, labels in running.items()
+        if name in alive and labels.get("manager") == leader and labels.get("simulator") in (None, simulator)
+    ]
+
+
+def to_start(run: Run) -> list[str]:
+    left_alone = {*run.state.kept_workers, *run.state.missing_workers}
+    return [name for name in run.variables.group("workers") if name not in left_alone]
+
+
+def record_missing(run: Run, _host: Host) -> None:
+    """Record the failure that a rescue section caught while this host's worker was started."""
+    result = run.variables.get("ansible_failed_result") or {}
+    run.state.missing_workers[run.host] = MissingWorker(
+        reason=str(result.get("msg") or "another worker failed"),
+        unreachable=bool(result.get("unreached")),
+        after_fault=run.state.restores,
+    )
+
+
+def needs_stop(run: Run) -> bool:
+    """Return whether this host has no worker, but perhaps the containerd and the registry that were started for one."""
+    missing = run.state.missing_workers.get(run.host)
+    ran = rows_at(run.state.surveyed.get(run.host, {}), "processes")
+    return bool(missing and not (missing["unreachable"] or missing["after_fault"] or ran))
+
+
+def count(run: Run, host: Host) -> None:
+    """Print how many workers are ready. Raises StageError if the cluster cannot do without the others."""
+    missing, allowed = dict(run.state.missing_workers), run.settings["workers_to_spare"]
+    total = len(run.settings["worker_hosts"])
+    joins = Joins().take_summary()
+    # Once the load has started, only an unreachable host is excused.
+    unexcused = [name for name, one in missing.items() if one["after_fault"] and not one["unreachable"]]
+    if unexcused or len(missing) == total > 0:
+        names = unexcused or list(missing)
+        raise StageError(f"{folded(names)} did not start. {missing[names[0]]['reason']}{_logs(run, missing)}")
+    if len(missing) > allowed:
+        raise StageError(
+            f"{folded(missing)}: more workers are missing than the {allowed} that warren_load_missing_workers allows: "
+            f"repair them or raise it.{_logs(run, missing)}"
+        )
+    if joins or missing:
+        host.say(f"{total - len(missing)} of {many(total, 'worker')} ready. {joins}".strip())
+    if missing:
+        host.say(f"Continuing without {folded(missing)}, as warren_load_missing_workers allows.{_logs(run, missing)}")
+
+
+def _logs(run: Run, missing: Mapping[str, MissingWorker]) -> str:
+    folder = Path(run.settings["controller_dir"], "logs")
+    fetched = [name for name, one in missing.items() if not one["unreachable"] and (folder / f"{name}.tar.gz").exists()]
+    return f" Logs: {folder / f'{fetched[0]}.tar.gz' if len(fetched) == 1 else folder}" if fetched else ""

@@ -1,0 +1,66 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Group the results of many hosts, so that the output does not grow with them. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import re
+import typing as t
+
+from ansible.executor.stats import AggregateStats
+
+from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
+
+MAX_LISTED_HOSTS = 3  # hosts that get a line each; more share one
+MAX_RECAP_LINES = 10  # with more hosts, those with equal counts share a line
+COUNTERS = ("ok", "failures", "dark", "changed", "skipped", "rescued", "ignored")
+# What differs between hosts that failed for the same reason: IPv4 addresses, times, process ids and ports.
+INCIDENTAL = re.compile(
+    r"\b\d{1,3}(\.\d{1,3}){3}(:\d+)?|\b\d\d:\d\d(:\d\d)?(\.\d+)?|\b(process|pid|port) \d+|\b\d+\.\d+ ?m?s\b"
+)
+
+
+@dataclasses.dataclass
+class Group:
+    """The hosts on which a task had the same outcome. ``details`` are the lines of the first of them."""
+
+    word: str
+    task: t.Any
+    details: list[str]
+    hosts: list[str] = dataclasses.field(default_factory=list)
+
+
+class Groups:
+    """The outcomes that are yet to be printed."""
+
+    def __init__(self) -> None:
+        self._groups: dict[tuple[str, str, str], Group] = {}
+
+    def add(self, word: str, host: str, task: t.Any, details: t.Sequence[str] = ()) -> None:
+        name = re.escape(host.partition(" ")[0])
+        reason = re.sub(rf"(?<![\w.-]){name}(?![\w-])", "", INCIDENTAL.sub("", " ".join(" ".join(details).split())))
+        group = self._groups.setdefault((word, task.get_name(), reason), Group(word, task, list(details)))
+        group.hosts.append(host)
+        if host == min(group.hosts, key=lambda name: (len(name), name)):
+            group.details = list(details)
+
+    def take(self) -> list[Group]:
+        groups, self._groups = list(self._groups.values()), {}
+        return groups
+
+
+def folded_stats(stats: AggregateStats) -> AggregateStats:
+    """Return the recap's statistics in which, if there are many hosts, those with equal counts share an entry."""
+    alike: dict[tuple[int, ...], list[str]] = {}
+    for host in stats.processed:
+        alike.setdefault(tuple(getattr(stats, name).get(host, 0) for name in COUNTERS), []).append(host)
+    result = AggregateStats()
+    result.custom = stats.custom
+    for counts, hosts in alike.items():
+        for label in [folded(hosts, MAX_LISTED_HOSTS)] if len(stats.processed) > MAX_RECAP_LINES else hosts:
+            result.processed[label] = 1
+            for name, count in zip(COUNTERS, counts, strict=True):
+                getattr(result, name)[label] = count
+    return result

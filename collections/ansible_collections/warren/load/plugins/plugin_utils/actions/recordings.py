@@ -1,0 +1,94 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fetch the files that a sampler or a profiler has recorded on a host. PRIVATE to the collection.
+
+An error is not fatal: it goes to the result's `unavailable` list.
+"""
+
+from __future__ import annotations
+
+import re
+import tempfile
+import typing as t
+from pathlib import Path
+
+from ansible.errors import AnsibleError
+
+from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import Fetcher
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured
+from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
+from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from ansible.plugins.action import ActionBase
+
+Result = dict[str, t.Any]
+
+
+class Reply(t.NamedTuple):
+    """A module's name and arguments, and what it returned."""
+
+    module: str
+    arguments: Mapping[str, object]
+    result: Result
+
+
+def fetch_files(action: ActionBase, host: str, replies: Sequence[Reply]) -> None:
+    """Fetch the files that the results name to the folders in ``fetch_to``, and update the results."""
+    named = (one.result for one in replies if one.arguments.get("fetch_to"))
+    sources = [path for one in named for path in (*one.get("files", ()), one.get("captures"), one.get("archive"))]
+    fetch = Fetcher(action, list(filter(None, sources)))
+    for module, arguments, result in replies:
+        target = arguments.get("fetch_to")
+        folder = Path(str(target)).expanduser()
+        if module == "sampler":
+            archive = result.pop("captures", "")
+            if target and result.get("files"):
+                label = re.sub(r"[^A-Za-z0-9._-]+", "_", str(arguments.get("label") or "host"))
+                _fetch_samples(fetch, result, folder, label)
+                if archive:
+                    _fetch_captures(fetch, result, archive, folder.parent / "profiles", label)
+        elif (archive := result.pop("archive", "")) and target:
+            _fetch_profiles(fetch, result, archive, folder, host)
+
+
+def _fetch_samples(fetch: Fetcher, result: Result, folder: Path, label: str) -> None:
+    result["fetched"] = []
+    try:
+        folder.mkdir(parents=True, exist_ok=True)
+        for path in result["files"]:
+            stem = path.rpartition("/")[2].partition(".")[0]
+            name = f"{stem}-{label}.csv.gz"
+            fetch(path, folder / name)
+            result["fetched"].append(f"{folder.name}/{name}")
+    except (AnsibleError, OSError) as error:
+        note = f"The process samples from {label} were not fetched: {_one_line(error)}"
+        result["unavailable"] = [*result.get("unavailable", []), note]
+
+
+def _fetch_captures(fetch: Fetcher, result: Result, archive: str, folder: Path, label: str) -> None:
+    try:
+        with tempfile.TemporaryDirectory(prefix="warren-load-") as temporary:
+            fetch(archive, Path(temporary, "captures.tar"))
+            result["sites"], errors = captured.analyze(Path(temporary, "captures.tar"), folder)
+    except (AnsibleError, OSError) as error:
+        errors = [f"The profiles from {label} were not fetched: {_one_line(error)}."]
+    result["capture_errors"] = [*result["capture_errors"], *errors]
+
+
+def _fetch_profiles(fetch: Fetcher, result: Result, archive: str, folder: Path, host: str) -> None:
+    try:
+        sudo_owner.make_folder(folder, 0o700)
+        with tempfile.TemporaryDirectory(prefix="warren-load-") as temporary:
+            fetch(archive, Path(temporary, "profiles.tar"))
+            result["rows"], notes = profiles.unpack(Path(temporary, "profiles.tar"), folder, result["rows"])
+    except (AnsibleError, OSError) as error:
+        result["rows"], notes = [], [f"The profiles of {host} were not fetched: {_one_line(error)}."]
+    result["unavailable"] = [*result["unavailable"], *notes]
+
+
+def _one_line(error: Exception) -> str:
+    return " ".join(str(error).split())

@@ -1,0 +1,145 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Choose Hetzner server types, and check that they can be ordered. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import contextlib
+import datetime as dt
+import math
+import os
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node.programs import binary_architecture
+
+from .provider import Facts, Findings, MachineType, Row
+from .suitability import memory_for
+
+MIN_CORES, MIN_MEMORY_MB = 2, 4096
+
+
+class _Location(t.TypedDict, total=False):
+    name: str
+    available: bool | None
+    deprecation: dict[str, str] | None
+
+
+class _Price(t.TypedDict):
+    location: str
+    price_hourly: dict[str, str]
+
+
+class ServerType(t.TypedDict, total=False):
+    """An entry of the API's /server_types."""
+
+    name: str
+    cores: int
+    memory: float  # in GB
+    architecture: str
+    locations: list[_Location]
+    prices: list[_Price]
+
+
+def machine_type(server_type: ServerType) -> MachineType:
+    return MachineType(server_type["memory"] * 1024, "arm64" if server_type["architecture"] == "arm" else "amd64")
+
+
+def choose(
+    facts: Facts, listed: t.Sequence[ServerType] | None, roles: t.Sequence[str], mine: t.Sequence[Row], found: Findings
+) -> None:
+    """Choose a type for each of ``roles`` that has none, and refuse types that cannot be ordered in the location.
+
+    ``listed`` is None if Hetzner was not asked for its types, and empty if it did not answer.
+    """
+    untyped = [role for role in roles if role in facts["_untyped_roles"]]
+    if not listed or not any(each.get("locations") for each in listed):
+        found.lines.append(("stock", "not checked: Hetzner did not list its machine types"))
+        if untyped and listed is not None:
+            found.errors.append(
+                "Hetzner did not list its machine types, so none can be chosen: try again later, or set "
+                "warren_load_machine_types."
+            )
+        return
+    place, stock = facts["place"], {each["name"]: _in_stock(each) for each in listed}
+    types = found.values["_types"] = dict(facts["types"])
+    places: dict[str, set[str]] = {}  # for each type or requirement, the locations that have it in stock
+    for role in roles:
+        if role not in untyped:
+            places[types[role]] = stock.get(types[role], set())
+            continue
+        existing = {row["type"] for row in mine if row["role"] == role}
+        requirement, fitting = _fitting(facts, listed, role, existing)
+        places[requirement] = {location for each in fitting for location in stock[each["name"]]}
+        # Hosts of one role keep one type if they can, so that their measurements are comparable.
+        fitting.sort(key=lambda each: (_price(facts, each), each["memory"], each["name"]))
+        names = [each["name"] for each in fitting]
+        in_stock = [name for name in names if place in stock[name]]
+        types[role] = next(iter([name for name in in_stock if name in existing] + in_stock + names), types[role])
+        if in_stock:
+            why = "like the existing ones" if types[role] in existing else f"the cheapest {requirement} in stock"
+            found.lines.append(("type", f"{role}s: {types[role]}, {why}"))
+    if lacking := sorted(name for name in places if place not in places[name]):
+        wanted = " or ".join(name if name in types.values() else f"any {name}" for name in lacking)
+        others = sorted(name for name in stock if place in stock[name])
+        remedy = _remedy(sorted(set.intersection(*places.values())), others, bool(mine))
+        found.errors.append(f"Hetzner does not offer {wanted} in {place} at the moment: {remedy}.")
+
+
+def _in_stock(server_type: ServerType) -> set[str]:
+    """Return the locations in which the type is neither sold out nor retired."""
+    now = dt.datetime.now(dt.UTC)
+    return {
+        each["name"]
+        for each in server_type.get("locations") or []
+        if each.get("available") is not False
+        and not ((notice := each.get("deprecation")) and dt.datetime.fromisoformat(notice["unavailable_after"]) <= now)
+    }
+
+
+def _fitting(
+    facts: Facts, listed: t.Sequence[ServerType], role: str, existing: t.Collection[str]
+) -> tuple[str, list[ServerType]]:
+    """Return what a role's hosts need, as text, and the types that have it."""
+    use = facts["use"]
+    # A cheaper Arm type needs evidence, because the binary and the images that are given later must run on it.
+    built_for = _built_for(use["binary"])
+    running = [machine_type(each).architecture for each in listed if each["name"] in existing]
+    architecture = built_for or min(running, default="amd64")
+    usable = [
+        each
+        for each in listed
+        if machine_type(each).architecture == architecture and each.get("cores", MIN_CORES) >= MIN_CORES
+    ]
+    memory: float = MIN_MEMORY_MB
+    if role == "worker" and use["real_workers"]:
+        needed = memory_for(use["containers"] + use["per_node"], use["container_memory"])
+        # A load that exceeds every type is refused by suitability.check, which has better advice.
+        memory = max(memory, min(needed, max((machine_type(each).memory for each in usable), default=0)))
+    requirement = f"{architecture} type with at least {MIN_CORES} vCPUs and {math.ceil(memory / 1024)} GB"
+    return requirement, [each for each in usable if machine_type(each).memory >= memory]
+
+
+def _built_for(binary: str) -> str:
+    """Return the binary's architecture if it is a local file for one of Hetzner's architectures, or else ""."""
+    with contextlib.suppress(OSError):
+        if (architecture := binary_architecture(os.path.expanduser(binary))) in ("amd64", "arm64"):
+            return architecture
+    return ""
+
+
+def _price(facts: Facts, server_type: ServerType) -> float:
+    """Return the hourly price that the plan shows, or else the type's own. An unknown price counts as the highest."""
+    own = (each["price_hourly"] for each in server_type.get("prices") or [] if each["location"] == facts["place"])
+    return facts["prices"].get(server_type["name"], next((float(each["gross"]) for each in own), math.inf))
+
+
+def _remedy(other_places: t.Sequence[str], other_types: t.Sequence[str], has_servers: bool) -> str:
+    remedies = []
+    if other_places:
+        first = "run hosts-down and " if has_servers else ""
+        remedies.append(f"{first}set locations in hcloud.yml to {' or '.join(other_places)}")
+    if other_types:
+        remedies.append(f"choose warren_load_machine_types from {', '.join(other_types)}")
+    return ", or ".join(remedies) or "check locations in hcloud.yml and warren_load_machine_types, or try again later"

@@ -1,0 +1,3 @@
+---
+- name: Record why the worker is missing
+  warren.load._run: {stage: record_missing_worker}

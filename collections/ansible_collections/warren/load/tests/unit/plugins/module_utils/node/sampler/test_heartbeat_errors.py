@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""When a real worker's heartbeats failed, by its log."""
+
+from __future__ import annotations
+
+import os
+import time
+from pathlib import Path
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, heartbeat_errors, sampler
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
+
+from .conftest import NONE, start
+
+LATE = "Heartbeat error: rpc error: code = DeadlineExceeded desc = context deadline exceeded\n"
+
+
+def add(path, text):
+    with open(path, "a", encoding="utf-8") as log:
+        log.write(text)
+
+
+def test_only_new_and_whole_errors_count(tmp_path):
+    add(path := tmp_path / "log", LATE)
+    log = heartbeat_errors.Follower(str(path))
+    add(path, f"Task 1 failed: {LATE}Container sync error: x\n{LATE[:7]}")
+    assert not log.poll()
+    add(path, LATE[7:] + LATE)
+    assert (log.poll(), log.count, log.poll()) == (True, 2, False)
+    log.close()
+
+
+def test_a_rotated_log_is_followed(tmp_path):
+    add(path := tmp_path / "log", "started\n")
+    log = heartbeat_errors.Follower(str(path))
+    add(path, LATE)
+    path.rename(tmp_path / "log.1")
+    assert (log.poll(), log.count) == (True, 1)
+    add(tmp_path / "log.1", LATE)
+    add(path, LATE * 2)
+    assert (log.poll(), log.count) == (True, 4)
+    path.write_text(LATE)
+    assert (log.poll(), log.count) == (True, 5)
+    log.close()
+
+
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
+def test_the_sampler_notes_when_the_errors_were_logged(folder, program):
+    pid_file = program(log=LATE.strip())
+    path = os.path.join(os.path.dirname(pid_file), "log")
+    start(folder, [Target("worker-1", "worker", pid_file=pid_file, log_file=path)], interval=0.05)
+    logged = time.time()
+    add(path, LATE * 2)
+    while heartbeat_errors.METRIC not in Path(folder, "metrics.csv").read_text(encoding="utf-8"):
+        assert time.time() < logged + 60
+        time.sleep(0.05)
+    (row,) = sampler.collect(folder, "run-1", NONE)["rows"]
+    (((when, count),),) = counters.decode(row["counters"]["heartbeats_failed"])
+    assert count == row["log"]["heartbeats_failed"] == 2
+    assert logged - 0.01 <= when <= time.time()

@@ -1,0 +1,108 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Which workers are started, and what happens if some do not join."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run import worker_hosts
+from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils.deploy.joins import Joins
+from ansible_collections.warren.load.tests.support.runs import Tasks
+
+WORKERS = [f"worker-{number}" for number in range(1, 21)]
+LABELS = {"role": "worker", "run": "", "manager": "10.0.0.1:8080", "memory_profile_rate": "0", "cpu": "4"}
+
+
+@pytest.fixture
+def tasks(run):
+    Joins().take_summary()
+    cluster = {
+        "worker_hosts": WORKERS,
+        "container_hosts": WORKERS,
+        "workers_to_spare": 2,
+        "hollow_prefix": "wl-hollow-",
+        "worker_kind": "real",
+        "memory_profile_rate": 0,
+        "managers": [{"name": "manager-1", "api_address": "10.0.0.1:8080"}],
+    }
+    groups = {"all": ["localhost", *WORKERS], "managers": ["manager-1"], "generators": ["localhost"]}
+    return Tasks(run("steps: [{phase: create}]", {"cluster": cluster})), groups | {"workers": WORKERS}
+
+
+def lose(tasks, name, **result):
+    tasks("record_missing_worker", inventory_hostname=name, ansible_failed_result={"msg": "No.", **result})
+
+
+@pytest.mark.parametrize(
+    ("labels", "report", "node", "variables", "kept"),
+    [
+        ({}, {}, {}, {}, True),
+        ({"run": "yes"}, {}, {}, {}, False),
+        ({"manager": "10.0.0.2:8080"}, {}, {}, {}, False),
+        ({"memory_profile_rate": "4096"}, {}, {}, {}, False),
+        ({}, {"containerd_running": False}, {}, {}, False),
+        ({}, {}, {"status": "down"}, {}, False),
+        ({}, {}, {"heartbeat_age": 25.0}, {}, False),
+        ({}, {}, {"name": "another"}, {}, False),
+        ({}, {}, {}, {"worker_cpu": 8}, False),
+    ],
+)
+def test_only_a_worker_that_a_start_would_not_change_is_left_alone(tasks, labels, report, node, variables, kept):
+    tasks, groups = tasks
+    process = {"name": "worker-1", "kind": "worker", "labels": LABELS | labels}
+    tasks.host.answers["host_info"] = {"host": {}, "processes": [process], "containerd_running": True} | report
+    listed = {"name": "worker-1", "status": "ready", "heartbeat_age": 2.0} | node
+    tasks.host.answers["cluster_info"] = {"leader": "manager-1", "node_list": [listed]}
+    tasks("survey", inventory_hostname="worker-1", **variables)
+    tasks("choose_workers")
+    assert worker_hosts.to_start(tasks.run(groups=groups)) == WORKERS[kept:]
+    tasks("choose_workers")  # as after a fault
+    assert worker_hosts.to_start(tasks.run(groups=groups)) == WORKERS
+
+
+def test_workers_that_may_be_missing_are_named_and_not_watched(tasks):
+    tasks, groups = tasks
+    lose(tasks, "worker-3", unreached=True)
+    lose(tasks, "worker-12")
+    assert not tasks("count_workers").get("failed")
+    assert tasks.host.said == [
+        "18 of 20 workers ready.",
+        "Continuing without worker-3, worker-12, as warren_load_missing_workers allows.",
+    ]
+    assert set(WORKERS) - set(tasks.run(groups=groups).settings["container_hosts"]) == {"worker-3", "worker-12"}
+    lose(tasks, "worker-4")
+    assert tasks("count_workers")["msg"].startswith(
+        "worker-3, worker-4, worker-12: more workers are missing than the 2"
+    )
+
+
+@pytest.mark.parametrize(("unreached", "failed"), [(True, False), (False, True)])
+def test_after_a_fault_only_an_unreachable_host_is_excused(tasks, unreached, failed):
+    tasks, _groups = tasks
+    tasks.run().state.restores = True
+    lose(tasks, "worker-3", unreached=unreached)
+    assert bool(tasks("count_workers").get("failed")) == failed
+
+
+def test_a_failure_of_all_workers_is_not_called_a_missing_worker(tasks):
+    tasks, _groups = tasks
+    for name in WORKERS:
+        lose(tasks, name)
+    assert tasks("count_workers")["msg"] == "worker-[1:20] did not start. No."
+
+
+@pytest.mark.parametrize(
+    ("at_end", "unreachable", "lost"),
+    [(WORKERS, [], []), (WORKERS[1:], [], WORKERS[:1]), (WORKERS[2:], WORKERS[:2], []), ([], WORKERS[:3], WORKERS)],
+)
+def test_a_worker_that_warren_loses_fails_the_run_unless_its_host_is_excused(tasks, at_end, unreachable, lost):
+    tasks, _groups = tasks
+    state = tasks.run().state
+    state.plan, state.preflight = {"planned": True}, {"workers_ready": [*WORKERS, "wl-hollow-1"]}
+    state.cleanup = {"measurements": {"invariants": {"workers_ready": at_end}}}
+    results = [{"failed": True, "unreachable": True, "item": {"host": name, "processes": []}} for name in unreachable]
+    state.collected["localhost"] = {"removals": [], "samplers": results, "profilers": []}
+    assert Outcome(tasks.run()).measurements["workers"] == {"lost": len(lost), "lost_names": lost}
