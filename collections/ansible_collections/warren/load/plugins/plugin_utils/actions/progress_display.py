@@ -19,7 +19,8 @@ if t.TYPE_CHECKING:
 
 FIRST_LINE_DELAY = 1.0  # seconds before the first progress line, so that a quick step prints only its final line
 STEADY_UNITS = ("s", "calls")  # units that advance at a steady pace, so that the time left can be estimated
-LOG_INTERVAL = 15.0  # seconds between two progress lines in a log
+LOG_INTERVAL = 15.0  # seconds between a step's first progress lines in a log; later, half of the step's age
+MAX_LOG_INTERVAL = 60.0
 
 
 class Lines:
@@ -31,7 +32,7 @@ class Lines:
         self._clock = clock
         self._text = ""
         self._shown = ""
-        self._changed_at = clock()
+        self._begun = self._changed_at = clock()
         self._shown_at = self._changed_at + FIRST_LINE_DELAY - LOG_INTERVAL
 
     def update(self, text: str, *, last: bool = False, left: str = "") -> None:
@@ -46,7 +47,7 @@ class Lines:
             return
         if last:
             line = text
-        elif now - self._shown_at < LOG_INTERVAL:
+        elif now - self._shown_at < min(max(LOG_INTERVAL, (self._shown_at - self._begun) / 2), MAX_LOG_INTERVAL):
             return
         elif now - self._changed_at >= LOG_INTERVAL:
             line = f"{text} (unchanged for {now - self._changed_at:.0f} s)"
