@@ -9,7 +9,9 @@ release.
 
 from __future__ import annotations
 
+import contextlib
 import dataclasses
+import importlib
 import inspect
 import json
 import os
@@ -21,11 +23,11 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from ansible import constants
 from ansible.errors import AnsibleError
 from ansible.executor import module_common
+from ansible.executor.stats import AggregateStats
 from ansible.executor.task_result import CallbackTaskResult
 from ansible.inventory.data import InventoryData
 from ansible.inventory.host import Host
 from ansible.inventory.manager import IGNORED
-from ansible.module_utils._internal._ansiballz import _loader
 from ansible.module_utils.common.json import Direction, get_module_encoder
 from ansible.parsing.dataloader import DataLoader
 from ansible.parsing.splitter import split_args
@@ -47,8 +49,9 @@ from .variables import Variables
 if t.TYPE_CHECKING:
     from ansible._internal._datatag._tags import Origin
 
-# Re-exported from Ansible: classes for type annotations, the type of !vault values, and the --extra-vars parsers.
+# Re-exported from Ansible: classes of a play and its results, the type of !vault values, and the --extra-vars parsers.
 __all__ = [
+    "AggregateStats",
     "CallbackTaskResult",
     "DataLoader",
     "EncryptedString",
@@ -59,6 +62,7 @@ __all__ = [
 ]
 
 ANSIBLE = os.path.dirname(constants.__file__)
+LOADER = "ansible.module_utils._internal._ansiballz._loader"
 PROFILE = "legacy"  # how Ansible serializes the arguments and the result of a module that declares nothing else
 # Like the AnsiballZ wrapper, this imports nothing from the current folder or the script's.
 SCRIPT = """\
@@ -83,13 +87,15 @@ class UnpackedLocalModules(ActionBase):
     ) -> tuple[t.Any, str]:
         if self._shares_installation(task_vars):
             path = module_loader.find_plugin(module_name, ".py", collection_list=self._task.collections) or ""
-            if (name := _import_name(path)) and (script := launch_script(name, module_args)):
-                return module_common._BuiltModule(
-                    b_module_data=script,
-                    module_style="new",
-                    shebang=f"#!{sys.executable}",
-                    serialization_profile=PROFILE,
-                ), path
+            # A release of Ansible that has moved or changed any of these parts packs the module.
+            with contextlib.suppress(ImportError, AttributeError, TypeError):
+                if name := _import_name(path):
+                    return module_common._BuiltModule(
+                        b_module_data=launch_script(name, module_args),
+                        module_style="new",
+                        shebang=f"#!{sys.executable}",
+                        serialization_profile=PROFILE,
+                    ), path
         built, path = super()._configure_module(module_name=module_name, module_args=module_args, task_vars=task_vars)
         return built, path
 
@@ -115,8 +121,8 @@ def _import_name(path: str) -> str | None:
     return "ansible.modules.async_wrapper" if path == f"{ANSIBLE}/modules/async_wrapper.py" else None
 
 
-def launch_script(import_name: str, module_args: dict[str, object]) -> bytes | None:
-    """Return a script that runs an installed module. Return None if Ansible's loader takes arguments unknown to us."""
+def launch_script(import_name: str, module_args: dict[str, object]) -> bytes:
+    """Return a script that runs an installed module. Raises TypeError if Ansible's loader takes other arguments."""
     encoder = get_module_encoder(PROFILE, Direction.CONTROLLER_TO_MODULE)
     params = json.dumps({"ANSIBLE_MODULE_ARGS": module_args}, cls=encoder)
     arguments: dict[str, object] = {
@@ -127,18 +133,17 @@ def launch_script(import_name: str, module_args: dict[str, object]) -> bytes | N
         "extensions": {},
         "init_globals": None,
     }
-    expected = set(inspect.signature(_loader.run_module).parameters)
-    if "secrets" in expected:  # since ansible-core 2.22
+    signature = inspect.signature(importlib.import_module(LOADER).run_module)
+    if "secrets" in signature.parameters:  # since ansible-core 2.22
         arguments["secrets"] = module_common._secrets._secret_masker.secrets_in_json(params)
-    if expected != set(arguments):
-        return None
+    signature.bind(**arguments)
     # Ansible keeps its packed modules in that folder too, and deletes it when the playbook ends.
     cache = str(constants.DEFAULT_LOCAL_TMP)
     return os.fsencode(
         SCRIPT.format(
             python=sys.executable,
             launcher=os.path.join(os.path.dirname(__file__), "launcher.py"),
-            arguments=(COLLECTION, ANSIBLE, cache, _loader.__name__, arguments),
+            arguments=(COLLECTION, ANSIBLE, cache, LOADER, arguments),
         )
     )
 

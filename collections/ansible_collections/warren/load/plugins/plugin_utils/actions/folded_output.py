@@ -9,8 +9,7 @@ import dataclasses
 import re
 import typing as t
 
-from ansible.executor.stats import AggregateStats
-
+from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import AggregateStats
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
 
 MAX_LISTED_HOSTS = 3  # hosts that get a line each; more share one

@@ -16,6 +16,7 @@ from pathlib import Path
 from types import SimpleNamespace
 
 import pytest
+from ansible.plugins.action import ActionBase
 
 from ansible_collections.warren.load.plugins.plugin_utils._common import ansible_compat, launcher
 
@@ -76,7 +77,7 @@ def test_only_modules_that_run_elsewhere_are_packed(tmp_path):
 class Action(ansible_compat.UnpackedLocalModules):
     def __init__(self, transport, become):
         self._connection = SimpleNamespace(transport=transport, become=become)
-        self._task = SimpleNamespace(delegate_to=None)
+        self._task = SimpleNamespace(delegate_to=None, collections=[])
         self._templar = SimpleNamespace(template=lambda value: value)
 
     def run(self, tmp=None, task_vars=None):
@@ -104,9 +105,21 @@ def test_a_module_is_packed_for_those_who_keep_remote_files(monkeypatch):
     assert not Action("local", None).run(task_vars={"ansible_python_interpreter": sys.executable})
 
 
-def test_a_module_is_packed_if_ansibles_loader_has_changed(monkeypatch):
-    monkeypatch.setattr(ansible_compat, "_loader", SimpleNamespace(run_module=lambda *, json_params, novel: None))
-    assert ansible_compat.launch_script("state_folder", {}) is None
+@pytest.mark.parametrize("loader", ["ansible.no_such_loader", "json", "runpy"], ids=["gone", "emptied", "changed"])
+def test_a_module_is_packed_if_ansibles_loader_is(loader, monkeypatch):
+    class Packing(ActionBase):
+        def _configure_module(self, **arguments):
+            return "packed", ""
+
+    class Changed(Action, Packing):
+        pass
+
+    path = f"{ansible_compat.COLLECTION}/plugins/modules/state_folder.py"
+    monkeypatch.setattr(ansible_compat, "module_loader", SimpleNamespace(find_plugin=lambda *_, **__: path))
+    arguments = ("state_folder", {}, {"ansible_python_interpreter": sys.executable})
+    assert Changed("local", None)._configure_module(*arguments)[0] != "packed"
+    monkeypatch.setattr(ansible_compat, "LOADER", loader)
+    assert Changed("local", None)._configure_module(*arguments)[0] == "packed"
 
 
 def test_an_exception_in_a_module_becomes_a_failed_result():

@@ -34,16 +34,17 @@ class Clock:
         return self.now
 
 
-def test_a_log_gets_a_line_every_15_s_and_one_at_the_end():
+def test_a_log_gets_a_line_every_15_to_60_s_and_one_at_the_end():
     shown: list[str] = []
     clock = Clock()
     lines = Lines("create", shown.append, clock)
-    for second in range(50):
+    for second in range(300):
         clock.now = float(second)
-        lines.update(f"{second} of 50 services created")
-    lines.update("50 of 50 services created", last=True)
-    lines.update("50 of 50 services created", last=True)
-    assert shown == [f"create     {count} of 50 services created" for count in (1, 16, 31, 46, 50)]
+        lines.update(f"{second} of 300 services created")
+    lines.update("300 of 300 services created", last=True)
+    lines.update("300 of 300 services created", last=True)
+    counts = (1, 16, 31, 47, 71, 107, 161, 221, 281, 300)
+    assert shown == [f"create     {count} of 300 services created" for count in counts]
 
 
 def test_a_long_name_is_followed_by_a_space():
@@ -61,7 +62,7 @@ def test_a_standstill_is_reported():
         clock.now = float(second)
         lines.update("120 of 150 containers run")
     line = "await      120 of 150 containers run"
-    assert shown == [line, *(f"{line} (unchanged for {age} s)" for age in range(16, 100, 15))]
+    assert shown == [line, *(f"{line} (unchanged for {age} s)" for age in (16, 31, 47, 71))]
 
 
 def shell(command):
