@@ -10,3 +10,4 @@ bugfixes:
   - A slow disk is named as a cause when the containers are spread over many workers, and in a capacity search.
   - A busy manager that misses scrapes of its metrics no longer gets a finding for wasted writes.
   - The cleanup no longer takes minutes if a real worker's heartbeat comes just before each pass of Warren's reconciler.
+  - A capacity search no longer blames Warren for a create that timed out while other programs took the manager's CPU.

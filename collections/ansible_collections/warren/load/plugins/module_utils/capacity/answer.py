@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES, Growth
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
@@ -27,6 +28,7 @@ CAUSES = (
 )
 WORKER_CAUSES = ("heartbeats", "nodes", "containers")
 CPU_INDEPENDENT_CAUSES = ("crash", "replies", "refusals", "memory", "creates", "duplicates")
+CREATES_FAILED = " creates failed: "
 CPU_WAIT_LIMIT = 20.0  # a process counts as starved if it waits for a CPU for more than this percentage of the time
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
@@ -51,6 +53,18 @@ class Failure(t.TypedDict):
     evidence: str
 
 
+def failed_creates_text(failed: int, sent: int, errors: Mapping[str, int]) -> str:
+    """Describe failed creates by one of their errors. A refusal comes before a timeout, which a busy host can cause."""
+    error = min(errors, key=lambda text: are_all_timeouts({text: 1}), default="no reply")
+    return f"{failed} of {sent}{CREATES_FAILED}{error}"
+
+
+def _is_lateness(failure: Failure) -> bool:
+    if failure["cause"] == "creates":
+        return are_all_timeouts({failure["evidence"].partition(CREATES_FAILED)[2]: 1})
+    return failure["cause"] not in CPU_INDEPENDENT_CAUSES
+
+
 def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
     """Return the failures at one load size, with Warren's own failures first and causes before their symptoms.
 
@@ -63,7 +77,7 @@ def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
         excuse = f", while a manager waited {waited:.0f} % of the time for a CPU that other programs used"
         failures = [
             Failure(cause=one["cause"], of=CPU, evidence=one["evidence"] + excuse)
-            if one["of"] == WARREN and one["cause"] not in CPU_INDEPENDENT_CAUSES
+            if one["of"] == WARREN and _is_lateness(one)
             else one
             for one in failures
         ]

@@ -16,6 +16,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cl
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, workload
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
+from .answer import failed_creates_text
+
 if t.TYPE_CHECKING:
     from collections.abc import Callable
 
@@ -169,7 +171,7 @@ class Load:
         )
         result = await create.run(self._cluster, create_options, reporter)
         failed = result["failed"] + result["ambiguous"]
-        return f"{failed} of {count} creates failed: {next(iter(result['causes']), 'no reply')}" if failed else ""
+        return failed_creates_text(failed, count, result["causes"]) if failed else ""
 
     def _cleanup(self, reporter: Reporter) -> Cleanup:
         """Return a Cleanup that deletes the probe services and any services that are no longer part of the load."""

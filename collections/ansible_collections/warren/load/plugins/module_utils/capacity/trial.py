@@ -22,7 +22,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks im
 from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity
 
-from .answer import CPU, CPU_WAIT_LIMIT, GENERATOR, HOLLOW, WARREN, Failure, rank_failures
+from .answer import CPU, CPU_WAIT_LIMIT, GENERATOR, HOLLOW, WARREN, Failure, failed_creates_text, rank_failures
 from .census import Census, take_census
 from .fleets import describe_failed_calls, failed_calls
 from .options import SCENARIO
@@ -110,7 +110,7 @@ class TrialRunner:
         try:
             async with self._vitals.sampling():
                 refused = await self._load.resize(shape, reporter)
-                began = time.time()
+                began = began if refused else time.time()  # the row has the CPU wait of the creates that failed
                 failures = (
                     [_failure("creates", refused)]
                     if refused
@@ -241,8 +241,9 @@ class TrialRunner:
                     failures.append(_objective_failure(cause, dict(one), generator, timed["errors"]))
                     certain |= one["verdict"] == "fail"
         if probes["failed"]:
-            error = next(iter(probes["errors"]))
-            failures.append(_failure("creates", f"{probes['failed']} of {probes['sent']} creates failed: {error}"))
+            failures.append(
+                _failure("creates", failed_creates_text(probes["failed"], probes["sent"], probes["errors"]))
+            )
         return failures, certain
 
 

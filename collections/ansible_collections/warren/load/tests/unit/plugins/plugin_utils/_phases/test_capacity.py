@@ -8,7 +8,7 @@ import dataclasses
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import add_conclusions
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import add_conclusions, failed_creates_text
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
@@ -20,6 +20,7 @@ from ansible_collections.warren.load.tests.support.searches import objectives
 
 HEARTBEAT = {"cause": "heartbeats", "of": "warren", "evidence": "the heartbeat of worker-1 was late"}
 SLOW = {"cause": "calls", "of": "warren", "evidence": "API latency p50 was 300 ms"}
+TIMEOUT = "CreateService: Deadline Exceeded (DEADLINE_EXCEEDED)"
 GENERATOR = SLOW | {"of": "generator"}
 
 
@@ -153,6 +154,15 @@ def test_what_is_not_warrens_gives_a_lower_bound(failed, gave_out):
 @pytest.mark.parametrize(("cpu", "gave_out"), [(30.0, "shared-cpu"), (100.0, "shared-cpu"), (400.0, "warren")])
 def test_a_wait_for_a_cpu_counts_per_core_that_the_manager_uses(cpu, gave_out):
     assert answer(size(400), size(440, SLOW, cpu=cpu, cpu_wait=45.0))["gave_out"] == gave_out
+
+
+@pytest.mark.parametrize(
+    ("errors", "cpu_wait", "gave_out"),
+    [({TIMEOUT: 1}, 100.0, "shared-cpu"), ({TIMEOUT: 1}, 0.0, "warren"), ({TIMEOUT: 3, "full": 1}, 100.0, "warren")],
+)
+def test_a_busy_host_excuses_a_create_that_timed_out_but_none_that_was_refused(errors, cpu_wait, gave_out):
+    creates = {"cause": "creates", "of": "warren", "evidence": failed_creates_text(sum(errors.values()), 4, errors)}
+    assert answer(size(400), size(440, creates, cpu_wait=cpu_wait))["gave_out"] == gave_out
 
 
 def test_a_busy_host_does_not_excuse_memory():
