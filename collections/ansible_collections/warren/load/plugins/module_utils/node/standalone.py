@@ -11,10 +11,15 @@ from __future__ import annotations
 import ast
 import importlib
 import importlib.util
+import marshal
+import re
 import zipfile
 from collections.abc import Iterator
 from types import ModuleType
 from typing import Any
+
+FROM_IMPORT = re.compile(rb"^from [\w.]+ import (?:\([^)]*\)|.*)", re.MULTILINE)
+UNCHECKED = b"\x01" + bytes(11)  # the flags and hash of a .pyc file that is not compared with its source (PEP 552)
 
 
 def write(path: str, main: ModuleType) -> str:
@@ -31,6 +36,7 @@ def write(path: str, main: ModuleType) -> str:
             words = module.__name__.split(".")
             folders |= {"/".join(words[:depth]) for depth in range(1, len(words))}
             packed.writestr("/".join(words) + ".py", source(module))
+            packed.writestr("/".join(words) + ".pyc", _bytecode(module))
         for folder in sorted(folders):
             packed.writestr(f"{folder}/__init__.py", b"")
         packed.writestr("__main__.py", f"import sys\nfrom {main.__name__} import main\nsys.exit(main(sys.argv[1:]))\n")
@@ -39,7 +45,7 @@ def write(path: str, main: ModuleType) -> str:
 
 def _imported_modules(module: ModuleType) -> Iterator[ModuleType]:
     """Yield the collection's modules that ``module`` imports with a top-level ``from ... import``."""
-    for node in ast.parse(source(module)).body:
+    for node in ast.parse(b"\n".join(FROM_IMPORT.findall(source(module)))).body:  # far faster than the whole file
         if isinstance(node, ast.ImportFrom):
             name = importlib.util.resolve_name(
                 "." * node.level + (node.module or ""), module.__name__.rpartition(".")[0]
@@ -47,6 +53,12 @@ def _imported_modules(module: ModuleType) -> Iterator[ModuleType]:
             if name.startswith("ansible_collections."):
                 base = importlib.import_module(name)
                 yield from (getattr(base, each.name) for each in node.names) if hasattr(base, "__path__") else [base]
+
+
+def _bytecode(module: ModuleType) -> bytes:
+    """Return a .pyc file, without which Python would compile each source in a zip archive twice."""
+    loader: Any = module.__loader__
+    return importlib.util.MAGIC_NUMBER + UNCHECKED + marshal.dumps(loader.get_code(module.__name__))
 
 
 def source(part: ModuleType) -> bytes:

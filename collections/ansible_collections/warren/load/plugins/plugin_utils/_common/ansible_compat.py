@@ -43,6 +43,8 @@ from ansible.utils.vars import load_extra_vars
 from ansible.vars.hostvars import HostVars
 from ansible.vars.manager import VariableManager
 
+from ansible_collections.warren.load.plugins.module_utils.node.netns.resources import PRIVATE_FOLDERS
+
 from .paths import COLLECTION
 from .variables import Variables
 
@@ -76,7 +78,7 @@ launch(*{arguments!a})
 
 
 class UnpackedLocalModules(ActionBase):
-    """Runs the collection's modules from their installed files if they run on the controller, in Ansible's own Python.
+    """Runs the collection's modules from their installed files if they run on this machine, in Ansible's own Python.
 
     Ansible would zip each module with all its imports, and Python would compile that source at every start. The module
     still gets its own process, which Ansible starts as usual. Anywhere else, the module is packed.
@@ -101,7 +103,9 @@ class UnpackedLocalModules(ActionBase):
 
     def _shares_installation(self, task_vars: dict[str, t.Any]) -> bool:
         """Return whether the module has the controller's files, user and Python, and no setting needs AnsiballZ."""
-        if self._connection.transport != "local" or self._connection.become or constants.DEFAULT_KEEP_REMOTE_FILES:
+        transport = self._connection.transport
+        sees_files = transport == "local" or (transport == "warren.load.netns" and not _is_hidden_in_namespaces())
+        if not sees_files or self._connection.become or constants.DEFAULT_KEEP_REMOTE_FILES:
             return False
         if self._task.delegate_to:
             task_vars = task_vars["ansible_delegated_vars"][self._task.delegate_to]
@@ -111,6 +115,11 @@ class UnpackedLocalModules(ActionBase):
             return bool(self._templar.template(task_vars.get("ansible_python_interpreter")) == sys.executable)
         except AnsibleError:
             return False  # Ansible reports the error when it packs the module
+
+
+def _is_hidden_in_namespaces() -> bool:
+    folders = tuple(f"{folder}/" for folder in PRIVATE_FOLDERS)
+    return any(os.path.realpath(path).startswith(folders) for path in (COLLECTION, ANSIBLE))
 
 
 def _import_name(path: str) -> str | None:

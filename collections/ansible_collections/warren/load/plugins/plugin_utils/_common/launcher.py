@@ -8,6 +8,7 @@ ansible_compat.py executes this file in the module's process, before the collect
 
 from __future__ import annotations
 
+import fcntl
 import importlib
 import marshal
 import os
@@ -19,18 +20,18 @@ from types import CodeType
 
 def compiled(path: str, source: bytes, cache: str) -> CodeType:
     """Compile a file, or load what an earlier module compiled into the folder ``cache``. The folder may be gone."""
-    kept = f"{cache}/{source_hash(os.fsencode(path) + source).hex()}.code"
     try:
-        with open(kept, "rb") as file:
-            code: CodeType = marshal.loads(file.read())
-    except (OSError, EOFError, ValueError):
-        code = compile(source, path, "exec", dont_inherit=True)
-        try:
-            with open(part := f"{kept}.{os.getpid()}", "wb") as file:
+        with open(f"{cache}/{source_hash(os.fsencode(path) + source).hex()}.code", "a+b") as file:
+            fcntl.flock(file, fcntl.LOCK_EX)  # modules that start together wait for the first to compile
+            file.seek(0)
+            try:
+                code: CodeType = marshal.loads(file.read())
+            except (EOFError, ValueError):
+                code = compile(source, path, "exec", dont_inherit=True)
+                file.truncate(0)
                 file.write(marshal.dumps(code))
-            os.replace(part, kept)
-        except OSError:
-            pass
+    except OSError:
+        code = compile(source, path, "exec", dont_inherit=True)
     return code
 
 

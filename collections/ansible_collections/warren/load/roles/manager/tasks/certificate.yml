@@ -7,19 +7,25 @@
   register: manager_ca
   when: not ansible_check_mode
 
-- name: Create the folder for the CA certificate
-  warren.load.state_folder:
-    path: "{{ manager_cluster.ca_file | dirname }}"
-  delegate_to: "{{ manager_cluster.generator }}"
-  # If the user sets warren_load_ca_file, its folder must already exist.
-  when: not ansible_check_mode and warren_load_ca_file | default('', true) == ''
+- name: Store it, unless the controller is the generator and has it
+  when:
+    - not ansible_check_mode
+    - >-
+      hostvars[manager_cluster.generator].ansible_connection | default('') != 'local' or manager_cluster.ca_file is not file
+      or lookup('ansible.builtin.file', manager_cluster.ca_file, rstrip=false) != manager_ca.content | b64decode
+  block:
+    - name: Create the folder for the CA certificate
+      warren.load.state_folder:
+        path: "{{ manager_cluster.ca_file | dirname }}"
+      delegate_to: "{{ manager_cluster.generator }}"
+      # If the user sets warren_load_ca_file, its folder must already exist.
+      when: warren_load_ca_file | default('', true) == ''
 
-- name: Copy the CA certificate to the generator
-  warren.load._framed:
-    module: ansible.builtin.copy
-    arguments:
-      content: "{{ manager_ca.content | b64decode }}"
-      dest: "{{ manager_cluster.ca_file }}"
-      mode: "0600"
-  delegate_to: "{{ manager_cluster.generator }}"
-  when: not ansible_check_mode
+    - name: Copy the CA certificate to the generator
+      warren.load._framed:
+        module: ansible.builtin.copy
+        arguments:
+          content: "{{ manager_ca.content | b64decode }}"
+          dest: "{{ manager_cluster.ca_file }}"
+          mode: "0600"
+      delegate_to: "{{ manager_cluster.generator }}"

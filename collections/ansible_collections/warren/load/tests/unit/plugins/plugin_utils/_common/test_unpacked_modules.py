@@ -89,7 +89,7 @@ class Action(ansible_compat.UnpackedLocalModules):
     [
         ("local", None, {}, True),
         ("ssh", None, {}, False),
-        ("warren.load.netns", None, {}, False),
+        ("warren.load.netns", None, {}, True),
         ("local", "sudo", {}, False),
         ("local", None, {"ansible_python_interpreter": "auto_silent"}, False),
         ("local", None, {"ansible_python_module_rlimit_nofile": 1024}, False),
@@ -98,6 +98,11 @@ class Action(ansible_compat.UnpackedLocalModules):
 def test_another_host_user_or_python_gets_a_packed_module(transport, become, variables, unpacked):
     variables = {"ansible_python_interpreter": sys.executable} | variables
     assert Action(transport, become).run(task_vars=variables) == unpacked
+
+
+def test_a_namespace_host_that_cannot_see_the_collection_gets_a_packed_module(monkeypatch):
+    monkeypatch.setattr(ansible_compat, "COLLECTION", Path("/run/media/disk/load"))
+    assert not Action("warren.load.netns", None).run(task_vars={"ansible_python_interpreter": sys.executable})
 
 
 def test_a_module_is_packed_for_those_who_keep_remote_files(monkeypatch):
