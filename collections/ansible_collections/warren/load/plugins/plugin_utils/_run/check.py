@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import 
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
 
-from . import cluster_lookup, recorded
+from . import captures, cluster_lookup, recorded
 from .host import Host, StageError, require_success
 from .run import Run, merge_objectives
 from .state import Lifetime
@@ -125,6 +125,7 @@ def begin(run: Run, host: Host) -> None:
             _check_claims(run, host)
     if settings["allow_foreign"] and not (settings["keep"] or run.check_mode):
         state.to_clean_up = run.id
+    state.memory_limits = captures.memory_limits(run)
     state.generators_to_prepare = settings["generators"][1:] if run.shared_steps else []
     state.hosts_to_watch = [] if run.check_mode else list(dict.fromkeys(run.hosts_to_inspect + run.sampler_hosts))
 

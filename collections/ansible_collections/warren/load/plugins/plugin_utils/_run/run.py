@@ -39,6 +39,7 @@ MAX_SAMPLES = 7200  # the maximum number of samples per process while a load is 
 COMPANIONS, SHARERS, BYSTANDERS = "warren_load_companions", "warren_load_sharers", "warren_load_bystanders"
 
 cached = functools.cached_property
+CLUSTER_LOOKUP = "{{ lookup('warren.load.cluster') }}"  # the default of load_cluster
 
 
 class Sizes(t.TypedDict):
@@ -66,7 +67,10 @@ class Run:
     @cached
     def settings(self) -> Settings:
         """The settings as this host sees them."""
-        settings = t.cast(Settings, dict(self.variables.get("load_cluster")))
+        if self.variables.raw("load_cluster") == CLUSTER_LOOKUP:  # templating its result would take longer than this
+            settings = cluster_lookup.derive(*self.variables.context)
+        else:
+            settings = t.cast(Settings, dict(self.variables.get("load_cluster")))
         if absent := self.absent_hosts:
             settings["samplers"] = [one for one in settings["samplers"] if one["host"] not in absent]
             settings["profilers"] = [one for one in settings["profilers"] if one["host"] not in absent]
@@ -190,7 +194,7 @@ class Run:
 
     @cached
     def _built_in_objectives(self) -> list[Result]:
-        return list(self.variables.loader.load_from_file(self.variables.get("load_built_in_objectives")))
+        return list(self.variables.loader.load_from_file(self.variables.get("load_built_in_objectives"), cache="none"))
 
     @overridable("load_objectives")
     def objectives(self) -> list[Result]:

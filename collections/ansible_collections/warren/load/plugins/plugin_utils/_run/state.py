@@ -200,6 +200,8 @@ class State:
     resumed = StoredValue[dict[str, Result]](Lifetime.RUN, {})
     to_clean_up = StoredValue(Lifetime.RUN, "")  # the run's id, for as long as Ctrl-C must be followed by a cleanup
     hosts_to_watch = StoredValue[list[str]](Lifetime.RUN, [])
+    # Computed once, so that the task of each host need not read the objectives.
+    memory_limits = StoredValue[dict[str, float] | None](Lifetime.RUN, None)
     generators_to_prepare = StoredValue[list[str]](Lifetime.RUN, [])
 
     started = StoredValue(Lifetime.LOAD, "")  # when the run started, in ISO 8601

@@ -65,7 +65,7 @@ def _sampler_arguments(run: Run, sampler: Sampler, images: list[str]) -> dict[st
     own = {process["name"] for process in processes if process["kind"] == "manager"}
     peers = (one for one in run.settings["managers"] if own and one["name"] not in own)
     return {
-        "memory_limits": captures.memory_limits(run),
+        "memory_limits": captures.memory_limits(run) if run.state.memory_limits is None else run.state.memory_limits,
         "peers": {one["name"]: one["raft_address"] for one in peers if one["raft_address"]},
         "dir": sampler["dir"],
         "run_id": run.id,
