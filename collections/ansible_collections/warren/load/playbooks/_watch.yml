@@ -1,7 +1,7 @@
 ---
 # Private. Inspects every host, and starts its sampler and profiler.
-- name: Inspect and watch the hosts
-  hosts: "{{ lookup('warren.load._run', 'hosts_to_watch') }}"
+- name: Inspect the hosts
+  hosts: "{{ lookup('warren.load._run', 'hosts_to_inspect') }}"
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [load]
@@ -12,6 +12,12 @@
         tasks_from: run/inspect
         rolespec_validate: false
 
+- name: Watch the hosts
+  hosts: "{{ lookup('warren.load._run', 'hosts_to_watch') }}"
+  strategy: ansible.builtin.linear
+  gather_facts: false
+  tags: [load]
+  tasks:
     - name: Watch the processes
       ansible.builtin.import_role:
         name: warren.load.load

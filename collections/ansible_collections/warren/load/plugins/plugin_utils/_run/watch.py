@@ -23,9 +23,18 @@ MAX_SIGNALLED_HOSTS = 10  # if more hosts are profiled, only managers are notifi
 
 def inspect(run: Run, host: Host) -> None:
     """Record the host's system information, free resources and Warren binary, for the preflight checks."""
-    if run.host in run.hosts_to_inspect and not run.check_mode:
-        unchanged = run.host in run.state.kept_workers
-        run.state.inspected[run.host] = run.state.surveyed[run.host] if unchanged else host_info(run, host)
+    if run.host in run.hosts_to_inspect and not run.check_mode and run.host not in run.state.kept_workers:
+        run.state.inspected[run.host] = host_info(run, host)
+
+
+def hosts_to_watch(run: Run) -> list[str]:
+    return [name for name in run.state.hosts_to_watch if name not in run.absent_hosts]
+
+
+def hosts_to_inspect(run: Run) -> list[str]:
+    """Return the watched hosts, except those of kept workers: their survey still holds."""
+    kept = set(run.state.kept_workers)
+    return [name for name in hosts_to_watch(run) if name not in kept]
 
 
 def host_info(run: Run, host: Host, others: Sequence[Process] = ()) -> Result:

@@ -85,6 +85,8 @@ def choose(run: Run, host: Host) -> None:
         for name, labels in running.items()
         if name in alive and labels.get("manager") == leader and labels.get("simulator") in (None, simulator)
     ]
+    for name in state.kept_workers:
+        state.inspected[name] = state.surveyed[name]
 
 
 def to_start(run: Run) -> list[str]:
