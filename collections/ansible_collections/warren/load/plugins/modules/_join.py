@@ -17,6 +17,10 @@ description:
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.reaching
+attributes:
+  check_mode:
+    description: Starts nothing in check mode.
+    support: full
 """
 
 EXAMPLES = r"""

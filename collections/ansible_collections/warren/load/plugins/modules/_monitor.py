@@ -18,6 +18,13 @@ description:
     A call that fails does not stop the later ones.
 extends_documentation_fragment:
   - warren.load.attributes
+attributes:
+  check_mode:
+    description: Every call runs in check mode.
+    support: full
+  action:
+    description: Has an action plugin that fetches the series and the profiles.
+    support: full
 options:
   calls:
     description: The calls.

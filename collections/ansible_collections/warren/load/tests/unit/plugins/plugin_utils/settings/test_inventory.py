@@ -24,8 +24,8 @@ def test_hosts_are_asked_which_user_tasks_run_as() -> None:
     groups["all"] = list(host_vars)
     known: dict[str, Any] = {"values": {"warren_load_sandbox": False}, "groups": groups, "host_vars": host_vars}
     assert facts(**known)["logins"] == ["root", "sudo", "user"]
-    given = {"warren_load_sandbox": False, "warren_load_state_dir": "/state"}  # root has no former default to look in
-    assert facts(**{**known, "values": given})["logins"] == ["sudo", "user"]
+    given = {"warren_load_sandbox": False, "warren_load_state_dir": "/state"}  # the login also finds root's Python
+    assert facts(**{**known, "values": given})["logins"] == ["root", "sudo", "user"]
     assert facts(**known, host="user", local=False)["state_dir"] == "/home/me.linux/.local/state/warren-load"
     assert facts(**known, host="sudo", local=False)["state_dir"] == "/var/lib/warren-load"
     host_vars["sudo"]["ansible_connection"] = "warren.load.netns"  # sees the rest of the controller's folder
