@@ -38,7 +38,7 @@ def test_no_more_workers_join_at_a_time_than_the_window_allows(path):
             inside.value -= 1
         return {"ready_seconds": (joins.QUICK + joins.SLOW) / 2}
 
-    tasks = [context.Process(target=joins.Joins(path).join, args=(start,)) for _ in range(3 * joins.FIRST_WINDOW)]
+    tasks = [context.Process(target=joins.Joins(path).join, args=(start,)) for _each in range(3 * joins.FIRST_WINDOW)]
     for task in tasks:
         task.start()
     for task in tasks:
@@ -56,14 +56,14 @@ def test_the_window_follows_the_time_of_a_join(path, result, window):
 
 
 def test_a_window_that_is_not_used_does_not_grow(path):
-    for _ in range(10):
+    for _each in range(10):
         joins.Joins(path).join(lambda: {"ready_seconds": 0.5})
     assert progress(path)["window"] == 3
 
 
 def test_only_a_timeout_is_retried_and_the_summary_counts_it(path):
     results = [TIMED_OUT, {"ready_seconds": 2.0}, {"failed": True, "log_tail": ["invalid token"]}, {"ready_seconds": 1}]
-    failed = [joins.Joins(path).join(lambda: results.pop(0)).get("failed") for _ in range(3)]
+    failed = [joins.Joins(path).join(lambda: results.pop(0)).get("failed") for _each in range(3)]
     assert failed == [None, True, None]
     summary = "A join took 1.5 s (median), and 2 s at most; Warren promises 15 s. 1 attempt timed out."
     assert (joins.Joins(path).take_summary(), joins.Joins(path).take_summary()) == (summary, "")
