@@ -67,7 +67,8 @@ class Run:
     @cached
     def settings(self) -> Settings:
         """The settings as this host sees them."""
-        if self.variables.raw("load_cluster") == CLUSTER_LOOKUP:  # templating its result would take longer than this
+        # Other roles do not define the variable. Templating the lookup's result would take longer than deriving it.
+        if "load_cluster" not in self.variables or self.variables.raw("load_cluster") == CLUSTER_LOOKUP:
             settings = cluster_lookup.derive(*self.variables.context)
         else:
             settings = t.cast(Settings, dict(self.variables.get("load_cluster")))
