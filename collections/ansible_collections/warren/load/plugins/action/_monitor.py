@@ -5,20 +5,12 @@
 
 from __future__ import annotations
 
-from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
-from ansible_collections.warren.load.plugins.plugin_utils.actions.recordings import Reply, fetch_files
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.actions.recordings import RecordingAction, Reply
 
 
-class ActionModule(FramedAction):
-    TRANSFERS_FILES = False
-    _requires_connection = True
-    _supports_check_mode = True
-
-    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
-        """Run the module and fetch its files. Fetch errors go to the result's `unavailable` list and are not fatal."""
-        super().run(tmp, task_vars)
-        result = dict(self._execute_module(task_vars=task_vars))
-        host = str((task_vars or {}).get("inventory_hostname") or "the host")
+class ActionModule(RecordingAction):
+    def replies(self, result: dict[str, t.Any]) -> list[Reply]:
         answered = zip(self._task.args["calls"], result.get("replies", ()), strict=False)
-        fetch_files(self, host, [Reply(call["module"], call["arguments"], reply) for call, reply in answered])
-        return result
+        return [Reply(call["module"], call["arguments"], reply) for call, reply in answered]

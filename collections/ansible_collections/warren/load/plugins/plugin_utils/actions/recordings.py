@@ -16,6 +16,7 @@ from pathlib import Path
 from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import Fetcher
+from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured
 from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
@@ -92,3 +93,22 @@ def _fetch_profiles(fetch: Fetcher, result: Result, archive: str, folder: Path, 
 
 def _one_line(error: Exception) -> str:
     return " ".join(str(error).split())
+
+
+class RecordingAction(FramedAction):
+    """Base class for action plugins whose module records files on the host. A subclass defines replies()."""
+
+    TRANSFERS_FILES = False
+    _requires_connection = True
+    _supports_check_mode = True
+
+    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, object]:
+        """Run the module and fetch its files. Fetch errors go to the result's `unavailable` list and are not fatal."""
+        super().run(tmp, task_vars)
+        result = dict(self._execute_module(task_vars=task_vars))
+        fetch_files(self, str((task_vars or {}).get("inventory_hostname") or "the host"), self.replies(result))
+        return result
+
+    def replies(self, result: dict[str, t.Any]) -> list[Reply]:
+        """Return the parts of the module's result that may name files."""
+        raise NotImplementedError
