@@ -20,6 +20,14 @@ from typing import Any
 
 FROM_IMPORT = re.compile(rb"^from [\w.]+ import (?:\([^)]*\)|.*)", re.MULTILINE)
 UNCHECKED = b"\x01" + bytes(11)  # the flags and hash of a .pyc file that is not compared with its source (PEP 552)
+# Imports leave no garbage, so the collector need not scan their objects.
+MAIN = """import gc, sys
+gc.disable()
+from {module} import main
+gc.freeze()
+gc.enable()
+sys.exit(main(sys.argv[1:]))
+"""
 
 
 def write(path: str, main: ModuleType) -> str:
@@ -39,7 +47,7 @@ def write(path: str, main: ModuleType) -> str:
             packed.writestr("/".join(words) + ".pyc", _bytecode(module))
         for folder in sorted(folders):
             packed.writestr(f"{folder}/__init__.py", b"")
-        packed.writestr("__main__.py", f"import sys\nfrom {main.__name__} import main\nsys.exit(main(sys.argv[1:]))\n")
+        packed.writestr("__main__.py", MAIN.format(module=main.__name__))
     return path
 
 

@@ -9,6 +9,7 @@ ansible_compat.py executes this file in the module's process, before the collect
 from __future__ import annotations
 
 import fcntl
+import gc
 import importlib
 import marshal
 import os
@@ -49,4 +50,9 @@ def launch(collection: str, ansible: str, cache: str, loader: str, arguments: di
 
     sys.path_hooks.insert(0, find_in_collection)
     sys.path[:] = [os.path.normpath(f"{collection}/../../.."), *sys.path, os.path.dirname(ansible)]
-    importlib.import_module(loader).run_module(**arguments)
+    # Imports leave no garbage, but scanning their objects, then and at exit, takes a quarter of a short module's time.
+    gc.disable()
+    run_module = importlib.import_module(loader).run_module
+    gc.freeze()
+    gc.enable()
+    run_module(**arguments)

@@ -3,7 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Fetch the files that a sampler or a profiler has recorded on a host. PRIVATE to the collection.
 
-An error is not fatal: it goes to the result's `unavailable` list.
+An error is not fatal: it goes to the result's `unavailable` list. The code that reads profiles is imported only when
+there are some, because Ansible compiles it anew for every host.
 """
 
 from __future__ import annotations
@@ -17,8 +18,6 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.plugin_utils.actions.fetching import Fetcher
 from ansible_collections.warren.load.plugins.plugin_utils.actions.framing import FramedAction
-from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured
-from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
 from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
 
 if t.TYPE_CHECKING:
@@ -71,6 +70,8 @@ def _fetch_samples(fetch: Fetcher, result: Result, folder: Path, label: str) -> 
 
 
 def _fetch_captures(fetch: Fetcher, result: Result, archive: str, folder: Path, label: str) -> None:
+    from ansible_collections.warren.load.plugins.plugin_utils.profiles import captured
+
     try:
         with tempfile.TemporaryDirectory(prefix="warren-load-") as temporary:
             fetch(archive, Path(temporary, "captures.tar"))
@@ -81,6 +82,8 @@ def _fetch_captures(fetch: Fetcher, result: Result, archive: str, folder: Path, 
 
 
 def _fetch_profiles(fetch: Fetcher, result: Result, archive: str, folder: Path, host: str) -> None:
+    from ansible_collections.warren.load.plugins.plugin_utils.profiles import summary as profiles
+
     try:
         sudo_owner.make_folder(folder, 0o700)
         with tempfile.TemporaryDirectory(prefix="warren-load-") as temporary:

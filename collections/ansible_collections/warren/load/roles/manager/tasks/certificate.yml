@@ -1,10 +1,17 @@
 ---
 - name: Read the CA certificate on the first manager
+  # Use raw to avoid starting Python on the host.
   warren.load._framed:
-    module: ansible.builtin.slurp
+    module: ansible.builtin.raw
     arguments:
-      src: "{{ manager_home }}/.warren/certs/manager-{{ inventory_hostname }}/ca.crt"
-  register: manager_ca
+      _raw_params: base64 <{{ (manager_home ~ '/.warren/certs/manager-' ~ inventory_hostname ~ '/ca.crt') | quote }}
+  register: manager_ca_read
+  changed_when: false
+  when: not ansible_check_mode
+
+- name: Remember the CA certificate
+  ansible.builtin.set_fact:
+    manager_ca: {content: "{{ manager_ca_read.stdout_lines | join }}"}
   when: not ansible_check_mode
 
 - name: Store it, unless the controller is the generator and has it
