@@ -22,6 +22,14 @@ if t.TYPE_CHECKING:
 MAX_READS = 4
 
 
+def must_stay(item: object) -> bool:
+    """Return whether a list is wrong if it omits this item between two lists that have it.
+
+    A retired container is exempt: a heartbeat can restore its record just after the reconciler has deleted it.
+    """
+    return getattr(item, "desired_state", "") != "shutdown"
+
+
 class ConfirmedList:
     """Fetches a list from a manager, and fetches it again whenever the reply may be incomplete.
 
@@ -33,6 +41,7 @@ class ConfirmedList:
     def __init__(self, *, polled: bool = False) -> None:
         self._polled = polled
         self._ids: set[str] | None = None
+        self._staying: set[str] = set()
         self.omitted: set[str] = set()  # ids that one reply omitted, although an earlier and a later reply listed them
 
     async def read(self, fetch: Callable[[], Awaitable[list[_Item]]]) -> list[_Item]:
@@ -42,7 +51,7 @@ class ConfirmedList:
         """
         items = await fetch()
         ids = {item.id for item in items}
-        absent = (self._ids or set()) - ids
+        absent = self._staying - ids
         if self._needs_confirming(ids):
             found = {item.id: item for item in items}
             for _read in range(MAX_READS - 1):
@@ -52,7 +61,8 @@ class ConfirmedList:
                 if agree:
                     break
             items, ids = list(found.values()), set(found)
-        self._ids, self.omitted = ids, absent & ids
+        self._ids, self._staying = ids, {item.id for item in items if must_stay(item)}
+        self.omitted = absent & self._staying
         return items
 
     def _needs_confirming(self, ids: set[str]) -> bool:

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 )
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_run_id, owning_run
 
-from .confirmed_lists import ConfirmedList
+from .confirmed_lists import ConfirmedList, must_stay
 
 if t.TYPE_CHECKING:
     from collections import Counter
@@ -182,13 +182,9 @@ class Observer:
 
 
 def _lacks_a_container(*replies: bytes) -> bool:
-    """Given three consecutive ListContainers replies, return whether the middle one wrongly omits a container.
-
-    Only containers with desired state "running" in both other replies count. Other records can legitimately
-    disappear and reappear, because a heartbeat can restore one that the reconciler has just deleted.
-    """
+    """Given three consecutive ListContainers replies, return whether the middle one wrongly omits a container."""
     before, between, after = (decode_reply("ListContainers", reply).containers for reply in replies)
-    first, last = ({one.id for one in records if one.desired_state == "running"} for records in (before, after))
+    first, last = ({one.id for one in records if must_stay(one)} for records in (before, after))
     return bool((first & last) - {one.id for one in between})
 
 

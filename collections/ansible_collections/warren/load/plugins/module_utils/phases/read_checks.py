@@ -25,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, message
 
 from . import node_states
+from .confirmed_lists import must_stay
 from .observing import is_running
 from .reply_checks import MAX_EXAMPLES, ReplySummary
 
@@ -150,7 +151,8 @@ async def _repeat(leader: Client, read: _Read, calls: int, end: float, turn: asy
         defects += node_states.defects(t.cast("list[Sequence[NodeRecord]]", replies))
     if read.method.startswith("List"):
         ids = [{getattr(one, "id", "") for one in reply} for reply in replies]
-        gaps = (before & after - now for before, now, after in zip(ids, ids[1:], ids[2:], strict=False))
+        staying = [{getattr(one, "id", "") for one in reply if must_stay(one)} for reply in replies]
+        gaps = (before & after - now for before, now, after in zip(staying, ids[1:], staying[2:], strict=False))
         defects += [f"lacks {min(gap)}, which it listed before and after" for gap in gaps if gap]
     return len(replies), [f"{read.method} {one}" for one in defects]
 

@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.calls import WR
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lost_writes
+from .confirmed_lists import must_stay
 from .expected_services import EDITABLE, ExpectedServices, Service
 from .fault_marks import read_episodes
 
@@ -203,6 +204,7 @@ def _find_defects(
 ) -> Iterator[tuple[Reply, list[Defect]]]:
     """Check the replies, and yield each with its list of defects."""
     lists: dict[tuple[str, bytes], list[tuple[Reply, list[Defect], set[str]]]] = {}
+    retired: set[str] = set()
     keys: dict[str, str] = {}  # interns the item keys, so that the replies share one copy of each string
     for reply in replies:
         try:
@@ -214,6 +216,7 @@ def _find_defects(
             items = getattr(content, f"{LISTS[reply.method]}s")
             defects = list(_list_defects(reply.method, items, expected, lag + CLOCK_SLACK))
             listed = {keys.setdefault(key, key) for key in (_key(reply.method, item) for item in items)}
+            retired.update(_key(reply.method, item) for item in items if not must_stay(item))
             lists.setdefault((reply.method, reply.request), []).append((reply, defects, listed))
         elif reply.method in ("GetService", "UpdateService"):
             yield reply, list(_single_defects(reply, content.service, expected, lag + CLOCK_SLACK))
@@ -223,7 +226,7 @@ def _find_defects(
             everywhere = set.intersection(*(listed for _reply, _found, listed in versions))
             for reply, _found, listed in versions:
                 first, last = times.span(reply)
-                for key in listed - everywhere:
+                for key in listed - everywhere - retired:
                     since, until = spans.get(key, (first, last))
                     spans[key] = min(since, first), max(until, last)
         noun = LISTS[method]

@@ -45,3 +45,16 @@ def test_a_raw_reply_that_lacks_a_container_is_wrong(cluster, lists, desired, wr
         for _poll in range(2):
             asyncio.run(observer.reply("ListContainers"))
     assert sum(calls.counts()["ListContainers"]["wrong"].values()) == wrong
+
+
+@pytest.mark.parametrize(("desired", "wrong"), [("running", 1), ("shutdown", 0)])
+def test_a_retired_record_that_a_heartbeat_restores_is_no_wrong_reply(cluster, desired, wrong):
+    def show(looks):
+        listed = "a" if looks == 2 else "ab"
+        cluster.containers = {one: message("Container")(id=one, desired_state=desired) for one in listed}
+
+    cluster.on_look, observer = show, Observer(cluster)
+    with call_times.recording() as calls:
+        for _poll in range(2):
+            assert len(asyncio.run(observer.containers())) == 2
+    assert sum(calls.counts()["ListContainers"]["wrong"].values()) == wrong

@@ -104,6 +104,11 @@ def test_what_is_listed_before_and_after_must_be_listed_between(method, noun):
     assert checked(method, answers) == ["", "", f"lacks a {noun}", "", "", ""]
 
 
+def test_a_heartbeat_may_restore_a_retired_record():
+    listed = {"containers": [{"id": "a", "desired_state": "shutdown"}]}
+    assert checked("ListContainers", {1: listed, 2: {}, 3: listed}) == ["", "", ""]
+
+
 def test_a_node_may_register_again():
     first, second = ({"nodes": [{"id": "a", "created_at": {"seconds": at}}]} for at in (1, 2))
     assert checked("ListNodes", {1: first, 2: {}, 3: second}) == ["", "", ""]
