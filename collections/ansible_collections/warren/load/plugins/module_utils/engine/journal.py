@@ -34,6 +34,7 @@ class Journal:
         self.error: str | None = None
         self._torn = False  # whether the file may end with an incomplete line
         self._file: int | None = None
+        self._clock_offset = time.time() - time.monotonic()
         try:
             self._file = os.open(self.path, os.O_RDWR | os.O_CREAT | os.O_APPEND | os.O_CLOEXEC, 0o644)
             size = os.fstat(self._file).st_size
@@ -55,6 +56,10 @@ class Journal:
         except OSError as error:
             self._record_error(error, len(events))
         self._torn = bool(data)
+
+    def clock_step(self) -> float:
+        """Return the seconds by which the events' clock was set forward or back since the journal was opened."""
+        return abs(time.time() - time.monotonic() - self._clock_offset)
 
     def _record_error(self, error: OSError, events: int) -> None:
         self.lost += events

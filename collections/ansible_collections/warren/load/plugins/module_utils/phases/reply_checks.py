@@ -150,6 +150,7 @@ class ReplyChecks(ReplyTally):
         if any(reply.method == "ListServices" for reply in recording.replies.kept):
             await lost_writes.check_leader(self._cluster, self._reporter)
         expected = ExpectedServices(journal.read(self._reporter.journal.path))
+        recording.clock_error += self._reporter.journal.clock_step()  # the calls are timed by the monotonic clock
         managers = self._cluster.managers.keys()
         # The only manager has no other state to lag behind.
         hit = [one for one in read_episodes(self._reporter.run_dir) if len(managers) > 1 and one.nodes & managers]

@@ -5,8 +5,10 @@
 from __future__ import annotations
 
 import asyncio
+import json
 import math
 import os
+import time
 import types
 
 import pytest
@@ -197,3 +199,21 @@ def test_after_recovery_a_leader_that_was_not_hit_may_not_lag(cluster, tmp_path,
         return checks.summary()
 
     assert loop.run(main)["lag_allowed"] == lag
+
+
+@pytest.mark.parametrize(("step", "wrong"), [(0, 1), (3, 0), (-3, 0)])
+def test_a_step_of_the_clock_is_no_wrong_reply(cluster, tmp_path, monkeypatch, step, wrong):
+    """The calls are timed by the monotonic clock, and the journal by the one that steps."""
+    recording, unstepped = Recording(), time.time
+    recording.add(0, 28, 28, 28.1)
+    recording.replies.keep(0, call("ListServices", b""))
+
+    async def main(stop):
+        with Reporter(tmp_path, "cleanup", 10, stop) as reporter:
+            reporter.journal.path.write_text("".join(json.dumps(one) + "\n" for one in JOURNAL))
+            monkeypatch.setattr(time, "time", lambda: unstepped() + step)
+            checks = ReplyChecks(cluster, "manager-1", reporter)
+            await checks.apply(recording)
+        return checks.summary()
+
+    assert loop.run(main)["wrong"] == wrong
