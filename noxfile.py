@@ -35,6 +35,7 @@ LONG_INTEGRATION = {
     "clouds": ("aws_guide", "clouds", "lima_hosts"),
     "hosts": (
         *(
+            "ab_hosts",
             "binary",
             "companions",
             "containers",

@@ -46,6 +46,7 @@ plugin_routing:
     _join_token: {action_plugin: warren.load._framed}
     _kill_step: {action_plugin: warren.load._framed}
     _remove_nodes: {action_plugin: warren.load._framed}
+    _round_host: {action_plugin: warren.load._framed}
     containers: {action_plugin: warren.load._framed}
     fault_target: {action_plugin: warren.load._framed}
     footprint: {action_plugin: warren.load._framed}

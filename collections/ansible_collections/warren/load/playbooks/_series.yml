@@ -66,13 +66,6 @@
   tasks:
     - name: Run and report
       block:
-        # A side-by-side run has no network of its own from which to fetch the libraries.
-        - name: Install the libraries of the generator
-          ansible.builtin.import_role:
-            name: warren.load.generator
-            rolespec_validate: false
-          when: load_series == 'ab' and generator_cluster.sandbox
-
         - name: Run the load tests
           warren.load._series:
             <<: *options

@@ -11,8 +11,7 @@ import time
 from collections.abc import Callable, Sequence
 from pathlib import PurePosixPath
 
-from ansible.errors import AnsibleConnectionFailure, AnsibleError
-from ansible.plugins.loader import action_loader
+from ansible.errors import AnsibleError
 from ansible.utils.display import Display
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
@@ -24,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run.run import Run
 from ansible_collections.warren.load.plugins.plugin_utils._run.state import Result
 from ansible_collections.warren.load.plugins.plugin_utils._run.task_host import TaskHost
 from ansible_collections.warren.load.plugins.plugin_utils._run.variables import Variables
+from ansible_collections.warren.load.plugins.plugin_utils.actions import nested
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import ProgressAction, playbook_pid
 from ansible_collections.warren.load.plugins.plugin_utils.report import screen
@@ -63,29 +63,12 @@ class ActionModule(ProgressAction):
         return {"changed": False, **result, **self._for_ansible}
 
     def call(self, module: str, arguments: Arguments, *, check_mode: bool = False) -> Result:
-        task, name = self._task.copy(), f"warren.load.{module}"
-        task.args = self._with_defaults(module, arguments)
-        task.action, task.check_mode = name, check_mode or self._task.check_mode
-        action = action_loader.get(
-            name if action_loader.has_plugin(name) else "warren.load._framed",
-            task=task,
-            connection=self._connection,
-            play_context=self._play_context,
-            loader=self._loader,
-            templar=self._templar,
-        )
+        given = self._with_defaults(module, arguments)
+        action = nested.load(self, module, given, check_mode=check_mode)
         if isinstance(action, ProgressAction):
-            action.relays_captures = "limits" in task.args
-        try:
-            return self._strip_ansible_keys(
-                action.run(task_vars=self._with_python() if module in MODULES_NEEDING_LIBRARIES else self._task_vars)
-            )
-        except AnsibleError as error:
-            unreachable = {"unreachable": True} if isinstance(error, AnsibleConnectionFailure) else {}
-            return {"failed": True, "msg": str(error), **unreachable}
-        finally:
-            with contextlib.suppress(AnsibleError):
-                action.cleanup()
+            action.relays_captures = "limits" in given
+        task_vars = self._with_python() if module in MODULES_NEEDING_LIBRARIES else self._task_vars
+        return self._strip_ansible_keys(nested.run(action, task_vars))
 
     def call_all(self, calls: Sequence[Call]) -> list[Result]:
         if len(calls) < 2:

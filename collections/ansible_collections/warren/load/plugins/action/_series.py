@@ -10,7 +10,6 @@ import contextlib
 import dataclasses
 import fcntl
 import functools
-import itertools
 import json
 import os
 import typing as t
@@ -22,13 +21,12 @@ from ansible_collections.warren.load.plugins.module_utils.units import all_of, m
 from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import load_extra_vars
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
+from ansible_collections.warren.load.plugins.plugin_utils.actions import nested
 from ansible_collections.warren.load.plugins.plugin_utils.actions.argument_specs import documented_spec
 from ansible_collections.warren.load.plugins.plugin_utils.actions.controlling import ControllerAction
-from ansible_collections.warren.load.plugins.plugin_utils.actions.progress import playbook_pid
-from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, two_sets
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import SLOWER
+from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import raise_on_signals
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, one_set, sizes, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.set_report import SetReport, write_all
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, with_aborted_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import report_lines
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import PAGE
@@ -41,10 +39,11 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
     write,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.files import ScenarioError
-from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, request, rounds, supervisor
+from ansible_collections.warren.load.plugins.plugin_utils.series import launch, method, request, supervisor
 from ansible_collections.warren.load.plugins.plugin_utils.series.display import SeriesDisplay
 from ansible_collections.warren.load.plugins.plugin_utils.series.driver import Driver, Progress, RunSpec
 from ansible_collections.warren.load.plugins.plugin_utils.series.inputs import inputs
+from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import ROUNDS, SIZES, LargeRounds
 from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
     DEFAULT_RUNS,
     MAX_ROUNDS,
@@ -55,14 +54,18 @@ from ansible_collections.warren.load.plugins.plugin_utils.series.record import (
     SIDES,
     Series,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.series.round_host import Result, RoundHost
+from ansible_collections.warren.load.plugins.plugin_utils.series.rounds import TRACES, Rounds
+from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import SideBySide, has_pending_rounds
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import RunningNode, Settings
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Callable, Iterator
 
 
 class ActionModule(ControllerAction):
+    _requires_connection = True
     spec = documented_spec(__name__)
     sentences = (ResultsError, ScenarioError)
 
@@ -79,7 +82,6 @@ class ActionModule(ControllerAction):
             for side in filter(None, SIDES[kind])
         }
         identity: dict[str, object] = {program.option: program.identity() for program in programs.values()}
-        arguments = launch.inherited_arguments(context.CLIARGS)
         if options["check_only"]:
             return {"changed": False}
 
@@ -98,16 +100,25 @@ class ActionModule(ControllerAction):
             programs.values(), public.given("managers"), Path(cluster["programs_dir"])
         )
         variables |= limit
-        if kind == "ab" and (not cluster["resume"] or (series.method == SIDE_BY_SIDE and series.pending())):
-            limited = cluster_lookup.derive(task_vars | limit, self._templar, self._loader)
-            obstacles = itertools.chain(
-                method.load_obstacles(text_at(options, "playbook"), limited, public),
-                method.machine_obstacles(cluster, [program.source for program in programs.values()]),
-            )
-            _set_comparison_method(series, next(obstacles, ""))
-        display.say(_plan(series, scenario or cluster["scenario_file"] or playbook))
-        if series.method == SEQUENTIAL:
-            display.say(_method_text(series))
+        seen = (task_vars | limit, self._templar, self._loader)
+        limited = cluster_lookup.derive(*seen)
+        host = RoundHost(functools.partial(self._call, task_vars), limited, programs, seen)
+        left_behind = {node.get("labels", {}).get("run") for node in running} == {"yes"}
+        obstacles: list[method.Obstacle] = []
+        with reporting_damaged_results(series.folder):
+            needs_host = series.method == SIDE_BY_SIDE and has_pending_rounds(series, threshold)
+        if kind == "ab" and (needs_host or not cluster["resume"]):
+            obstacles = [*method.load_obstacles(text_at(options, "playbook"), limited, public), *host.obstacles()]
+            _set_comparison_method(series, obstacles, "this machine" if cluster["local"] else cluster["generator"])
+            if not (obstacles or left_behind):
+                host.refuse_running_nodes()
+            if not (obstacles or cluster["resume"] or runs or method.given_sizes(public)):
+                series.sizes = list(SIZES)
+        # Rounds use this playbook's connection, so for them it may have asked for a password.
+        starts_playbooks = series.method != SIDE_BY_SIDE or left_behind
+        arguments = launch.inherited_arguments(context.CLIARGS) if starts_playbooks else []
+        for line in _plan(series, scenario or cluster["scenario_file"] or playbook, obstacles):
+            display.say(line)
         if limit:
             display.say("both programs get 1 manager, because one of them cannot have more")
         if self._task.check_mode:
@@ -118,8 +129,6 @@ class ActionModule(ControllerAction):
         if not cluster["resume"]:
             series.save()
         display.say(f"to continue after an interruption, add -e resume={series.folder.name}")
-        together = series.method == SIDE_BY_SIDE
-        paired = rounds.Rounds(series, programs, task_vars | limit, self._templar, self._loader)
         with _lock_series(series, display) as lock, contextlib.closing(display):
 
             def job(name: str, own: dict[str, object], log: Path) -> supervisor.Job:
@@ -133,25 +142,32 @@ class ActionModule(ControllerAction):
 
             def play(starts: list[RunSpec], progress: Progress) -> int:
                 _side, own, log = starts[0]
-                started = paired.job(log) if together else job(playbook, own, log)
-                return launch.run(started, functools.partial(display.on_output, progress), [lock])
+                return launch.run(job(playbook, own, log), functools.partial(display.on_output, progress), [lock])
 
             # Remove the nodes left behind by a killed run, because the next run would otherwise reuse them.
-            if {node.get("labels", {}).get("run") for node in running} == {"yes"}:
+            if left_behind:
                 display.say("removing the nodes that a killed run left")
                 base = programs["base"].variables() if programs else {}
                 launch.run(job(supervisor.CLEANUP, base, series.folder / "cleanup.log"), lambda _line: None, [lock])
-            with rounds.sandbox_locked(cluster, series.folder.name) if together else contextlib.nullcontext():
+            if series.method == SIDE_BY_SIDE:
+                with raise_on_signals(), contextlib.closing(host):
+                    stopped = SideBySide(series, programs, Rounds(host, programs, seen), display, threshold).run()
+            else:
                 stopped = Driver(series, programs, play, display.say).run()
-                with reporting_damaged_results(series.folder):
-                    sides = _sides(series)
-                    slower = _slower_methods(sides, threshold) if together and not stopped else []
-                if slower and paired.profiles:
-                    display.say(f"profiling {all_of(slower)}")
-                    trace = paired.job(series.folder / "logs/traces.log", slower)
-                    launch.run(trace, _check_parent, [lock])
         with reporting_damaged_results(series.folder):
-            return _publish(series, _build_report(series, sides, threshold, stopped))
+            return _publish(series, _build_report(series, threshold, stopped))
+
+    def _call(
+        self,
+        task_vars: dict[str, object],
+        module: str,
+        arguments: Result,
+        python: str = "",
+        on_status: Callable[[Result], None] | None = None,
+    ) -> Result:
+        action = nested.load(self, module, arguments)
+        action.on_status = on_status
+        return nested.run(action, task_vars | ({"ansible_python_interpreter": python} if python else {}))
 
 
 def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, object]) -> Series:
@@ -169,19 +185,18 @@ def _series(kind: str, cluster: Settings, runs: int | None, identity: dict[str, 
     return series
 
 
-def _set_comparison_method(series: Series, obstacle: str) -> None:
-    """Record whether an A/B comparison runs its two clusters side by side or one after the other.
+def _set_comparison_method(series: Series, obstacles: list[method.Obstacle], host: str) -> None:
+    """Record whether an A/B comparison runs its two clusters side by side on ``host``, or one after the other.
 
-    ``obstacle`` is the reason why they cannot run side by side, or "" if they can. Raises ResultsError if an obstacle
-    prevents resuming a side-by-side comparison.
+    Raises ResultsError if an obstacle prevents resuming a side-by-side comparison.
     """
-    if obstacle and series.method == SIDE_BY_SIDE:
+    if obstacles and series.method == SIDE_BY_SIDE:
         raise ResultsError(
-            f"Cannot resume {series.folder.name} side by side, because {obstacle}: change that, or run without -e "
-            "resume."
+            f"Cannot resume {series.folder.name} side by side, because {obstacles[0].reason}: "
+            f"{method.remedy(obstacles)}, or run without -e resume."
         )
-    series.method = SEQUENTIAL if obstacle else SIDE_BY_SIDE
-    series.reason = obstacle or "both clusters fit on this machine"
+    series.method = SEQUENTIAL if obstacles else SIDE_BY_SIDE
+    series.reason = obstacles[0].reason if obstacles else f"both clusters fit on {host}"
 
 
 def _method_text(series: Series) -> str:
@@ -189,7 +204,7 @@ def _method_text(series: Series) -> str:
     return f"{how}, because {series.reason}" if series.method else ""
 
 
-def _plan(series: Series, load: str) -> str:
+def _plan(series: Series, load: str, obstacles: list[method.Obstacle]) -> Iterator[str]:
     runs = many(series.runs, "run")
     if series.method == SIDE_BY_SIDE:
         fitting = f"as many rounds as fit in 5 minutes ({MIN_ROUNDS} to {MAX_ROUNDS})"
@@ -199,7 +214,14 @@ def _plan(series: Series, load: str) -> str:
         runs += " of each program, in random order"
     made = len(series.counted()) // series.at_once
     done = f", {made} done" if made else ""
-    return f"{load.removeprefix('warren.load.')}: {runs}{done}"
+    yield f"{load.removeprefix('warren.load.')}: {runs}{done}"
+    if series.sizes and not series.given_runs:
+        labels = all_of([size.label for size in LargeRounds.of(series)])
+        yield f"if those pass, {ROUNDS} rounds each with {labels}: about 6 more minutes"
+    if series.method == SEQUENTIAL:
+        yield _method_text(series)
+    if obstacles:
+        yield f"to compare side by side, which is faster and finds more, {method.remedy(obstacles)}"
 
 
 @contextlib.contextmanager
@@ -221,24 +243,8 @@ def _lock_series(series: Series, display: SeriesDisplay) -> Iterator[int]:
         os.close(lock)
 
 
-def _check_parent(_line: str) -> None:
-    playbook_pid()  # raises an error if the playbook was killed
-
-
-def _sides(series: Series) -> list[RunSet]:
-    failed = [series.folder / one.side / one.run for one in series.attempts if one.error and one.run]
-    return [
-        with_aborted_runs(series.results(side), [one for one in failed if one.parent.name == side])
-        for side in SIDES[series.kind]
-    ]
-
-
-def _slower_methods(sides: list[RunSet], threshold: float) -> list[str]:
-    changes = gate.decide(sides[0], sides[1], threshold).changes
-    return sorted({one.measure.rpc for one in changes if one.verdict == SLOWER and one.measure.rpc})
-
-
-def _build_report(series: Series, sides: list[RunSet], threshold: float, stopped: str) -> SetReport:
+def _build_report(series: Series, threshold: float, stopped: str) -> SetReport:
+    sides = [series.results(side) for side in SIDES[series.kind]]
     if series.kind == "repeat":
         return one_set.report(sides[0], error=stopped)
     return two_sets.report(
@@ -249,7 +255,8 @@ def _build_report(series: Series, sides: list[RunSet], threshold: float, stopped
         same_settings=True,
         series=series.folder.name,
         method=_method_text(series),
-        traces=series.folder / rounds.TRACES,
+        traces=series.folder / TRACES,
+        sizes=[sizes.judge(one.results(), threshold) for one in LargeRounds.of(series) if one.batch.series.attempts],
     )
 
 

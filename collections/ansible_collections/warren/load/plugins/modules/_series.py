@@ -15,6 +15,7 @@ author: warren.load contributors (@warren-load)
 description:
   - Private to the playbooks C(ab) and C(repeat).
   - Starts each run as a new ansible-playbook, with the inventory and variables of the current command line.
+  - The rounds of a side-by-side comparison run on the task's host instead.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.controller

@@ -8,11 +8,15 @@ Side by side: 12 rounds are drawn with replacement from those of one comparison 
 are swapped at random. At most 2 % of such comparisons may be red. With one RPC 15 % slower on an idle machine, or lists
 10 % slower on a busy one, 90 % must be red for it.
 
+Large rounds: for each size, rounds are drawn without replacement from all those in aa-large-rounds.csv, and their sides
+are swapped at random. Together, the sizes may make at most 1 % of comparisons red.
+
 One after the other: the runs in aa-runs.csv are split at random. At most 5 % of the splits may have a false change.
 With one measurement 10 % higher, the goal is `slower` in 90 %. Where that is missed, FLOORS guards today's figure.
 
 `nox -s benchmark -- bench_ab`; exit code 1 if a figure is missed. To use your own runs, run ab.yml with one program on
-both sides, and give its runs.csv in AA_RUNS. `bench_ab.py SUMMARY.JSON...` prints an aa-rounds.csv.
+both sides, and give its runs.csv in AA_RUNS. `bench_ab.py SUMMARY.JSON...` prints an aa-rounds.csv, and with
+`--large` first, an aa-large-rounds.csv.
 """
 
 from __future__ import annotations
@@ -24,12 +28,14 @@ import random
 import sys
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FASTER, SLOWER, compute_changes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.gate import THRESHOLD, conclude
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
+from ansible_collections.warren.load.plugins.plugin_utils.series import large_rounds as large
 
-TRIALS, ROUNDS = 1000, 12
+TRIALS, ROUNDS, LARGE_TRIALS = 1000, 12, 5000
 FLOORS = {"api-latency-p50": 0.6, "manager-cpu": 0.85, "allocated-per-call": 0.9}
 RPCS = ("api-latency-p50", "create-p50", "delete-p50", "get-service-p50", "list-containers-p50", "heartbeat-p50")
 
@@ -49,36 +55,46 @@ def measure_of(name):
     return next((one for one in CATALOG if one.id == name), own)
 
 
-def recorded_rounds():
-    """Return each comparison's rounds, as {measure: new / base}."""
+def recorded_rounds(file="aa-rounds.csv"):
+    """Return the rounds of each comparison, or of each large size, as {measure: new / base}."""
     found = {}
-    with Path(__file__).with_name("aa-rounds.csv").open(encoding="utf-8", newline="") as stream:
+    with Path(__file__).with_name(file).open(encoding="utf-8", newline="") as stream:
         for row in csv.DictReader(stream):
             rounds = found.setdefault(row.pop("comparison"), [])
-            rounds.append({measure_of(name): float(ratio) for name, ratio in row.items()})
+            rounds.append({measure_of(name): float(ratio) for name, ratio in row.items() if ratio})
     return found
 
 
-def print_rounds(paths):
-    table = None
+def print_rounds(paths, large):
+    rows = []
     for path in map(Path, paths):
-        changes = [one for one in json.loads(path.read_bytes())["changes"] if not measure_of(one["id"]).signed]
-        if table is None:
-            table = csv.DictWriter(sys.stdout, ["comparison", *(one["id"] for one in changes)], lineterminator="\n")
-            table.writeheader()
-        for at in range(len(changes[0]["base"])):
-            ratios = {one["id"]: f"{one['new'][at] / (one['base'][at] or 1e-9):.4g}" for one in changes}
-            table.writerow({"comparison": path.stem, **ratios})
+        summary = json.loads(path.read_bytes())
+        for part in summary["sizes"] if large else [summary | {"id": path.stem}]:
+            changes = [one for one in part["changes"] if not measure_of(one["id"]).signed]
+            count = len(changes[0]["base"])
+            for at in range(count):
+                whole = (one for one in changes if len(one["base"]) == count)
+                ratios = {one["id"]: f"{one['new'][at] / (one['base'][at] or 1e-9):.4g}" for one in whole}
+                rows.append({"comparison": part["id"], **ratios})
+    table = csv.DictWriter(sys.stdout, list({name: None for row in rows for name in row}), lineterminator="\n")
+    table.writeheader()
+    table.writerows(rows)
 
 
 def resampled(rounds, chance, slower="", factor=1.0):
-    drawn = [(one, chance.choice((-1, 1))) for one in chance.choices(rounds, k=ROUNDS)]
-    # An outlier makes a side slower, so the side with the lower value gets 1.
-    base = {key: [max(1.0, one[key] ** -sign) for one, sign in drawn] for key in rounds[0]}
-    new = {
-        key: [max(1.0, one[key] ** sign) * (factor if key.id == slower else 1) for one, sign in drawn] for key in base
-    }
+    base, new = swapped(chance.choices(rounds, k=ROUNDS), chance)
+    new = {key: [one * (factor if key.id == slower else 1) for one in values] for key, values in new.items()}
     return compute_changes(base, new, THRESHOLD, new)
+
+
+def swapped(rounds, chance):
+    """Return the values of the base and of the new side, after swapping each round's sides at random."""
+    drawn = [(one, chance.choice((-1, 1))) for one in rounds]
+    # An outlier makes a side slower, so the side with the lower value gets 1.
+    return [
+        {key: [max(1.0, one[key] ** (side * sign)) for one, sign in drawn if key in one] for key in rounds[0]}
+        for side in (-1, 1)
+    ]
 
 
 def split(runs, chance, raised=""):
@@ -108,6 +124,25 @@ def side_by_side(chance):
     return missed or sum(red.values()) / len(red) > 0.02
 
 
+def large_rounds(chance):
+    pools, red = recorded_rounds("aa-large-rounds.csv"), set()
+    print("large rounds:")
+    for name, rounds in pools.items():
+        own = set()
+        for trial in range(LARGE_TRIALS):
+            sides = swapped(chance.sample(rounds, large.CLOSE_CALL_ROUNDS), chance)
+            for count in (large.ROUNDS, large.CLOSE_CALL_ROUNDS):
+                base, new = ({key: values[:count] for key, values in side.items()} for side in sides)
+                changes = compute_changes(base, new, THRESHOLD, new, sizes.tolerance_factor)
+                if not sizes.is_close_call(changes):
+                    break
+            own |= {trial} if sizes.main_loss(changes) else set()
+        print(f"  {name}, {len(rounds)} rounds: {len(own) / LARGE_TRIALS:.2%} red")
+        red |= own
+    print(f"  unchanged: {len(red) / LARGE_TRIALS:.2%} red (at most 1 %)")
+    return len(red) / LARGE_TRIALS > 0.01
+
+
 def one_after_the_other(chance):
     runs = recorded(os.environ.get("AA_RUNS") or Path(__file__).with_name("aa-runs.csv"))
     same = [split(runs, chance) for _trial in range(TRIALS)]
@@ -126,10 +161,10 @@ def one_after_the_other(chance):
 
 def main():
     if sys.argv[1:]:
-        print_rounds(sys.argv[1:])
+        print_rounds([one for one in sys.argv[1:] if one != "--large"], "--large" in sys.argv)
         return 0
     chance = random.Random(1)
-    return int(side_by_side(chance) | one_after_the_other(chance))
+    return int(side_by_side(chance) | one_after_the_other(chance) | large_rounds(chance))
 
 
 if __name__ == "__main__":

@@ -60,13 +60,15 @@ def strike_in_run(place, play, number, blow):
 @pytest.mark.usefixtures("rounds")
 def test_programs_run_side_by_side_and_resume_after_ctrl_c(place):
     strike_in_run(place, place.start("ab", **SAME), 2, signal.SIGINT)
-    assert list(place.state.glob("ab-*")) == []
+    assert list(place.state.glob("*/runs/*")) == []
     assert len(read(place, "latest-ab/series.json")["attempts"]) == 2
 
+    # Have Ansible pack the modules, as it does for any host but this one.
+    place.environment = {"ANSIBLE_KEEP_REMOTE_FILES": "1", "ANSIBLE_REMOTE_TMP": str(place.folder / "remote")}
     play = place.start("ab", **SAME, resume="latest")
     code = play.wait()
     place.wait_until_gone()
-    assert (place.locks(), list(place.state.glob("ab-*"))) == ([], [])
+    assert (place.locks(), list(place.state.glob("*/runs/*"))) == ([], [])
     summary = read(place, "latest-ab/summary.json")
     assert code == (0 if summary["green"] else 2)
     assert (summary["method"].partition(",")[0], summary["differences"]) == ("side by side", [])
@@ -96,7 +98,7 @@ def test_programs_run_side_by_side_and_resume_after_ctrl_c(place):
 def test_a_manager_that_dies_in_a_round_fails_the_comparison(place):
     play = place.start("ab", **SAME | {"warren_load_latency_seconds": 10})
     play.until(lambda: any("latency " in log.read_text() for log in place.results.glob("latest-ab/logs/01*")), "calls")
-    subprocess.run(["pkill", "-KILL", "-f", f"cluster init .*{place.state}/ab-[^/]*/new/"], check=True)
+    subprocess.run(["pkill", "-KILL", "-f", f"cluster init .*{place.state}/sandbox/runs/[^/]*/new/"], check=True)
     assert play.wait() == 2
     summary = read(place, "latest-ab/summary.json")
     assert (summary["verdict"], [len(runs) for runs in summary["runs"].values()]) == ("fails", [2, 2])
@@ -108,7 +110,7 @@ def test_a_manager_that_dies_in_a_round_fails_the_comparison(place):
 @pytest.mark.usefixtures("rounds")
 def test_a_killed_round_leaves_nothing(place):
     strike_in_run(place, place.start("ab", **SAME), 1, signal.SIGKILL)
-    assert list(place.state.glob("ab-*")) == []
+    assert list(place.state.glob("*/runs/*")) == []
 
 
 @pytest.mark.long

@@ -51,7 +51,6 @@ def run_python(hidden: list[str], code: str) -> str:
 ZOMBIE = """
 from plugins.module_utils.node import process_table, supervision
 from plugins.plugin_utils.hosts.limactl import Limactl
-from plugins.plugin_utils.series import supervisor
 zombie = subprocess.Popen(["true"], start_new_session=True)
 while process_table.start_time(zombie.pid):
     time.sleep(0.01)
@@ -67,7 +66,6 @@ except PermissionError:
     [
         "supervision._signal(zombie.pid, signal.SIGKILL, group=True)",
         "Limactl._kill(zombie)",
-        "supervisor._await_end(zombie.pid)",
     ],
 )
 def test_a_group_of_zombies_counts_as_ended(hidden: list[str], call: str) -> None:

@@ -107,7 +107,11 @@ def _sha256(path: str, *_cache_key: float) -> str:
 @functools.cache
 def version(path: str) -> str:
     """Return the version from the first line of a program's ``--version`` output, or "" if it prints nothing."""
-    lines = commands.output([path, "--version"]).strip().splitlines()
+    return parse_version(commands.output([path, "--version"]))
+
+
+def parse_version(output: str) -> str:
+    lines = output.strip().splitlines()
     return re.sub(r"^.*\bversion:?\s+", "", lines[0], flags=re.IGNORECASE)[:80] if lines else ""
 
 

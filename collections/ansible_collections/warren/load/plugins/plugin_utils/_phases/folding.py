@@ -42,6 +42,8 @@ class Observations:
     capture_errors: Sequence[str] = ()  # errors from sending profiling requests to the samplers
     simulated: bool = False
     profiles_dir: str = ""  # where the profiles that the user asked for are stored
+    # The costs that a side-by-side round read from the manager itself. They replace those from the samples.
+    cost: Measurements = dataclasses.field(default_factory=dict, kw_only=True)
 
     @property
     def clocks(self) -> dict[str, tuple[float, float]]:

@@ -105,5 +105,7 @@ class Footprint(Phase):
 
     def fold(self, run: FoldInput) -> Measurements:
         footprints = [rows_at(one, "hosts") for one in run.of_phase(self.name) if "hosts" in one]
-        found = leaks(run.of_phase(Settle.name), footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
+        # A side-by-side round times its deletes, but does not count what they leave.
+        settled = [one for one in run.of_phase(Settle.name) if "deleted" in one]
+        found = leaks(settled, footprints, rows_at(run.seen.profiles, "goroutine_stacks"))
         return {"leaks": found} if found else {}

@@ -9,6 +9,7 @@ import re
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.engine.arrivals import RISING
+from ansible_collections.warren.load.plugins.module_utils.paired.spec import PAIRED
 from ansible_collections.warren.load.plugins.module_utils.units import quantity
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Table
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import rate_text
@@ -94,7 +95,6 @@ def _rpc_measures(method: str, row: int) -> Iterator[Measure]:
         yield Measure(f"{name}-{statistic}", label, "ms", tail=bool(offset), rpc=method, paths=paths, row=row + offset)
 
 
-PAIRED = "paired"  # the `arrivals` of a side-by-side round
 _LIST = "ListServices"
 _OTHER_RPCS = ("GetService", "ListContainers", "ListNodes", "UpdateService", "Heartbeat")
 # Prefer the CPU cost per call from side-by-side runs, because it excludes the manager's background work.

@@ -92,7 +92,7 @@ def fold(
     workers = invariants.lost_workers(records.values(), required)
     found = {
         "workers": workers,
-        "cost": _cost(folding),
+        "cost": _cost(folding) | observations.cost,
         "hollow": {name: value for name, value in observations.hollow.items() if name != "rpcs"},
         "rpcs": rpcs.rpc_totals(
             records.values(), observations.hollow, faults=bool(observations.fault_target), strict=not disturbed

@@ -125,6 +125,9 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     def polled(self, status: dict[str, object]) -> None:
         """Handle the engine's status after each poll of a running module. Subclasses may override this hook."""
 
+    def _progress(self) -> StepProgress:
+        return StepProgress(self.phase)
+
     def _follow(self, work_dir: str, task_vars: dict[str, object]) -> dict[str, object]:
         limit = _deadline_seconds(self._arguments.get("deadline")) + GRACE
         if job := self._arguments.get("job"):
@@ -166,7 +169,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
 
         If the module keeps running in the background, the result contains its job id under "job".
         """
-        with contextlib.closing(StepProgress(self.phase)) as progress:
+        with contextlib.closing(self._progress()) as progress:
             result = self._wait(work_dir, results_file, limit, playbook, progress)
         if "job" in result:
             return result

@@ -12,6 +12,7 @@ import typing as t
 from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.paired.spec import TRACE_FILE, Trace
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame
 from ansible_collections.warren.load.plugins.module_utils.units import quantity
 
@@ -25,23 +26,9 @@ if t.TYPE_CHECKING:
 
     from .changes import Change
 
-FILE = "trace.json"
 WAITING = "waiting"
 MIN_DEVIATIONS = 3.5  # a gain must exceed the sampling error this many times
 _PHRASES = {CPU: "uses {} more CPU", WAITING: "takes {} longer"}
-
-
-class Trace(t.TypedDict):
-    """One side's trace. Each RPC was called ``calls`` times.
-
-    ``cpu`` names the CPU profile. ``stacks`` counts the goroutines in all dumps by stack, without the idle ones.
-    A stack has a line ``function file:line`` for each frame, innermost first.
-    """
-
-    calls: int
-    cpu: str
-    seconds_per_dump: float
-    stacks: dict[str, int]
 
 
 class _Samples(t.NamedTuple):
@@ -69,7 +56,7 @@ def trace_gains(folder: Path, worse: Sequence[Change]) -> list[Gain]:
 
 
 def _read(folder: Path) -> dict[str, _Samples]:
-    trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / FILE)))
+    trace = t.cast(Trace, untrusted.load_json(untrusted.read_file(folder / TRACE_FILE)))
     stacks, period = read_stacks(folder / "profiles" / trace["cpu"], "cpu") if trace["cpu"] else ({}, 1.0)
     dumped: dict[Stack, float] = {
         tuple(map(_frame, reversed(text.splitlines()))): count for text, count in trace["stacks"].items()

@@ -20,7 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.shifts import Sh
 from .measures import SEND_LAG
 
 if t.TYPE_CHECKING:
-    from collections.abc import Collection, Mapping, Sequence
+    from collections.abc import Callable, Collection, Mapping, Sequence
 
     from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
@@ -89,13 +89,17 @@ def compute_changes(
     new: Mapping[Measure, Sequence[float]],
     threshold: float,
     paired: Collection[Measure] = (),
+    factor: Callable[[Measure], float] = lambda _measure: 1.0,
 ) -> list[Change]:
     """Return a Change for each measure in ``base`` or ``new``. ``threshold`` is in percent.
 
-    ``paired`` lists the measures whose base and new values are paired by round, in the same order.
+    ``paired`` lists the measures whose base and new values are paired by round, in the same order. ``factor``
+    says how many times wider a measure's tolerance is.
     """
     found = [
-        _test_change(one, base.get(one, ()), new.get(one, ()), threshold, paired=one in paired)
+        _test_change(
+            one, base.get(one, ()), new.get(one, ()), factor(one) * tolerance_of(one, threshold), paired=one in paired
+        )
         for one in sorted({**base, **new}, key=lambda one: one.row)
         if one != SEND_LAG
     ]
@@ -113,16 +117,20 @@ def tolerance_of(measure: Measure, threshold: float) -> float:
     return max(threshold, TAIL_TOLERANCE) if measure.tail else threshold
 
 
+def is_speed(measure: Measure) -> bool:
+    """Return whether a measure is a time or a rate, which can be called slower or faster."""
+    return measure.unit in ("ms", "s", "1/s", "1/min")
+
+
 def is_ratio_comparable(measure: Measure, *sides: Sequence[float]) -> bool:
     """Return whether the values can be compared as ratios: the measure is unsigned, and all values are positive."""
     return not measure.signed and all(value > 0 for side in sides for value in side)
 
 
 def _test_change(
-    measure: Measure, base: Sequence[float], new: Sequence[float], threshold: float, *, paired: bool
+    measure: Measure, base: Sequence[float], new: Sequence[float], tolerance: float, *, paired: bool
 ) -> Change:
     """Apply the rule: a measure changed if its interval excludes zero and its estimate exceeds its tolerance."""
-    tolerance = tolerance_of(measure, threshold)
     if min(len(base), len(new)) < MIN_RUNS:
         return Change(measure, base, new, UNKNOWN, tolerance)
     scale = None

@@ -42,6 +42,13 @@ class Gate:
     changes: list[Change]
     failures: list[str]
 
+    @property
+    def headline(self) -> str:
+        """The verdict to print. If the comparison passes, an undecided secondary measure does not set it."""
+        if not (self.green and self.verdict == UNKNOWN):
+            return self.verdict
+        return FASTER if any(one.verdict == FASTER for one in self.changes) else NO_CHANGE
+
 
 def parse_threshold(given: object) -> float:
     """Parse a threshold such as ``5`` or ``5%`` as a percentage. Raises ResultsError."""
@@ -85,13 +92,14 @@ def conclude(found: Sequence[Change]) -> tuple[str, bool, str]:
         return UNKNOWN, False, _undecided(unknown)
     if not deciding:
         return UNKNOWN, False, "The runs have no measurement to compare."
-    if likely := [one for one in found if is_likely_loss(one)]:
-        green = not any(map(_is_large_loss, likely))
-        return UNKNOWN, green, f"{_listed(likely)}, but that may be noise. {_undecided(likely)}"
-    if better := [one for one in found if one.verdict == FASTER]:
-        return FASTER, True, f"{_listed(better)}."
-    bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding]
-    return NO_CHANGE, True, f"No change beyond {all_of(bounds)}."
+    likely = [one for one in found if is_likely_loss(one)]
+    doubt = f"{_listed(likely)}, but that may be noise. {_undecided(likely)}" if likely else ""
+    if any(map(_is_large_loss, likely)):
+        return UNKNOWN, False, doubt
+    better = [one for one in found if one.verdict == FASTER]
+    bounds = [f"{bound_text(one)} in {one.measure.label}" for one in deciding if one not in (*better, *likely)]
+    sentences = (better and f"{_listed(better)}.", bounds and f"No change beyond {all_of(bounds)}.", doubt)
+    return UNKNOWN if likely else FASTER if better else NO_CHANGE, True, " ".join(one for one in sentences if one)
 
 
 def is_likely_loss(change: Change) -> bool:

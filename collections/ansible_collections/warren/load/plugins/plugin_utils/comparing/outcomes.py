@@ -29,7 +29,7 @@ if t.TYPE_CHECKING:
 _SIGNIFICANCE = 0.05
 _DOUBT_P_VALUE = 0.1  # a p-value up to this prevents a pass, e.g. if 3 of 8 new runs fail but no base run does
 # Crashes and lost writes fail a comparison even if the base has them too.
-_NEVER_ACCEPTED = ("process-stability", "writes-applied", "lost-writes")
+NEVER_ACCEPTED = ("process-stability", "writes-applied", "lost-writes")
 
 
 class Objective(t.NamedTuple):
@@ -48,7 +48,7 @@ def failure_messages(base: RunSet, new: RunSet) -> Iterator[str]:
     for one, count in after.items():
         chance = fisher(before[one], _judged(base), count, _judged(new))
         first_miss = one.exact and not before[one] and _judged(base)
-        if first_miss or derives_from(one.id, _NEVER_ACCEPTED) or chance <= _SIGNIFICANCE / len({*before, *after}):
+        if first_miss or derives_from(one.id, NEVER_ACCEPTED) or chance <= _SIGNIFICANCE / len({*before, *after}):
             yield _how_often(f"{one.label} failed", before[one], count, new)
 
 

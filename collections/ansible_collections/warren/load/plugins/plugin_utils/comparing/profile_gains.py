@@ -81,10 +81,11 @@ class _Candidate(t.NamedTuple):
     replaced: float  # the base runs' usage rate in removed functions, which this new function may have replaced
 
 
-def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = False) -> Gains:
+def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = False, corrected: bool = True) -> Gains:
     """Compare the profiles in two sets of run folders. Each unusable profile is reported in a note.
 
-    The memory in use is compared only if ``heap`` is true.
+    The memory in use is compared only if ``heap`` is true. To find the likeliest cause of a known loss in a few runs,
+    set ``corrected`` to false, which leaves out the correction for the number of functions.
     """
     notes: list[str] = []
     old, now = _read(base, "base", notes, heap=heap), _read(new, "new", notes, heap=heap)
@@ -98,7 +99,7 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = Fal
             shares = UsageBreakdown(*sides, shared)
             pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, shares)
             candidates += _candidates(subject, shares, seen[1], notes)
-    gains = [gain for each in candidates if (gain := _gain(each, ALPHA / len(candidates)))]
+    gains = [gain for each in candidates if (gain := _gain(each, ALPHA / len(candidates) if corrected else ALPHA))]
     named: dict[tuple[str, str, str], Gain] = {}
     for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
         if gain.function:
@@ -237,7 +238,7 @@ def _sentence(kind: str, share: FunctionUsage, base: float, new: float, callee: 
     text += " " + _PHRASES[kind].format(amount)
     own_call = share.function.endswith(f".(*Server).{share.method}")
     text += " per call" if own_call else f" per {share.method} call" if share.method else " per second" * (kind != HEAP)
-    text += f" (+{number(round(100 * (new - base) / base))} %)" if base else " (none before)"
+    text += f" ({_growth_text(base, new)})"
     if caller := _main_contributor(share, lambda owner: owner.caller):
         text += f" when called by {display_name(caller)}"
     if callee:
@@ -246,6 +247,13 @@ def _sentence(kind: str, share: FunctionUsage, base: float, new: float, callee: 
         if 0 < len(before) < len(now):
             text += f", which it reaches from lines {all_of(list(map(str, now)))} (before: {many(len(before), 'line')})"
     return f"{text}."
+
+
+def _growth_text(base: float, new: float) -> str:
+    """Format a gain in percent. Beyond 999 %, the base has too few samples for a ratio to mean anything."""
+    if base and (percent := round(100 * (new - base) / base)) <= 999:
+        return f"+{number(percent)} %"
+    return "little before" if base else "none before"
 
 
 def display_name(function: str) -> str:

@@ -57,13 +57,15 @@ def build_set_report(
     cases: Sequence[Case],
     data: Mapping[str, object],
     pages: Mapping[str, str] | None = None,
+    headline: str = "",
 ) -> SetReport:
     """Build a report from ``sections``, and append sections for the runs and the notes.
 
-    ``outcome`` is (verdict, whether it passes, summary).
+    ``outcome`` is (verdict, whether it passes, summary). ``headline`` is printed in place of the verdict.
     """
     verdict, green, sentence = outcome
-    doubtful = verdict in ("not enough runs", "inconclusive")
+    headline = headline or verdict
+    doubtful = headline in ("not enough runs", "inconclusive")
     style = "fail" if not green else "inconclusive" if doubtful else "pass"
     listed = [Section("notes", "Notes", items=[Note(text) for text in notes], folded=True)] if notes else []
     head = {"schema": SCHEMA, "verdict": verdict, "green": green, "summary": sentence}
@@ -73,7 +75,7 @@ def build_set_report(
         verdict=verdict,
         green=green,
         style=style,
-        headline=f"{SIGNS[style]} {verdict.upper()}",
+        headline=f"{SIGNS[style]} {headline.upper()}",
         sentence=sentence,
         sections=[*sections, _runs_section(sides), *listed],
         suite=current_suite(cases, verdict=verdict),

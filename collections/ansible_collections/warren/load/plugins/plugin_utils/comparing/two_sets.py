@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import math
 import statistics
 import typing as t
@@ -26,12 +27,14 @@ from .changes import (
     UNKNOWN,
     Change,
     is_ratio_comparable,
+    is_speed,
 )
 from .conditions import changed_settings_error
-from .gate import Gate, bound_text, decide, is_likely_loss, percent_text, size_text
+from .gate import BROKEN, Gate, bound_text, decide, is_likely_loss, percent_text, size_text
 from .profile_gains import Gains, profile_gains
 from .set_report import GATE, SetReport, build_set_report, condition_differences, describe_programs, remarks
 from .sets import paired_values
+from .sizes import SKIPPED, TOLERANCE_FACTOR, WRITE_FACTOR, SizeOutcome
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -55,8 +58,8 @@ PAIRED = (
     "Each change comes from the rounds in which both programs answered the same calls in turns. API latency is that "
     "of ListServices. CPU per call and Background CPU are the two parts of Manager CPU."
 )
+LARGE = "For these, the tolerance is {} %, for writes {} %, and for tails {} %."
 NO_GAIN = "No function gained more CPU or allocations than chance explains."
-_SPEED_UNITS = ("ms", "s", "1/s", "1/min")
 
 
 def report(
@@ -69,6 +72,7 @@ def report(
     series: str = "",
     method: str = "",
     traces: Path | None = None,
+    sizes: Sequence[SizeOutcome] = (),
 ) -> SetReport:
     """Return the report that compares two sets of runs.
 
@@ -77,6 +81,7 @@ def report(
     ``series`` is the id with which the user can resume the comparison to add runs.
     ``method`` is a phrase for the report that says how the programs were run, and why.
     ``traces`` is the folder with the profiles of the RPCs that got slower.
+    ``sizes`` are the outcomes of the large rounds.
     """
     documents = [*base.documents, *new.documents]
     differing = condition_differences(documents)
@@ -88,7 +93,7 @@ def report(
         error = "These runs had different test conditions, so their values cannot be compared."
     # The runs of a round have the same settings, so it does not matter if those of the rounds differ.
     error = error or (changed_settings_error(documents) if same_settings and not paired_values(base, new) else "")
-    gate = decide(base, new, threshold, error)
+    gate = _with_sizes(decide(base, new, threshold, error), sizes)
     paired = any(change.paired for change in gate.changes)
     notes = [*([f"The programs ran {method}."] if method else []), *[PAIRED] * paired, *differing, *remarks(sides)]
     notes += [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
@@ -113,13 +118,52 @@ def report(
         notes += gains.notes
     elif gate.verdict == SLOWER:
         notes.append("To see which functions gained CPU or allocations, run both sides with -e profile=true.")
+    if sizes:
+        sections.append(_sizes(sizes, threshold))
+        data["sizes"] = list(map(_size_data, sizes))
     if series and gate.verdict == UNKNOWN:
         notes.append(f"To add runs, repeat the command with -e resume={series} and a higher -e runs.")
-    cases = [*(_case(change) for change in gate.changes), _gate_case(gate)]
+    cases = [*(_case(change) for change in gate.changes), *map(_size_case, sizes), _gate_case(gate)]
     outcome = gate.verdict, gate.green, gate.sentence + f" {HOLLOW}" * (hollow and gate.green)
     return build_set_report(
-        "Warren A/B Comparison", outcome, sides, sections, notes=notes, cases=cases, data=data, pages=pages
+        "Warren A/B Comparison",
+        outcome,
+        sides,
+        sections,
+        notes=notes,
+        cases=cases,
+        data=data,
+        pages=pages,
+        headline=gate.headline,
     )
+
+
+def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
+    """Return the gate of the small rounds, turned red if a size is."""
+    red = [one for one in sizes if not one.green]
+    if not (red and gate.green):
+        return gate
+    verdict = BROKEN if any(one.verdict == BROKEN for one in red) else SLOWER
+    return dataclasses.replace(gate, verdict=verdict, green=False, sentence=" ".join(one.sentence for one in red))
+
+
+def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
+    """Return a line for each size. Only the page also has their tables."""
+    styles = {BROKEN: "fail", SLOWER: "fail", SKIPPED: "not judged"}
+    details = [
+        Section(
+            f"size-{one.rounds.id}",
+            f"With {one.rounds.label}",
+            tables=[_table(one.changes)],
+            items=[Note(gain.sentence) for gain in one.gains],
+        )
+        for one in sizes
+        if one.changes
+    ]
+    tail = TOLERANCE_FACTOR * max(threshold, TAIL_TOLERANCE)
+    tolerances = map(number, (TOLERANCE_FACTOR * threshold, WRITE_FACTOR * threshold, tail))
+    items = [Note(one.sentence, styles.get(one.verdict, "")) for one in sizes]
+    return Section("sizes", "Large clusters", items=items, footnote=LARGE.format(*tolerances), details=details)
 
 
 def _deserves_row(change: Change, changes: Sequence[Change]) -> bool:
@@ -160,7 +204,7 @@ def _functions(gains: Gains) -> Section:
 
 def verdict_text(change: Change) -> str:
     """Format a change's verdict. Only times and rates are "slower" or "faster"; the rest are "worse" or "better"."""
-    if change.verdict in (SLOWER, FASTER) and change.measure.unit not in _SPEED_UNITS:
+    if change.verdict in (SLOWER, FASTER) and not is_speed(change.measure):
         return "worse" if change.verdict == SLOWER else "better"
     if change.verdict == NO_CHANGE:
         return f"no change beyond {bound_text(change)}"
@@ -206,6 +250,18 @@ def _case(change: Change) -> Case:
     state = {SLOWER: "failure", UNKNOWN: "skipped"}.get(change.verdict, "passed")
     name = f"{change.measure.id}: not worse than the base"
     return Case(CHANGES, name, state, kind=change.verdict, message=text, output=text)
+
+
+def _size_case(size: SizeOutcome) -> Case:
+    state = "skipped" if size.verdict == SKIPPED else "passed" if size.green else "failure"
+    name = f"many {size.rounds.id}: not worse than the base"
+    return Case(CHANGES, name, state, kind=size.verdict, message=size.sentence, output=size.sentence)
+
+
+def _size_data(size: SizeOutcome) -> dict[str, object]:
+    found = {"id": size.rounds.id, "label": size.rounds.label, "verdict": size.verdict, "summary": size.sentence}
+    functions = [{"function": gain.function, "kind": gain.kind} for gain in size.gains]
+    return {**found, "changes": list(map(_data, size.changes)), "functions": functions}
 
 
 def _gate_case(gate: Gate) -> Case:

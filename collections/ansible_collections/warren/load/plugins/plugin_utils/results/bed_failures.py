@@ -29,7 +29,7 @@ def find_failure(measurements: Measurements, problems: Sequence[str]) -> Measure
     disks = [(row, "disk.free") for kind in ("managers", "workers") for row in rows_at(resources, kind)]
     disks += [(row, "free") for row in rows_at(resources, "sampler")]
     full = [text_at(row, "host") for row, path in disks if (free := value_at(row, path)) is not None and free < FULL_MB]
-    full += ["the generator"] * any(os.strerror(errno.ENOSPC) in text for text in problems)
+    full += ["the generator"] * any(os.strerror(errno.ENOSPC).lower() in text.lower() for text in problems)
     # If Warren filled the disk itself, what follows is its own fault.
     if full and not any(one["what"] in ("folder_growth", "log") for one in rows_at(measurements, "cost.waste")):
         remedy = "Free disk space there, or set warren_load_state_dir to a folder on a larger disk."

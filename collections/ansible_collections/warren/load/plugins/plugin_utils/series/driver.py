@@ -31,6 +31,10 @@ if t.TYPE_CHECKING:
 MAX_CONSECUTIVE_ERRORS = 3
 
 
+class StoppedError(Exception):
+    """Raised by a run that failed for a reason that is not the program's. It does not count, and the series stops."""
+
+
 class Progress(t.NamedTuple):
     """The progress of a series of runs.
 
@@ -69,18 +73,23 @@ class RunSpec(t.NamedTuple):
 
 @dataclasses.dataclass
 class Driver:
-    """Executes a series of runs. The ``play`` callback executes a run or a round, and returns its exit code."""
+    """Executes a series of runs. The ``play`` callback executes a run or a round, and returns its exit code.
+
+    ``label`` tells these rounds from others in the output. The series ends early once ``is_decided`` returns true.
+    """
 
     series: Series
     programs: Mapping[str, Program]
     play: Callable[[list[RunSpec], Progress], int]
     say: Callable[[str], None]
+    label: str = ""
+    is_decided: Callable[[], bool] = lambda: False
 
     def run(self) -> str:
         """Execute the runs. Return the reason if the series stopped early, else ""."""
         series = self.series
         failed = dict.fromkeys(series.order(), 0)
-        while progress := _progress(series):
+        while progress := self._progress():
             starts = self._next_starts()
             for program in (self.programs[one.side] for one in starts if one.side in self.programs):
                 if program.identity() != series.identity[program.option]:
@@ -88,7 +97,10 @@ class Driver:
                         f"{program.option} changed during the comparison: restore the build that the comparison "
                         "started with, and resume."
                     )
-            ended = self._execute(starts, progress)
+            try:
+                ended = self._execute(starts, progress)
+            except StoppedError as error:
+                return f"{error} To continue, add -e resume={series.id.partition('/')[0]}."
             series.attempts += [attempt for attempt, _text in ended]
             series.save()
             self._announce(progress, ended)
@@ -96,7 +108,7 @@ class Driver:
                 side = attempt.side
                 failed[side] = failed[side] + 1 if attempt.error else 0
                 worked = any(one.side == side and one.run and not one.error for one in series.attempts)
-                if failed[side] >= MAX_CONSECUTIVE_ERRORS - (not worked):
+                if failed[side] >= MAX_CONSECUTIVE_ERRORS - (not worked) and not self.is_decided():
                     runs = f"{side} runs".strip()
                     return f"Stopped because {failed[side]} {runs} in a row ended with an error: {attempt.error}"
         return ""
@@ -138,18 +150,18 @@ class Driver:
     def _announce(self, progress: Progress, ended: list[tuple[Attempt, str]]) -> None:
         name = progress._replace(total=len(self.series.order()) // len(ended)).name()
         texts = sorted(f"{attempt.side} {text}" if len(ended) > 1 else text for attempt, text in ended)
-        coming = _progress(self.series)
+        coming = self._progress()
         self.say(", ".join(filter(None, (f"{name}: {', '.join(texts)}", coming and coming.format_time_left()))))
 
-
-def _progress(series: Series) -> Progress | None:
-    """Return the progress at the start of the next run or round, or None if the series is complete."""
-    total, pending, each = len(series.order()), series.pending(), series.mean_run_seconds
-    if not pending:
-        return None
-    if series.method == SIDE_BY_SIDE:
-        return Progress((total - len(pending)) // 2 + 1, total // 2, "", time.monotonic(), each and 2 * each, "round")
-    return Progress(total - len(pending) + 1, total, pending[0], time.monotonic(), each)
+    def _progress(self) -> Progress | None:
+        """Return the progress at the start of the next run or round, or None if the series is complete."""
+        series, now = self.series, time.monotonic()
+        total, pending, each = len(series.order()), series.pending(), series.mean_run_seconds
+        if not pending or self.is_decided():
+            return None
+        if series.method == SIDE_BY_SIDE:
+            return Progress((total - len(pending)) // 2 + 1, total // 2, self.label, now, each and 2 * each, "round")
+        return Progress(total - len(pending) + 1, total, pending[0], now, each)
 
 
 def _outcome(folder: Path, run: str, code: int, log: Path) -> tuple[str, str]:

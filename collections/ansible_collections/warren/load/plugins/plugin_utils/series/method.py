@@ -1,25 +1,20 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-
 """Choose whether ab.yml tests the two Warren builds side by side or sequentially. PRIVATE to the collection."""
 
 from __future__ import annotations
 
-import os
-import re
-import sys
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.node import commands, state_folder
-from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import PREFIX, SETTINGS
 
 from .request import QUICK_SERVICES
-from .rounds import ENTER
+from .sides import RoundLoad
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
+    from collections.abc import Iterator, Sequence
 
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
     from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
@@ -28,40 +23,43 @@ MAX_CONTAINERS, MAX_WORKERS = 300, 10
 # A round honours no setting of these sections, except for _HONOURED.
 _SECTIONS = ("Objectives", "Create, await and cleanup", "Latency", "Faults")
 _HONOURED = ("fail_at", "latency_rate", "latency_seconds", "seed")
-_HIDDEN = re.compile(r"(?:/var)?/run/")
-_PROBE_TIMEOUT = 30.0
+_SIZE_SETTINGS = ("scale", "services", "replicas", "workers", "services_file")
 
 
-def load_obstacles(playbook: str, cluster: Settings, public: Public) -> Iterator[str]:
+class Obstacle(t.NamedTuple):
+    """A reason why the programs cannot run side by side, and what the user can do about it."""
+
+    reason: str
+    remedy: str
+
+
+def load_obstacles(playbook: str, cluster: Settings, public: Public) -> Iterator[Obstacle]:
     """Yield the reasons why the load that the user asked for cannot run side by side."""
-    if not (cluster["sandbox"] and cluster["local"]):
-        yield "the inventory's hosts hold only one cluster"
-    if public.given("worker_kind") == "real":
-        yield "real workers need a full load test"
-    if playbook or cluster["scenario_file"]:
-        yield "only the default load can run side by side"
+    if cluster["container_hosts"] or (cluster["_embedded"] and public.given("worker_kind") == "real"):
+        yield Obstacle("real workers need a full load test", f"set {PREFIX}worker_kind=hollow")
+    for name, given in (("playbook", playbook), ("scenario_file", cluster["scenario_file"])):
+        if given:
+            yield Obstacle("only the default load can run side by side", f"leave out {name}")
     for name, setting in SETTINGS.items():
         if setting.section in _SECTIONS and name not in _HONOURED and public.given(name) is not None:
-            yield f"{PREFIX}{name} needs a full load test"
+            yield Obstacle(f"{PREFIX}{name} needs a full load test", f"leave out {PREFIX}{name}")
     if any(kind.get("failing") for kind in cluster["kinds_shown"]):
-        yield "failing services need a full load test"
-    if len(cluster["managers"]) > 1 or len(cluster["generators"]) > 1:
-        yield "the cluster has several managers or generators"
-    if cluster["services"] > QUICK_SERVICES or cluster["containers"] > MAX_CONTAINERS:
-        yield f"two clusters with over {QUICK_SERVICES} services or {MAX_CONTAINERS} containers would slow each other"
-    if not 0 < cluster["hollow_workers"] <= MAX_WORKERS:
-        yield f"each side must have 1 to {MAX_WORKERS} workers"
+        yield Obstacle("failing services need a full load test", "leave out services_file")
+    if len(cluster["managers"]) > 1:
+        yield Obstacle("the cluster has several managers", f"set {PREFIX}managers=1")
+    if sizes := given_sizes(public):
+        load, smaller = RoundLoad.of(cluster, public), f"leave out {all_of(sizes)}"
+        if load.services > QUICK_SERVICES or load.containers > MAX_CONTAINERS:
+            yield Obstacle(f"the load has over {QUICK_SERVICES} services or {MAX_CONTAINERS} containers", smaller)
+        if not 0 < load.workers <= MAX_WORKERS:
+            yield Obstacle(f"each side must have 1 to {MAX_WORKERS} workers", smaller)
 
 
-def machine_obstacles(cluster: Settings, sources: Iterable[str]) -> Iterator[str]:
-    """Yield the reasons why this machine cannot run two clusters. ``sources`` are the Warren programs' locations."""
-    if sys.platform != "linux" or not state_folder.is_root():
-        yield "network namespaces need root on Linux"
-        return
-    if len(os.sched_getaffinity(0)) < 2:
-        yield "only one CPU is available"
-    if error := commands.run([*ENTER, "ip", "link", "add", "type", "veth"], _PROBE_TIMEOUT)[1]:
-        yield f"this machine cannot create namespaces ({error})"
-    paths = [cluster["state_dir"], cluster["results_dir"], sys.executable, COLLECTION, os.curdir, *sources]
-    if any(_HIDDEN.match(os.path.realpath(path)) for path in paths):
-        yield "the runs need a file in /run, which their namespaces would hide"
+def given_sizes(public: Public) -> list[str]:
+    """Return the settings with which the user chose the size of the load."""
+    return [PREFIX + name for name in _SIZE_SETTINGS if public.given(name) is not None]
+
+
+def remedy(obstacles: Sequence[Obstacle]) -> str:
+    """Return all that the user must change to get rounds."""
+    return all_of(list(dict.fromkeys(one.remedy for one in obstacles)))

@@ -14,7 +14,7 @@ import statistics
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, read_set
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, read_set, with_aborted_runs
 from ansible_collections.warren.load.plugins.plugin_utils.results.run_folders import series_folder
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     ResultsError,
@@ -27,6 +27,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 
 SCHEMA = 1
 FILE = "series.json"
+LARGE = "large"  # the folder of a comparison that has a series for each size of its large rounds
 SIDES = {"ab": ("base", "new"), "repeat": ("",)}
 SEED_LIMIT = 10**9  # exclusive upper bound of warren_load_seed
 DEFAULT_RUNS = 5  # default number of runs per side (base or new, in an A/B comparison)
@@ -59,6 +60,7 @@ class Series:
     ``identity`` describes the series' inputs. The series can be resumed only if they are unchanged.
     ``method`` is "side by side" or "sequential" for an A/B comparison, and ``reason`` explains that choice. Both are
     empty if an earlier release recorded the series, in which case it is sequential.
+    ``sizes`` names the large rounds that follow the small ones. A series of an earlier release has none.
     """
 
     folder: Path
@@ -69,6 +71,7 @@ class Series:
     attempts: list[Attempt] = dataclasses.field(default_factory=list)
     method: str = ""
     reason: str = ""
+    sizes: list[str] = dataclasses.field(default_factory=list)
 
     @classmethod
     def new(cls, home: Path, kind: str, runs: int | None, seed: int | None, identity: dict[str, object]) -> Series:
@@ -98,14 +101,32 @@ class Series:
             attempts = [Attempt(**one) for one in saved["attempts"]]
             numbers = saved["given_runs"] and int(saved["given_runs"]), int(saved["seed"])
             method = str(saved.get("method", "")), str(saved.get("reason", ""))
-            return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts, *method)
+            sizes = list(map(str, saved.get("sizes", ())))
+            return cls(path.parent.resolve(), kind, *numbers, dict(saved["identity"]), attempts, *method, sizes)
+
+    def part(self, name: str, rounds: int) -> Series:
+        """Return the series of large rounds that has this name, with the rounds that it has made so far."""
+        folder = self.folder / LARGE / name
+        if (folder / FILE).is_file():
+            return self.find(folder.parent, self.kind, name)
+        return Series(folder, self.kind, rounds, self.seed, self.identity, method=self.method)
+
+    @property
+    def _is_part(self) -> bool:
+        return self.folder.parent.name == LARGE and (self.folder.parents[1] / FILE).is_file()
+
+    @property
+    def id(self) -> str:
+        """The name of the series. That of a part begins with the name of its comparison and a slash."""
+        return "/".join(self.folder.parts[-3 if self._is_part else -1 :])
 
     def save(self) -> None:
         """Write the series to disk, and point the ``latest-<kind>`` link at its folder."""
         prepare(self.folder)
         fields = {name: value for name, value in dataclasses.asdict(self).items() if name != "folder"}
         write(self.folder / FILE, encode({"schema": SCHEMA, **fields}))
-        point_latest(self.folder, f"latest-{self.kind}")
+        if not self._is_part:
+            point_latest(self.folder, f"latest-{self.kind}")
 
     @property
     def at_once(self) -> int:
@@ -173,4 +194,5 @@ class Series:
             except ResultsError as error:
                 one = RunSet(errors=[f"run {number}: {error}"])
             found = RunSet(found.documents + one.documents, found.folders + one.folders, found.errors + one.errors)
-        return found
+        failed = (self.folder / side / one.run for one in self.attempts if one.side == side and one.error and one.run)
+        return with_aborted_runs(found, failed)

@@ -12,7 +12,6 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.node import programs as binaries
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import MIN_RUNS
@@ -50,14 +49,9 @@ class Program:
             return SIMULATOR
         return ",".join(file["sha256"] for file in self._find(Path(os.devnull), only_look=True).values())
 
-    def local_binary(self, downloads: Path) -> str:
-        """Return the program's local path (or "simulator"), for a run without network access. Raises ResultsError."""
-        if self.source == SIMULATOR:
-            return SIMULATOR
-        files, own = self._find(downloads, only_look=False), binaries.local_architecture()
-        if file := files.get(own) or files.get(binaries.ANY):
-            return file["path"]
-        raise ResultsError(f"{self.option} has no program for this machine: give one that was built for linux/{own}.")
+    def files(self, downloads: Path) -> dict[str, dict[str, str]]:
+        """Return the program's files on the controller, by architecture. Raises ResultsError."""
+        return self._find(downloads, only_look=False)
 
     def _find(self, downloads: Path, *, only_look: bool) -> dict[str, dict[str, str]]:
         try:

@@ -1,60 +1,45 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-
-"""Start the rounds of a side-by-side comparison, each in its own network, mount and pid namespaces.
-
-PRIVATE to the collection. When a round exits for any reason, the kernel removes its namespaces and kills their
-processes.
-"""
+"""Have a host run the rounds of a side-by-side comparison, and store their results. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 import contextlib
+import dataclasses
 import datetime
 import functools
-import json
 import os
 import secrets
 import shutil
 import typing as t
-from pathlib import Path
 
-import ansible
-
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
-from ansible_collections.warren.load.plugins.module_utils.ownership import lock
+from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils._paired.spec import NICE, SideSpec, Spec
-from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
-from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import raise_on_signals
-from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
+from ansible_collections.warren.load.plugins.plugin_utils._run.controller import describe_controller
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, tree_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain, write
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 
-from . import supervisor
-from .sides import side_spec
+from . import round_results
+from .driver import StoppedError
+from .request import QUICK, SIMULATOR
+from .sides import RoundLoad, side_settings, side_spec
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Callable, Mapping, Sequence
+    from pathlib import Path
 
-    from ansible.template import Templar
-
-    from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
-    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
-    from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+    from ansible_collections.warren.load.plugins.module_utils.paired.spec import SideResult, SideSpec, Spec
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
 
     from .record import Series
     from .request import Program
+    from .round_host import Installed, RoundHost
+    from .sides import Context
 
-ENTER = [
-    # Raise the priority to reduce noise from other programs. If that is not permitted, nice only prints a warning.
-    *("nice", "-n", str(NICE)),
-    *("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc"),
-    # Keep the shell as pid 1, so that it reaps orphaned processes.
-    *("sh", "-c", 'ip link set lo up && mount -t tmpfs -o mode=755 tmpfs /run && "$@"; exit $?', "sh"),
-]
 TRACES = "traces"  # the folder of a series that has the profiles of the slower RPCs
 DEFAULTS = {
     "profile": True,
@@ -63,104 +48,159 @@ DEFAULTS = {
     "latency_seconds": 14.0,
     "memory_profile_rate": 65536,  # Go's default yields too few samples to detect a small increase
 }
-# The objectives for which a round has measurements.
-OBJECTIVES = (
-    *("manager-memory", "api-latency-p50", "api-latency-p99", "list-average", "service-creation"),
-    *(f"reads-during-{write}-{statistic}" for write in ("create", "delete") for statistic in ("p50", "p99")),
-    *("failed-creations", "calls-answered", "wrong-replies", "calls-refused", "writes-applied"),
-    *("containers-running", "containers-stable", "process-stability"),
-)
-_PROGRAM = (
-    "import runpy, sys; sys.path[:] = [*filter(None, sys.path), *sys.argv[2:]]; "
-    "runpy.run_module('ansible_collections.warren.load.plugins.plugin_utils._paired', run_name='__main__')"
-)
-_LOCK_EXPIRY = 3600.0  # seconds; for display only, because a local lock is held until its process exits
 
 
-@contextlib.contextmanager
-def sandbox_locked(cluster: Settings, series: str) -> Iterator[None]:
-    """Hold the sandbox's lock, so that no other load test runs during the comparison. Raises ResultsError."""
-    path, now = cluster["lock_file"], lock.uptime()
-    with raise_on_signals():
-        try:
-            lock.acquire(path, lock.new_lock(cluster["name"], series, _LOCK_EXPIRY, now, os.getpid()), now)
-        except (lock.Locked, state_folder.StateFolderError) as error:
-            raise ResultsError(str(error)) from error
-        except OSError as error:
-            raise ResultsError(state_folder.write_error_message("The lock", path, error)) from error
-        try:
-            yield
-        finally:
-            lock.release(path, series, lock.uptime())
+@dataclasses.dataclass(frozen=True)
+class Batch:
+    """Rounds of one load, which ``series`` records. With ``only_base``, both sides run the base program."""
+
+    series: Series
+    load: RoundLoad
+    only_base: bool = False
+
+    def program_of(self, side: str) -> str:
+        return "base" if self.only_base else side
 
 
 class Rounds:
-    """Builds the job of each round of a series."""
+    """Runs rounds on ``host``. Its methods raise ResultsError if the host cannot be prepared, or a file not written."""
 
-    def __init__(
-        self,
-        series: Series,
-        programs_by_side: Mapping[str, Program],
-        variables: Mapping[str, object],
-        templar: Templar,
-        loader: DataLoader,
-    ) -> None:
-        self._series, self._programs, self._context = series, programs_by_side, (variables, templar, loader)
-        self._cluster = cluster = cluster_lookup.derive(*self._context)
-        self._folder = f"{cluster['state_dir']}/{series.folder.name}"
+    def __init__(self, host: RoundHost, programs: Mapping[str, Program], context: Context) -> None:
+        variables, templar, loader = self._context = context
+        self._host, self._programs = host, programs
+        self._cluster = cluster_lookup.derive(*context)
         public = public_variables(templar, loader, variables)
         self._settings: Measurements = {
             name: one if public.given(name) is None else public.get(name) for name, one in DEFAULTS.items()
         }
+        self.load = RoundLoad.of(self._cluster, public)
+        self.profiles = bool(self._settings["profile"]) and all(one.source != SIMULATOR for one in programs.values())
 
-    @property
-    def profiles(self) -> bool:
-        return bool(self._settings["profile"]) and all(side["binary"] for side in self._sides)
+    def prepare(self) -> Installed:
+        """Lock the host and install the programs, unless that is done."""
+        return self._host.installed
 
-    def job(self, log: Path, trace: Sequence[str] = ()) -> supervisor.Job:
-        """Prepare the next round, or one that only profiles the RPCs in ``trace``. Raises ResultsError."""
-        series, cluster, path = self._series, self._cluster, f"{self._folder}/round.json"
-        shutil.rmtree(series.folder / TRACES, ignore_errors=True)
-        sides = []
-        for side in self._sides:
-            run_id = f"{datetime.datetime.now(datetime.UTC):%Y%m%d-%H%M%S}-{secrets.token_hex(2)}"
-            folder = series.folder / TRACES / side["name"] if trace else series.folder / side["name"] / run_id
-            sides.append(side | {"id": run_id, "folder": str(folder)})
+    def play(self, batch: Batch, log: Path, on_output: Callable[[str], None]) -> None:
+        """Run a batch's next round, and write the results of its sides. Raises StoppedError if the test bed fails."""
+        shutil.rmtree(batch.series.folder / TRACES, ignore_errors=True)
+        spec, started = self._spec(batch), _now().isoformat()
+        sides = self._run(spec, log, on_output)
         objectives = self._context[2].load_from_file(f"{COLLECTION}/roles/load/files/objectives.yml")
-        spec: Spec = {
-            "round": f"{series.folder.name}/{len(series.attempts) // 2 + 1}",
+        documents = {}
+        for one in (one for one in spec["sides"] if one["name"] in sides):
+            known = self._known(batch, one)
+            known.run.update(started=started, finished=_now().isoformat(), seed=spec["seed"])
+            documents[one["name"]] = round_results.judge(sides[one["name"]], known, objectives, self._secrets)
+        _check_test_bed(list(documents.values()))
+        for name, document in documents.items():
+            folder = batch.series.folder / name / document["run"]["id"]
+            round_results.write_files(sides[name], folder, self._secrets)
+            round_results.write_results(document, folder)
+
+    def trace(self, batch: Batch, methods: Sequence[str]) -> None:
+        """Run a round that only profiles ``methods``. If it fails, the report names fewer functions."""
+        spec, folder = self._spec(batch), batch.series.folder
+        with contextlib.suppress(StoppedError):
+            sides = self._run(spec | {"trace": list(methods)}, folder / "logs/traces.log", lambda _line: None)
+            for name, side in sides.items():
+                round_results.write_files(side, folder / TRACES / name, self._secrets)
+
+    def _run(self, spec: Spec, log: Path, on_output: Callable[[str], None]) -> dict[str, SideResult]:
+        lines: list[str] = []
+
+        def show(*more: str) -> None:
+            lines.extend(plain(line, secrets=self._secrets) for line in more)
+            write(log, "".join(f"{line}\n" for line in lines).encode())
+
+        def on_status(status: dict[str, object]) -> None:
+            line = f"{status.get('text')} running"
+            if status.get("text") in (None, "starting") or line in lines:
+                line = ""
+            else:
+                show(line)
+            on_output(line)
+
+        sides = self._host.run(spec, on_status)
+        show(
+            *(line for name, one in sides.items() if one["error"] for line in (*one["log"], f"{name}: {one['error']}"))
+        )
+        return sides
+
+    def _spec(self, batch: Batch) -> Spec:
+        series, load = batch.series, batch.load
+        names = ("base", "new") if series.pending()[:1] == ["base"] else ("new", "base")
+        return {
+            "round": f"{series.id}/{len(series.attempts) // 2 + 1}",
             "seed": series.next_seed(),
-            "sides": sides[:: 1 if series.pending()[:1] == ["base"] else -1],
-            "services": cluster["services"],
-            "replicas": cluster["replicas"],
-            "image": cluster["images"][0],
-            "kinds": cluster["kinds"],
-            "workers": cluster["hollow_workers"],
+            "sides": [self._side(batch, name) for name in names],
+            "services": load.services,
+            "replicas": load.replicas,
+            "image": self._cluster["images"][0],
+            "kinds": load.kinds,
+            "workers": load.workers,
             "rate": require(self._settings, "latency_rate"),
             "seconds": require(self._settings, "latency_seconds"),
+            "running_seconds": load.running_seconds,
             "profile": self.profiles,
-            "trace": list(trace),
-            "objectives": [one for one in objectives if one["id"] in OBJECTIVES],
+            "trace": [],
         }
-        try:
-            state_folder.remove(self._folder)
-            state_folder.make(self._folder)
-            state_folder.write(path, json.dumps(spec))
-            state_folder.write(f"{self._folder}/simulator.pyz", _simulator())
-        except state_folder.StateFolderError as error:
-            raise ResultsError(str(error)) from error
-        except OSError as error:
-            raise ResultsError(state_folder.write_error_message("A round's state", self._folder, error)) from error
-        paths = (str(Path(COLLECTION).parents[2]), str(Path(ansible.__file__).parents[1]))
-        command = [*ENTER, cluster["python"], "-c", _PROGRAM, path, *paths]
-        job = supervisor.Job(playbook="", arguments=[], log=str(log), own_cluster=True, collections=[])
-        return job | {"command": command, "folder": self._folder}
+
+    def _side(self, batch: Batch, name: str) -> SideSpec:
+        installed, rate = self._host.installed, self._settings["memory_profile_rate"]
+        program = installed.programs[batch.program_of(name)]
+        settings = side_settings(name, f"{self._host.work_dir}/{name}", program, batch.load.workers, self._cluster)
+        settings["python"], settings["simulator"] = installed.python, installed.simulator
+        settings["environment"] = {"GODEBUG": f"memprofilerate={rate}"} if rate else {}
+        return side_spec(name, f"{_now():%Y%m%d-%H%M%S}-{secrets.token_hex(2)}", settings, program, self._context)
+
+    def _known(self, batch: Batch, side: SideSpec) -> round_results.Known:
+        cluster, load, which = self._cluster, batch.load, batch.program_of(side["name"])
+        program, given = self._host.installed.programs[which], self._recorded
+        run: Measurements = {
+            "id": side["id"],
+            "cluster": cluster["name"],
+            "scenario": QUICK,
+            "scale": cluster["scale"],
+            "services": load.services,
+            "replicas": load.replicas,
+            "containers": load.containers,
+            "image": cluster["image"],
+            "dialect": side["dialect"],
+            "fail_at": cluster["fail_at"],
+            "profiling": bool(self._settings["profile"] and program),
+            "settings": given["settings"] | self._settings,
+            "digests": given["digests"],
+        }
+        name = os.path.basename(displayable_url(self._programs[which].source))
+        identity = {key: program[key] for key in ("path", "sha256", "version") if program}
+        environment: Measurements = {
+            "program": {"name": name, "simulator": not program, **identity},
+            "hosts": [self._host.installed.facts],
+            "generator": cluster["generator"],
+            "workers_ready": load.workers,
+            "hollow_workers": load.workers,
+            "costs": "real" if program else cluster["costs"],
+            "clock_factor": cluster["clock_factor"],
+            "controller": describe_controller(),
+        }
+        return round_results.Known(run, environment, [*["simulator"] * (not program), "hollow", "shared-host"])
 
     @functools.cached_property
-    def _sides(self) -> list[SideSpec]:
-        return [
-            side_spec(name, one, self._folder, self._settings, self._context) for name, one in self._programs.items()
-        ]
+    def _recorded(self) -> dict[str, t.Any]:
+        return recorded.settings_and_digests(*self._context, self._cluster)
+
+    @functools.cached_property
+    def _secrets(self) -> Secrets:
+        return collect_secrets(self._context[0], self._context[1].template)
 
 
-_simulator = functools.cache(simulator_archive.build)
+def _check_test_bed(documents: Sequence[Results]) -> None:
+    """Raise StoppedError if the test bed broke, unless a side failed by itself, for example by filling the disk."""
+    if all(one["judgement"]["verdict"] != "fail" for one in documents):
+        for bed in filter(None, (tree_at(one["audit"], "test_bed") for one in documents)):
+            remedy = f" {bed['remedy']}" if bed["kind"] == "disk" else ""  # the other remedies name a round's files
+            raise StoppedError(f"A round is invalid, because {bed['failure']}.{remedy}")
+
+
+def _now() -> datetime.datetime:
+    return datetime.datetime.now(datetime.UTC)

@@ -1,118 +1,162 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Describe the load and the two clusters of a side-by-side round. PRIVATE to the collection.
 
-"""Describe the two clusters of a side-by-side round. PRIVATE to the collection.
-
-The nodes' commands are read from the roles' tasks, so a round starts them as every playbook does.
+The nodes' commands come from the roles' defaults, so a user's changes to those apply to a round too.
 """
 
 from __future__ import annotations
 
+import dataclasses
 import typing as t
-from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.node import host, programs
+from ansible_collections.warren.load.plugins.module_utils.paired.namespaces import ADDRESSES
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
+from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils._paired.spec import ADDRESSES, SideSpec, Start
-from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
-from ansible_collections.warren.load.plugins.plugin_utils._run.controller import describe_controller
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, plain
-from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import INTERNAL
-
-from .request import QUICK, SIMULATOR, Program
+from ansible_collections.warren.load.plugins.plugin_utils.settings.cluster_facts import node_flags
+from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 
 if t.TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping
 
     from ansible.template import Templar
 
+    from ansible_collections.warren.load.plugins.module_utils.paired.spec import SideSpec, Start
     from ansible_collections.warren.load.plugins.plugin_utils._common.ansible_compat import DataLoader
-    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
     from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
 
     Context = tuple[Mapping[str, object], Templar, DataLoader]
 
-_TASKS = {"manager": "Start the first manager", "hollow_workers": "Start the hollow workers"}
-_DEFAULTS: dict[str, object] = {"environment": {}, "directories": [], "unused": [], "ready_ports": []}
+MANAGER, WORKERS = "manager-1", "hollow-workers"
 
 
-def side_spec(name: str, program: Program, folder: str, own: Measurements, context: Context) -> SideSpec:
-    """Describe a side whose state is below ``folder``. ``own`` has the settings of a round. Raises ResultsError."""
+@dataclasses.dataclass(frozen=True)
+class RoundLoad:
+    """The size of each cluster of a round. The calls go on for at least ``running_seconds`` once all containers run."""
+
+    services: int
+    replicas: int
+    workers: int
+    kinds: str = ""
+    running_seconds: float = 2.0
+
+    @classmethod
+    def of(cls, cluster: Settings, public: Public) -> RoundLoad:
+        """Return the load of the settings. The workers of an inventory take no part in a round."""
+        workers = public.get("workers", SCALES[cluster["scale"]]["workers"])
+        return cls(cluster["services"], cluster["replicas"], workers, cluster["kinds"])
+
+    @property
+    def containers(self) -> int:
+        work = workload(self.kinds, "", self.replicas)
+        return sum(work.of(number + 1).containers(self.workers) for number in range(self.services))
+
+
+def role_defaults(role: str, cluster: Settings, context: Context, **more: object) -> Callable[[str], t.Any]:
+    """Return a function that gives the value of one of a role's defaults, or of the variable that overrides it."""
     variables, templar, loader = context
-    cluster = cluster_lookup.derive(*context)
-    binary = program.local_binary(Path(cluster["programs_dir"]))
-    changes = {"state_dir": f"{folder}/{name}", "binary": binary, "memory_profile_rate": own["memory_profile_rate"]}
-    features, copy = None, ""
-    if binary != SIMULATOR:
-        try:
-            features = programs.detect_features(binary)
-        except programs.ProgramError as error:
-            raise ResultsError(f"{program.option}: {error}") from error
-        copy, changes["dialect"] = f"{folder}/{name}/bin/warren", features["dialect"]
-    on_manager = {**variables, "inventory_hostname": cluster["manager_hosts"][0]}
-    settings = cluster_lookup.derive(on_manager, templar, loader, changes | {"binary_sha256": ""})
-    port = settings["managers"][0]["api_address"].rpartition(":")[2]
-    manager = settings["managers"][0] | {"api_address": f"{ADDRESSES[name]}:{port}"}
-    seen = {**settings, "me": manager, "managers": [manager], "simulator": f"{folder}/simulator.pyz"}
-    seen |= {"python": cluster["python"], "fleet": cluster["fleet"]}
-    on_manager |= {"manager_cluster": seen, "binary_program": {**(features or {}), "path": copy}}
-    given = recorded.settings_and_digests(*context, cluster)
-    run = {
-        key: one
-        for key, one in settings.items()
-        if key in ("scale", "services", "replicas", "containers", "dialect", "fail_at")
+    defaults = loader.load_from_file(f"{COLLECTION}/roles/{role}/defaults/main.yml", trusted_as_template=True)
+    known = {**defaults, **variables, f"{role}_cluster": cluster, **more}
+    template = templar.copy_with_new_env(available_variables=known).template
+    return lambda name: template(known[name])
+
+
+def side_settings(name: str, folder: str, program: Mapping[str, t.Any], workers: int, cluster: Settings) -> Settings:
+    """Return ``cluster`` as it would be for a sandbox in ``folder``.
+
+    ``program`` is the result of the module `program`, or {} for the simulator.
+    """
+    asked = cluster["dialect"] if cluster["dialect"] != "auto" else SCALES[cluster["scale"]]["dialect"]
+    dialect = program.get("dialect", asked)
+    tls = "tls" if dialect == "containers" else "plaintext"
+    addresses = {"api_address": f"{ADDRESSES[name]}:8080", "raft_address": "127.0.0.1:7946"}
+    manager = {"name": MANAGER, **addresses, "http_address": "127.0.0.1:9090"}
+    changes = {
+        "sandbox": True,
+        "binary": program.get("path", ""),
+        "simulated": not program,
+        "dialect": dialect,
+        "tls": tls,
+        "ca_file": f"{folder}/{MANAGER}/home/.warren/certs/manager-{MANAGER}/ca.crt" if tls == "tls" else "",
+        "dir": folder,
+        "node_dir": f"{folder}/{MANAGER}",
+        "me": manager,
+        "managers": [manager],
+        "raft_map": "",
+        "hollow_workers": workers,
+        "hollow_prefix": "worker-",
+        "fleet": {"name": WORKERS, "first": 1, "count": workers},
+        "fleet_hosts": [],
     }
-    run |= {
-        "cluster": settings["name"],
-        "scenario": QUICK,
-        "image": plain(settings["image"]),
-        "digests": given["digests"],
-    }
+    settings = t.cast("Settings", {**cluster, **changes})
+    settings["_flags"] = node_flags(settings)
+    return settings
+
+
+def side_spec(name: str, run_id: str, settings: Settings, program: Mapping[str, t.Any], context: Context) -> SideSpec:
+    """Describe a side. ``settings`` come from side_settings()."""
+    copy = f"{settings['dir']}/bin/warren" if program else ""
+    manager = role_defaults(
+        "manager", settings, context, inventory_hostname=MANAGER, binary_program={**program, "path": copy}
+    )
+    workers = _workers(role_defaults("hollow_workers", settings, context))
     return {
         "name": name,
-        "id": "",
-        "folder": "",
-        "binary": binary if copy else "",
+        "id": run_id,
+        "folder": settings["dir"],
+        "binary": settings["binary"],
         "copy": copy,
-        "manager": _start("manager", (on_manager, templar, loader)),
-        "workers": _start("hollow_workers", ({**variables, "hollow_workers_cluster": seen}, templar, loader)),
-        "api_address": manager["api_address"],
-        "http_address": manager["http_address"] or "",
+        "manager": _manager(manager, settings),
+        "workers": workers,
+        "stats_file": f"{workers['chdir']}/stats.json",
+        "api_address": settings["me"]["api_address"],
+        "http_address": settings["me"]["http_address"] or "",
         "dialect": settings["dialect"],
         "tls": settings["tls"],
         "tls_name": settings["tls_name"],
         "ca_file": settings["ca_file"],
-        "run": run | {"profiling": bool(own["profile"] and copy), "settings": given["settings"] | own},
-        "environment": _environment(settings, program, binary if copy else ""),
-        "marks": [*["simulator"] * (not copy), "hollow", "shared-host"],
     }
 
 
-def _start(role: str, context: Context) -> Start:
-    """Return the arguments with which ``role`` would start its node."""
-    variables, templar, loader = context
-    defaults, tasks = (
-        loader.load_from_file(f"{COLLECTION}/roles/{role}/{part}/main.yml", trusted_as_template=True)
-        for part in ("defaults", "tasks")
-    )
-    task = next(one for one in tasks if one["name"] == _TASKS[role])
-    template = templar.copy_with_new_env(available_variables={**defaults, **variables}).template
-    given = {name: template(one) for name, one in task["warren.load.process"].items() if name in Start.__annotations__}
-    retrying = {"ready_timeout": float(given["ready_timeout"]), "retries": task.get("retries", 0)}
-    return t.cast(Start, _DEFAULTS | given | retrying)
-
-
-def _environment(settings: Settings, program: Program, binary: str) -> Measurements:
-    facts = host.gather_facts(settings["state_dir"], settings["generator"])[0]
-    known = {"path": binary, "sha256": program.identity(), "version": host.version(binary)} if binary else {}
-    machine = {key: one for key, one in facts.items() if key not in INTERNAL}
+def _manager(default: Callable[[str], t.Any], settings: Settings) -> Start:
     return {
-        "program": {"name": settings["program"] if binary else SIMULATOR, "simulator": not binary, **known},
-        "hosts": [{"name": settings["generator"], "kind": "generator", **machine}],
-        "workers_ready": settings["hollow_workers"],
-        "hollow_workers": settings["hollow_workers"],
-        "costs": "real" if binary else settings["costs"],
-        "clock_factor": settings["clock_factor"],
-        "controller": describe_controller(),
+        "name": MANAGER,
+        "argv": [
+            *default("manager_program"),
+            "cluster",
+            "init",
+            *default("manager_addresses"),
+            *default("manager_flags"),
+        ],
+        "environment": {"HOME": default("manager_home"), **settings["environment"]},
+        "directories": [default("manager_home")],
+        "unused": default("manager_unused"),
+        "chdir": settings["node_dir"],
+        "pid_file": default("manager_pid_file"),
+        "log_file": default("manager_log_file"),
+        "ready_pattern": "gRPC API listening on",
+        "ready_ports": [settings["me"]["api_address"]],
+        "ready_timeout": 60,
+        "retries": 2,
+    }
+
+
+def _workers(default: Callable[[str], t.Any]) -> Start:
+    folder = default("hollow_workers_dir")
+    return {
+        "name": WORKERS,
+        "argv": default("hollow_workers_argv"),
+        "environment": {},
+        "directories": [],
+        "unused": [],
+        "chdir": folder,
+        "pid_file": f"{folder}/pid.json",
+        "log_file": f"{folder}/log",
+        "ready_pattern": "Hollow workers are running",
+        "ready_ports": [],
+        "ready_timeout": duration_seconds(str(default("hollow_workers_ready_timeout"))),
+        "retries": 0,
     }

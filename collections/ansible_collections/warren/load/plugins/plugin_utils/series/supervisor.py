@@ -7,8 +7,7 @@
 PRIVATE to the collection. The program imports nothing from the collection.
 
 It reads a job from stdin as one line of JSON, and copies the playbook's output to the job's log and to stdout. EOF on
-stdin means that the controller has died. The program then kills the playbook and runs cleanup.yml. A side-by-side round
-runs in its own Linux namespaces, so the program only removes its folder instead.
+stdin means that the controller has died. The program then kills the playbook and runs cleanup.yml.
 """
 
 from __future__ import annotations
@@ -18,17 +17,14 @@ import json
 import os
 import re
 import select
-import shutil
 import signal
 import subprocess
 import sys
-import time
 import typing as t
 
 CLEANUP = "warren.load.cleanup"
 _NORMAL_EXIT_CODES = (0, 2)  # exit codes of a load test that reached its own cleanup
 _POLL_SECONDS = 0.2
-_KILL_SECONDS = 5.0  # the longest wait for the processes of a killed job to end
 _PLAN = re.compile(r"Plan of run ([\w-]+)")
 
 
@@ -40,20 +36,10 @@ class Job(t.TypedDict):
     log: str
     own_cluster: bool  # whether the run starts its own cluster, which must be removed after an interruption
     collections: list[str]
-    command: t.NotRequired[list[str]]  # the command of a side-by-side round, which runs instead of a playbook
-    folder: t.NotRequired[str]  # the folder that holds all of a round's state
 
 
 def main() -> int:
     job: Job = json.loads(sys.stdin.readline())
-    try:
-        return _supervise(job)
-    finally:
-        if "folder" in job:
-            shutil.rmtree(job["folder"], ignore_errors=True)
-
-
-def _supervise(job: Job) -> int:
     run_id = ""  # parsed from the run's output, where it appears before the run creates anything
     with open(job["log"], "a", encoding="utf-8", buffering=1) as log:
 
@@ -66,7 +52,7 @@ def _supervise(job: Job) -> int:
                     os.write(descriptor, f"{line}\n".encode("utf-8", "replace"))
 
         code = _play(job["playbook"], job, relay, lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
-        if code not in _NORMAL_EXIT_CODES and "command" not in job and (run_id or job["own_cluster"]):
+        if code not in _NORMAL_EXIT_CODES and (run_id or job["own_cluster"]):
             _play(CLEANUP, job | {"arguments": [*job["arguments"], f"-eload_only_run={run_id}"]}, relay, lambda: False)
     return code
 
@@ -76,7 +62,7 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
     arguments = [*job["arguments"], *(["-ewarren_load_confirm=false"] if playbook == CLEANUP else [])]
     # Do not use ansible-runner: it always writes the environment and the arguments to a file, secrets included.
     with subprocess.Popen(
-        job.get("command") or [sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
+        [sys.executable, "-P", "-u", "-m", "ansible", "playbook", *arguments, playbook],
         stdin=subprocess.DEVNULL,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
@@ -99,21 +85,7 @@ def _play(playbook: str, job: Job, relay: t.Callable[[str], None], cancel: t.Cal
                 break
         if partial:
             relay(partial.decode("utf-8", "replace"))
-    if "command" in job:
-        _await_end(process.pid)
     return process.returncode if process.returncode >= 0 else 128 - process.returncode
-
-
-def _await_end(group: int) -> None:
-    """Wait until all processes in a process group have exited.
-
-    This also waits for the job's pid namespace, because its init process is in the group and exits last.
-    """
-    end = time.monotonic() + _KILL_SECONDS
-    with contextlib.suppress(ProcessLookupError, PermissionError):  # macOS refuses a group of zombies
-        while time.monotonic() < end:
-            os.killpg(group, 0)
-            time.sleep(_POLL_SECONDS / 10)
 
 
 if __name__ == "__main__":

@@ -68,7 +68,7 @@ def derive(public: Public, around: Surroundings) -> Settings:
         "_network": _network(cluster),
         "errors": list(dict.fromkeys(public.errors)),
     }
-    settings["_flags"] = _flags(settings)
+    settings["_flags"] = node_flags(settings)
     return settings
 
 
@@ -295,7 +295,7 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
     return fault
 
 
-def _flags(facts: Settings) -> dict[str, list[str]]:
+def node_flags(facts: Settings) -> dict[str, list[str]]:
     """Return the command-line flags that the settings add for a simulated manager and for hollow workers."""
     both = ["--dialect", facts["dialect"], "--clock-factor", f"{facts['clock_factor']}"]
     manager = [*(["--manager-only"] if facts["dialect"] == "containers" else []), *both, "--costs", facts["costs"]]

@@ -8,7 +8,7 @@ import json
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._paired import trace
+from ansible_collections.warren.load.plugins.module_utils.paired import trace
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.call_traces import trace_gains
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import SLOWER, Change
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure

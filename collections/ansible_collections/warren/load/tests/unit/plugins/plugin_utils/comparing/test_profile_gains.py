@@ -20,10 +20,13 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.profile import (
     ValueType,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import profile_gains as module
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.answered_calls import answered_calls
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_gains import profile_gains
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_owners import stable_name
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.profile_usage import read_usage
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet
+from ansible_collections.warren.load.tests.support import stored_runs
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.made import binomial, encoded, heap
 
 W = "github.com/cuemby/warren/"
@@ -197,6 +200,23 @@ def test_a_new_function_counts_for_the_line_that_calls_it(runs):
     gain = profile_gains(runs("base"), runs("new", {**PROGRAM, added: 0.7})).gains[0]
     assert gain.function == "api.(*Server).ListServices"
     assert gain.sentence.endswith("most of it in api.audit.")
+
+
+def test_a_function_that_cost_almost_nothing_gets_no_percentage(runs):
+    found = profile_gains(runs("base", {**PROGRAM, TICKS: 0.1}), runs("new", {**PROGRAM, TICKS: 50.0}))
+    assert found.gains[0].sentence.startswith("scheduler.(*Scheduler).schedule uses ")
+    assert " per second (little before)" in found.gains[0].sentence
+
+
+def test_a_large_size_names_the_function_from_three_rounds(runs, tmp_path):
+    sides = []
+    for name, program, cpu in (("base", PROGRAM, 30.0), ("new", {**PROGRAM, TICKS: 40.0}, 60.0)):
+        documents = [stored_runs.run(at) for at in range(3)]
+        for at, one in enumerate(documents):
+            one["measurements"] = {"latency": {"turns": {"round": str(at)}}, "cost": {"manager_cpu": cpu}}
+        sides.append(RunSet(documents, runs(name, program)[:3]))
+    outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
+    assert outcome.sentence == "With 100 nodes, Manager CPU is 2.0 times as high, in scheduler.(*Scheduler).schedule."
 
 
 def test_a_new_goroutine_is_named_and_its_name_stays_text(runs):

@@ -115,11 +115,25 @@ def test_a_noisy_tail_does_not_decide_the_verdict(factor, verdict):
     assert "not enough runs" not in str(next(one for one in report.sections if one.id == "measurements").tables)
 
 
-def test_a_gain_is_not_faster_beside_a_likely_loss():
+def test_a_gain_is_not_stored_as_faster_beside_a_likely_loss():
     report = compare(side("base"), side("new", 0.5, create=[3, 6, 2.5]))
     assert outcome(report) == ("not enough runs", True)
-    assert report.sentence.startswith("Create p50 +19 %, but that may be noise.")
+    assert (report.headline, report.sentence[:22]) == ("✓ FASTER", "API latency p50 -50 %.")
     assert outcome(compare(side("base"), side("new", 0.5))) == ("faster", True)
+
+
+def test_an_undecided_secondary_measurement_does_not_set_the_headline():
+    report = compare(side("base"), side("new", create=[3, 6, 2.5]))
+    assert (report.headline, report.style) == ("✓ NO CHANGE", "pass")
+    assert report.sentence.startswith(
+        "No change beyond ±0.3 % in API latency p50 and ±0.3 % in Manager CPU. Create p50"
+    )
+    assert "Create p50 +19 %, but that may be noise." in report.sentence
+    assert (report.summary["verdict"], report.suite.cases[-1].kind) == ("not enough runs", "not enough runs")
+
+
+def test_a_red_comparison_keeps_its_headline():
+    assert compare(side("base"), side("new", cpu=[10, 60, 20])).headline == "✗ NOT ENOUGH RUNS"
 
 
 def test_a_row_that_is_only_noise_is_left_out_of_the_summary():

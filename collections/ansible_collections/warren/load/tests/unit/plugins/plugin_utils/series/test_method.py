@@ -1,84 +1,84 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""Which comparisons run side by side."""
 
 from __future__ import annotations
 
-import os
-import sys
-
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.plugin_utils.series import method
 from ansible_collections.warren.load.plugins.plugin_utils.settings.declarations import SETTINGS
 from ansible_collections.warren.load.plugins.plugin_utils.settings.public_variables import public_variables
 from ansible_collections.warren.load.tests.support.runs import make_run
 
 
+def inventory(managers=1, workers=0, **variables):
+    """The variables of the first of some hosts behind SSH, which is also the generator."""
+    groups = {
+        "managers": [f"manager-{at + 1}" for at in range(managers)],
+        "workers": [f"worker-{at}" for at in range(workers)],
+    }
+    names = [*groups["managers"], *groups["workers"]]
+    hosts = {name: {"ansible_host": f"192.0.2.{at + 1}", **variables} for at, name in enumerate(names)}
+    own = {"inventory_hostname": "manager-1", "ansible_connection": "ssh", "warren_load_sandbox": False}
+    facts = {
+        "groups": groups | {"all": names, "generators": names[:1]},
+        "hostvars": hosts,
+        "warren_load_binary": __file__,
+    }
+    return {"facts": facts | own | variables}
+
+
 @pytest.fixture
-def obstacle(tmp_path):
-    def first(playbook="", scenario_file="", **settings):
-        run = make_run(tmp_path, "quick", **settings)
+def obstacles(tmp_path):
+    def find(playbook="", scenario_file="", facts=None, **settings):
+        run = make_run(tmp_path, "quick", facts, **settings)
         raw, templar, loader = run.variables.context
         cluster = run.settings | {"scenario_file": scenario_file}
-        return next(method.load_obstacles(playbook, cluster, public_variables(templar, loader, raw)), "")
+        return list(method.load_obstacles(playbook, cluster, public_variables(templar, loader, raw)))
 
-    return first
-
-
-@pytest.fixture
-def machine(tmp_path, monkeypatch):
-    monkeypatch.setattr(sys, "platform", "linux")
-    monkeypatch.setattr(state_folder, "is_root", lambda: True)
-    monkeypatch.setattr(os, "sched_getaffinity", lambda _pid: {0, 1}, raising=False)
-    monkeypatch.setattr(method, "ENTER", ["true"])
-    cluster = make_run(tmp_path, "quick").settings
-    return lambda *sources: next(method.machine_obstacles(cluster, sources), "")
+    return find
 
 
-def test_the_default_load_runs_side_by_side(obstacle):
-    assert obstacle() == obstacle(latency_rate=500, latency_seconds=40, profile=False, seed=1, services=5) == ""
+@pytest.mark.parametrize(
+    "given",
+    [
+        {},
+        {"latency_rate": 500, "latency_seconds": 40, "profile": False, "seed": 1, "services": 5},
+        inventory(),
+        inventory(workers=50, warren_load_worker_kind="hollow"),
+    ],
+)
+def test_the_default_load_runs_side_by_side(obstacles, given):
+    assert obstacles(**given) == []
 
 
 def test_the_sections_and_settings_exist():
     assert set(method._SECTIONS) <= {one.section for one in SETTINGS.values()}
-    assert set(method._HONOURED) <= SETTINGS.keys()
+    assert {*method._HONOURED, *method._SIZE_SETTINGS} <= SETTINGS.keys()
 
 
 @pytest.mark.parametrize(
-    ("given", "words"),
+    ("given", "reason", "remedy"),
     [
-        ({"playbook": "load-small"}, "only the default load"),
-        ({"scenario_file": "mine.yml"}, "only the default load"),
-        ({"sandbox": False}, "only one cluster"),
-        ({"managers": 3}, "several managers"),
-        ({"services": 200}, "would slow each other"),
-        ({"workers": 50}, "1 to 10 workers"),
-        ({"latency_concurrency": 4}, "warren_load_latency_concurrency needs a full load test"),
-        ({"latency_arrivals": "poisson"}, "warren_load_latency_arrivals needs"),
-        ({"create_rate": 0}, "warren_load_create_rate needs"),
+        ({"playbook": "load-small"}, "only the default load", "leave out playbook"),
+        ({"scenario_file": "mine.yml"}, "only the default load", "leave out scenario_file"),
+        (inventory(workers=2), "real workers", "set warren_load_worker_kind=hollow"),
+        ({"worker_kind": "real"}, "real workers", "set warren_load_worker_kind=hollow"),
+        (inventory(managers=3), "several managers", "set warren_load_managers=1"),
+        ({"services": 200}, "over 50 services", "leave out warren_load_services"),
+        ({"replicas": 7}, "or 300 containers", "leave out warren_load_replicas"),
+        ({"workers": 50}, "1 to 10 workers", "leave out warren_load_workers"),
+        ({"create_rate": 0}, "warren_load_create_rate needs", "leave out warren_load_create_rate"),
+        (
+            {"playbook": "load-small", **inventory(workers=1)},
+            "real workers",
+            "set warren_load_worker_kind=hollow and leave out playbook",
+        ),
     ],
 )
-def test_what_runs_one_after_the_other(obstacle, given, words):
-    assert words in obstacle(**given)
-
-
-def test_rounds_need_root(machine, monkeypatch):
-    monkeypatch.setattr(state_folder, "is_root", lambda: False)
-    assert "need root" in machine()
-
-
-def test_rounds_need_two_cpus_that_the_job_may_use(machine, monkeypatch):
-    monkeypatch.setattr(os, "sched_getaffinity", lambda _pid: {3})
-    assert machine() == "only one CPU is available"
-
-
-def test_rounds_need_namespaces(machine, monkeypatch):
-    monkeypatch.setattr(method, "ENTER", ["sh", "-c", "echo Operation not permitted >&2; exit 1"])
-    assert machine() == "this machine cannot create namespaces (Operation not permitted)"
-
-
-def test_rounds_cannot_see_files_in_run(machine):
-    assert machine("/opt/run/warren") == ""
-    assert "a file in /run" in machine("/run/media/warren")
+def test_what_runs_one_after_the_other(obstacles, given, reason, remedy):
+    found = obstacles(**given)
+    assert reason in found[0].reason
+    assert method.remedy(found) == remedy

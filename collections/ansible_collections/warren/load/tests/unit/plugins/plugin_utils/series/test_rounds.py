@@ -1,56 +1,40 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
+"""What the controller asks of the host of a comparison's rounds, and what it makes of the answers."""
 
 from __future__ import annotations
 
-import json
-import os
-import signal
-import subprocess
-import sys
+import base64
 from pathlib import Path
 
 import pytest
+import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
-from ansible_collections.warren.load.plugins.plugin_utils.actions.playbook_process import Ended
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
-from ansible_collections.warren.load.plugins.plugin_utils.series import rounds
-from ansible_collections.warren.load.tests.support.runs import make_run
-
-
-@pytest.fixture
-def cluster(tmp_path):
-    return make_run(tmp_path, "quick").settings
-
-
-# The roles need the collection's filters, which only a process with Ansible's plugin loader finds.
-NEXT_ROUND = """
-import json, pathlib, sys
-from ansible.plugins.loader import init_plugin_loader
-init_plugin_loader()
-from ansible_collections.warren.load.plugins.plugin_utils.series import record, request, rounds
-from ansible_collections.warren.load.tests.support.runs import make_run
-folder, (variables, settings) = pathlib.Path(sys.argv[1]), json.loads(sys.argv[2])
-raw, templar, loader = make_run(folder, "quick", **settings).variables.context
-programs = {side: request.Program(f"{side}_binary", "simulator") for side in ("base", "new")}
-series = record.Series.new(folder / "results", "ab", None, 7, {})
-job = rounds.Rounds(series, programs, raw | variables, templar, loader).job(folder / "log")
-print(pathlib.Path(job["folder"], "round.json").read_text())
-"""
+from ansible_collections.warren.load.plugins.plugin_utils.series.driver import StoppedError
+from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
 
 
 @pytest.fixture
 def round_spec(tmp_path):
-    """Return the input of the next round, with the simulator on both sides."""
-
     def make(variables=(), **settings):
-        command = [sys.executable, "-c", NEXT_ROUND, tmp_path, json.dumps([dict(variables), settings])]
-        environment = os.environ | {"ANSIBLE_COLLECTIONS_PATH": str(Path(COLLECTION).parents[2])}
-        return json.loads(subprocess.check_output(command, env=environment, stdin=subprocess.DEVNULL))
+        comparison = Comparison(tmp_path, lambda _spec: {"sides": {}}, variables, **settings)
+        comparison.play()
+        return comparison.specs[0]
 
     return make
+
+
+def changed(folder, change, **settings):
+    """Return a comparison in which ``change`` edits the results of each round."""
+
+    def answer(spec):
+        change(sides := replayed(spec))
+        return {"sides": sides}
+
+    return Comparison(folder, answer, **settings)
 
 
 def test_the_sides_share_no_address_and_no_folder(round_spec):
@@ -61,41 +45,103 @@ def test_the_sides_share_no_address_and_no_folder(round_spec):
         assert side["api_address"] in side["workers"]["argv"]
 
 
-def test_nodes_start_as_their_roles_start_them(round_spec):
-    spec = round_spec({"manager_flags": ["--log-level", "debug"]}, workers=4, repairs=["reconnect"])
+def test_the_user_s_settings_and_role_variables_apply(round_spec):
+    settings = {"latency_rate": 20, "latency_seconds": 40, "memory_profile_rate": 1024, "repairs": ["reconnect"]}
+    spec = round_spec({"manager_flags": ["--log-level", "debug"]}, workers=4, **settings)
+    assert [spec[key] for key in ("rate", "seconds")] == [20, 40]
     for side in spec["sides"]:
+        assert side["manager"]["environment"]["GODEBUG"] == "memprofilerate=1024"
         assert side["manager"]["argv"][-2:] == ["--log-level", "debug"]
-        assert side["manager"]["retries"] == 2
         assert " --count 4 " in " ".join(side["workers"]["argv"])
         assert " --repair reconnect" in " ".join(side["workers"]["argv"])
 
 
-def test_the_user_s_settings_stay(round_spec):
-    spec = round_spec(latency_rate=20, latency_seconds=40, memory_profile_rate=1024)
-    assert [spec[key] for key in ("rate", "seconds")] == [20, 40]
-    assert spec["sides"][0]["manager"]["environment"]["GODEBUG"] == "memprofilerate=1024"
+@pytest.mark.parametrize(
+    ("role", "result", "node"),
+    [("manager", "manager_founded", "manager"), ("hollow_workers", "hollow_workers_start", "workers")],
+)
+def test_nodes_are_awaited_as_their_roles_await_them(round_spec, role, result, node):
+    tasks = yaml.safe_load(Path(COLLECTION, "roles", role, "tasks/main.yml").read_text(encoding="utf-8"))
+    (task,) = (one for one in tasks if one.get("register") == result)
+    start = round_spec()["sides"][0][node]
+    assert start["ready_pattern"] == task["warren.load.process"]["ready_pattern"]
+    assert start["retries"] == task.get("retries", 0)
 
 
-def test_rounds_lock_the_sandbox(cluster):
-    with rounds.sandbox_locked(cluster, "ab-1"):
-        with pytest.raises(ResultsError, match=r"is in use by .*run ab-1"), rounds.sandbox_locked(cluster, "ab-2"):
-            pass
-        assert os.path.exists(cluster["lock_file"])
-    assert not os.path.exists(cluster["lock_file"])
+def test_the_host_is_locked_before_anything_is_installed_and_left_at_the_end(tmp_path):
+    comparison = Comparison(tmp_path, lambda _spec: {"sides": {}})
+    comparison.host.close()
+    assert comparison.calls == []
+    comparison.play()
+    comparison.play()
+    comparison.host.close()
+    modules = [module for module, _arguments in comparison.calls]
+    assert (modules[0], modules.count("run_lock"), modules[-3:]) == ("run_lock", 1, ["_round", "_round", "_round_host"])
+    assert Path(comparison.calls[-1][1]["work_dir"]).name == comparison.calls[0][1]["run_id"]
 
 
-def test_a_second_signal_does_not_interrupt_the_unlocking(cluster, monkeypatch):
-    """After Ctrl-C, Ansible forwards SIGINT to its worker, and then terminates it."""
-    release = rounds.lock.release
+def test_a_host_that_is_in_use_gets_no_round(tmp_path):
+    comparison = Comparison(tmp_path, None)
+    comparison.answers["run_lock"] = {"failed": True, "msg": "Cluster sandbox is in use."}
+    with pytest.raises(ResultsError, match="is in use"):
+        comparison.run()
+    assert len(comparison.calls) == 1
 
-    def terminated_release(*arguments):
-        try:
-            raise OSError
-        except OSError:
-            signal.raise_signal(signal.SIGTERM)
-        release(*arguments)
 
-    monkeypatch.setattr(rounds.lock, "release", terminated_release)
-    with pytest.raises(Ended), rounds.sandbox_locked(cluster, "ab-1"):
-        signal.raise_signal(signal.SIGINT)
-    assert not os.path.exists(cluster["lock_file"])
+def test_a_warren_that_runs_on_an_inventory_s_host_is_refused(tmp_path):
+    comparison = Comparison(tmp_path, None, sandbox=False)
+    comparison.answers["_round_host"]["nodes"] = [4711]
+    with pytest.raises(ResultsError, match=r"^Warren is running on localhost \(process 4711\)"):
+        comparison.host.refuse_running_nodes()
+
+
+def test_a_lost_host_stops_the_comparison_and_counts_against_neither_program(tmp_path):
+    comparison = Comparison(tmp_path, lambda _spec: {"failed": True, "msg": "the host has not answered for 60 s"})
+    assert comparison.run() == (
+        "A round failed on localhost: the host has not answered for 60 s. To continue, add -e "
+        f"resume={comparison.series.folder.name}."
+    )
+    assert comparison.series.attempts == []
+
+
+def crash(sides, free=0.0):
+    del sides["base"]
+    side, manager = sides["new"], sides["new"]["sampler"]["rows"][0]
+    side["error"], manager["ended"] = "CreateService failed with UNAVAILABLE", True
+    side["sampler"]["sampler"]["free"] = {"value": free, "unit": "MB"}
+
+
+def fails_to_start(sides):
+    del sides["base"]
+    sides["new"] |= {"records": {}, "sampler": {}, "cost": {}, "error": "write raft.db: no space left on device"}
+
+
+@pytest.mark.parametrize("change", [crash, fails_to_start])
+def test_a_full_disk_is_not_warren_s_fault(tmp_path, change):
+    comparison = changed(tmp_path, change)
+    with pytest.raises(StoppedError, match=r"because the disk of .* was full\. Free disk space"):
+        comparison.play()
+    assert list(comparison.series.folder.glob("*/*/results.json")) == []
+
+
+def test_a_crash_on_a_disk_with_room_is(tmp_path):
+    assert changed(tmp_path, lambda sides: crash(sides, 900.0)).play()["new"]["judgement"]["verdict"] == "fail"
+
+
+def test_a_host_cannot_write_outside_a_run_s_folder(tmp_path):
+    names = ("../../x.gz", "profiles/../../x.gz", "results.json", "/profiles/x.gz")
+    comparison = changed(tmp_path, lambda sides: sides["new"].update(files=dict.fromkeys(names, "eA==")))
+    assert comparison.play()["new"]["files"] == []
+    assert list(tmp_path.rglob("x.gz")) == []
+
+
+def test_secrets_reach_no_file(tmp_path):
+    def leak(sides):
+        sides["new"] |= {"error": "refused hunter2-hunter2", "log": ["got hunter2-hunter2"]}
+        sides["new"]["files"] = {"samples/a-samples.csv": base64.b64encode(b"error\nhunter2-hunter2\n").decode()}
+
+    comparison = changed(tmp_path, leak, variables={"registry_password": "hunter2-hunter2"})
+    comparison.play()
+    files = [path for path in comparison.series.folder.rglob("*") if path.is_file()]
+    assert [path.name for path in files if b"hunter2" in path.read_bytes()] == []
+    assert {"round.log", "a-samples.csv", "results.json"} <= {path.name for path in files}

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Read a manager's profiles and its allocation counter during a round. PRIVATE to the collection."""
+"""Read a manager's profiles and its allocation counter during a round."""
 
 from __future__ import annotations
 
@@ -12,16 +12,15 @@ import re
 import socket
 import time
 import typing as t
-from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node.profiler import download
-from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import prepare, write
 
 from .side import TIMEOUT, Side
 
 if t.TYPE_CHECKING:
     from collections.abc import AsyncIterator
+
+    from .spec import Tree
 
 MAX_CPU_SECONDS = 3600
 _ALLOCATED = re.compile(rb"^go_memstats_alloc_bytes_total (\S+)$", re.MULTILINE)
@@ -29,11 +28,11 @@ _ERRORS = (OSError, http.client.HTTPException, download.CaptureError)
 
 
 class Profiler:
-    """Saves profiles in the side's results. ``captures`` lists them, and ``unavailable`` says why any is missing."""
+    """Adds profiles to the side's files. ``captures`` lists them, and ``unavailable`` says why any is missing."""
 
     def __init__(self, side: Side) -> None:
         self._side = side
-        self.captures: list[Measurements] = []
+        self.captures: list[Tree] = []
         self.unavailable: list[str] = []
 
     async def allocated(self) -> float | None:
@@ -82,11 +81,10 @@ class Profiler:
 
     def _save(self, moment: str, profile: str, began: float, content: bytes) -> None:
         download.check(content)
-        process, folder = self._side.spec["manager"]["name"], Path(self._side.spec["folder"], "profiles")
+        process = self._side.spec["manager"]["name"]
         file = f"{process}-{moment}-{profile}.pb.gz"
-        prepare(folder)
-        write(folder / file, content)
-        names: Measurements = {
+        self._side.files[f"profiles/{file}"] = content
+        names: Tree = {
             "process": process,
             "kind": "manager",
             "moment": moment,

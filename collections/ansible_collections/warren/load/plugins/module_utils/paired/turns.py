@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Make each call on both clusters, one after the other and in random order. PRIVATE to the collection.
+"""Make each call on both clusters, one after the other and in random order.
 
 Only one call is in flight at any time. If a call outlasts its turn, the later turns wait, so the rate falls and the
 sides never overlap.

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Profile the RPCs that got slower, with no other calls. PRIVATE to the collection.
+"""Profile the RPCs that got slower, with no other calls.
 
 A round has too few creates for a CPU profile, and no CPU profile shows a call that waits. So this sends only the slower
 RPCs, without pauses, while it takes a CPU profile and many goroutine dumps. Nothing is timed.
@@ -12,17 +12,16 @@ from __future__ import annotations
 
 import asyncio
 import itertools
+import json
 import time
 import typing as t
 from collections import Counter
-from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.client import decode_reply
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.call_traces import FILE, Trace
-from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
 
 from .load import NEED_CONTAINERS, Load, blaming, delete_request
 from .profiler import Profiler
+from .spec import TRACE_FILE, Trace
 
 if t.TYPE_CHECKING:
     from .side import Side
@@ -36,7 +35,7 @@ _WRITES = ("CreateService", "DeleteService")
 
 
 async def trace(load: Load, turns: Turns, methods: list[str]) -> None:
-    """Write a Trace of ``methods`` into each side's folder. Raises BrokeOffError."""
+    """Add a Trace of ``methods`` to each side's files. Raises BrokeOffError."""
     await load.create()
     if set(methods) & set(NEED_CONTAINERS):
         await load.await_containers()
@@ -60,8 +59,7 @@ async def _trace_side(side: Side, load: Load, turns: Turns, methods: list[str]) 
         "seconds_per_dump": seconds / dumps,
         "stacks": {stack: count for stack, count in stacks.items() if stack not in idle},
     }
-    prepare(Path(side.spec["folder"]))
-    write(Path(side.spec["folder"], FILE), encode(found))
+    side.files[TRACE_FILE] = json.dumps(found).encode()
 
 
 async def _call(side: Side, load: Load, turns: Turns, methods: list[str], end: float) -> int:

@@ -2,13 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""The load of a round: create services, call every RPC until the time is up, and delete the services.
-
-PRIVATE to the collection.
-"""
+"""The load of a round: create services, call every RPC until the time is up, and delete the services."""
 
 from __future__ import annotations
 
+import asyncio
 import contextlib
 import math
 import time
@@ -24,24 +22,26 @@ from ansible_collections.warren.load.plugins.module_utils.phases.final_checks im
 from ansible_collections.warren.load.plugins.module_utils.phases.observing import Observer, is_running
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplyChecks
-from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
+from ansible_collections.warren.load.plugins.module_utils.phases.workload import Kind, workload
 
 if t.TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
+    from collections.abc import Awaitable, Callable, Iterator, Sequence
 
     from google.protobuf.message import Message
 
     from ansible_collections.warren.load.plugins.module_utils.phases.messages import ContainerRecord, ServiceRecord
 
     from .side import Side
-    from .spec import Spec
+    from .spec import Spec, Tree
     from .turns import Turns
 
+T = t.TypeVar("T")
 # The percentage of each RPC among the calls between the creates and the deletes.
 MIX = {"ListServices": 50, "GetService": 14, "ListNodes": 10, "ListContainers": 10, "UpdateService": 8, "Heartbeat": 8}
 NEED_CONTAINERS = ("ListContainers", "Heartbeat")  # these RPCs are timed only while all containers run on both sides
 WARM_UP_CALLS = 20
-MIN_RUNNING_SECONDS = 2.0  # the calls go on for at least this long after all containers run
+TIMED_WRITES = 50  # the most creates and deletes that are timed; a large round creates its other services first
+FILL_DEADLINE = 120.0  # seconds for creating those other services
 AWAIT_DEADLINE = 60.0  # seconds after which the round ends even if containers do not run
 POLL_INTERVAL = 0.5  # seconds between the ListContainers replies that are decoded
 
@@ -53,6 +53,7 @@ class Load:
         self._spec, self._turns, self._sides = spec, turns, turns.sides
         self.work = workload(spec["kinds"], spec["image"], spec["replicas"])
         self.expected = sum(self.work.of(one + 1).containers(spec["workers"]) for one in range(spec["services"]))
+        self._timed = range(spec["services"])[-TIMED_WRITES:]  # indexes into a side's services
         self.parts: dict[str, range] = {}
         self.polls: dict[str, list[tuple[float, list[ContainerRecord]]]] = {side.name: [] for side in self._sides}
         self._heartbeats: dict[str, bytes] = {}
@@ -68,36 +69,52 @@ class Load:
         finally:
             self.parts[name] = range(first, max(len(side.methods) for side in self._sides))
 
-    async def create(self) -> None:
-        """Create the services, with a list after each."""
-        for _call in range(WARM_UP_CALLS):
-            await self._turns.both("ListServices")
+    async def fill(self) -> None:
+        """Create the services whose creates are not timed, on both sides at once and without pauses."""
         options = {"image": self._spec["image"], "replicas": self._spec["replicas"]}
         for side in self._sides:
             side.reporter.event(BEGINS, options={**options, "kinds": [kind.journaled() for kind in self.work.kinds]})
+        await each(self._sides, self._fill)
+
+    async def _fill(self, side: Side) -> None:
+        deadline = time.monotonic() + FILL_DEADLINE
+        for at in range(self._timed.start):
+            if time.monotonic() > deadline:
+                raise side.break_off(f"only {at} services were created in {FILL_DEADLINE:g} s")
+            self._created(side, await self._turns.call(side, "CreateService", self._create_request(side)))
+
+    async def create(self) -> None:
+        """Create the remaining services, with a list after each."""
+        for _call in range(WARM_UP_CALLS):
+            await self._turns.both("ListServices")
         with self._part("create"):
-            for number in range(1, self._spec["services"] + 1):
-                await self._create(number)
+            for _service in self._timed:
+                replies = await self._turns.both("CreateService", self._create_request)
+                for side, reply in zip(self._sides, replies, strict=True):
+                    self._created(side, reply)
                 await self._turns.both("ListServices")
 
-    async def _create(self, number: int) -> None:
-        kind, sides = self.work.of(number), self._sides
-        names = {side.name: kind.name(side.run_id, number) for side in sides}
-        replicas = kind.containers(self._spec["workers"])
-        for side in sides:
-            side.reporter.event("create", service=names[side.name], replicas=replicas, mode=kind.mode)
-        replies = await self._turns.both("CreateService", lambda side: _encoded(kind.request(names[side.name])))
-        for side, reply in zip(sides, replies, strict=True):
-            with blaming(side):
-                side.services.append(decode_reply("CreateService", reply).service)
-            side.reporter.event("created", service=names[side.name], id=side.services[-1].id, attempts=1)
+    def _next_service(self, side: Side) -> tuple[Kind, str]:
+        number = len(side.services) + 1
+        return self.work.of(number), self.work.of(number).name(side.run_id, number)
+
+    def _create_request(self, side: Side) -> bytes:
+        kind, name = self._next_service(side)
+        side.reporter.event("create", service=name, replicas=kind.containers(self._spec["workers"]), mode=kind.mode)
+        return _encoded(kind.request(name))
+
+    def _created(self, side: Side, reply: bytes) -> None:
+        with blaming(side):
+            service = decode_reply("CreateService", reply).service
+        side.reporter.event("created", service=self._next_service(side)[1], id=service.id, attempts=1)
+        side.services.append(service)
 
     async def call_until(self, end: float) -> None:
-        """Call the RPCs of MIX until the monotonic time ``end``, and until the containers have run for a moment."""
+        """Call the RPCs of MIX until the monotonic time ``end``, and until the containers have run long enough."""
         with self._part("starting"):
             await self.await_containers()
         with self._part("running"):
-            end = max(end, time.monotonic() + MIN_RUNNING_SECONDS)
+            end = max(end, time.monotonic() + self._spec["running_seconds"])
             while self._heartbeats and time.monotonic() < end:
                 await self._call_any(MIX)
 
@@ -110,25 +127,28 @@ class Load:
                 return
             await self._call_any(mix)
         for side, reply in zip(self._sides, await self._turns.both("ListNodes"), strict=True):
-            # A heartbeat that changes nothing: it reports one running container, and the resources that its node has.
-            one = next(filter(is_running, self.polls[side.name][-1][1]))
-            with blaming(side):
-                nodes = {node.id: node.resources for node in decode_reply("ListNodes", reply).nodes}
-            status = {
-                "container_id": one.id,
-                "actual_state": "running",
-                "runtime_container_id": one.runtime_container_id,
-            }
-            self._heartbeats[side.name] = _encoded(
-                message("HeartbeatRequest")(
-                    node_id=one.node_id, available_resources=nodes.get(one.node_id), container_statuses=[status]
-                )
-            )
+            self._heartbeats[side.name] = self._heartbeat(side, reply)
+
+    def _heartbeat(self, side: Side, listed_nodes: bytes) -> bytes:
+        """Return a heartbeat that changes nothing: it has a node's resources, and a running container if any runs."""
+        with blaming(side):
+            nodes = {node.id: node.resources for node in decode_reply("ListNodes", listed_nodes).nodes}
+        running = list(filter(is_running, self.containers(side)))[:1]
+        node = running[0].node_id if running else next((name for name in nodes if name.startswith("worker-")), "")
+        statuses = [
+            {"container_id": one.id, "actual_state": "running", "runtime_container_id": one.runtime_container_id}
+            for one in running
+        ]
+        fields = {"node_id": node, "available_resources": nodes.get(node), "container_statuses": statuses}
+        return _encoded(message("HeartbeatRequest")(**fields))
+
+    def containers(self, side: Side) -> list[ContainerRecord]:
+        """Return a side's containers as they were when it was last polled."""
+        polls = self.polls[side.name]
+        return polls[-1][1] if polls else []
 
     def running(self, side: Side) -> int:
-        """Return how many containers ran on a side when it was last polled."""
-        polls = self.polls[side.name]
-        return sum(map(is_running, polls[-1][1])) if polls else 0
+        return sum(map(is_running, self.containers(side)))
 
     async def _call_any(self, mix: dict[str, int]) -> None:
         (method,) = self._turns.random.choices(list(mix), list(mix.values()))
@@ -163,9 +183,9 @@ class Load:
         self._times[side.name] = times
 
     async def delete(self) -> None:
-        """Delete the services, with a list after each."""
+        """Delete the services whose creates were timed, with a list after each."""
         with self._part("delete"):
-            for at in range(self._spec["services"]):
+            for at in self._timed:
                 for side in self._sides:
                     side.reporter.event("delete", ids=[side.services[at].id])
                 await self._turns.both("DeleteService", lambda side, at=at: delete_request(side.services[at]))  # type: ignore[misc]
@@ -173,8 +193,8 @@ class Load:
                     side.reporter.event("deleted", ids=[side.services[at].id])
                 await self._turns.both("ListServices")
 
-    async def check(self, side: Side) -> None:
-        """Check a side's writes, replies and invariants, as far as the round got."""
+    async def check(self, side: Side) -> Tree:
+        """Check a side's writes, replies and invariants, as far as the round got. Return a step's record of that."""
         await lost_writes.check_leader(side.cluster, side.reporter)
         replies = ReplyChecks(side.cluster, side.spec["manager"]["name"], side.reporter)
         await replies.apply(side.recording)
@@ -182,10 +202,23 @@ class Load:
         for method in set(side.methods):
             calls = side.recording.only({at for at, one in enumerate(side.methods) if one == method}.__contains__)
             times.add_many(method, calls.answered().service_time(), calls.call_errors())
-        side.checked = {
+        return {
             "measurements": self._checks[side.name].measurements() | {"timed": {"replies": replies.summary()}},
             "rpcs": times.counts(),
+            "problems": side.reporter.problems,
         }
+
+
+async def each(sides: Sequence[Side], act: Callable[[Side], Awaitable[T]]) -> list[T]:
+    """Do something on all sides at once. If it fails on one, let the others finish, and then raise the error."""
+
+    async def blamed(side: Side) -> T:
+        with blaming(side):
+            return await act(side)
+
+    tasks = [asyncio.ensure_future(blamed(side)) for side in sides]
+    await asyncio.gather(*tasks, return_exceptions=True)
+    return [task.result() for task in tasks]
 
 
 @contextlib.contextmanager

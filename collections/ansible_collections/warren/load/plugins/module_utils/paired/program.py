@@ -1,0 +1,143 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The program that runs inside a round's namespaces: it starts both clusters, and measures them.
+
+It reads a Spec from stdin, and exits when stdin is closed. It prints lines of JSON, each with one of the keys
+``progress``, ``sides`` and ``error``.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import base64
+import contextlib
+import json
+import os
+import sys
+import threading
+import time
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.engine import loop
+from ansible_collections.warren.load.plugins.module_utils.node import state_folder, supervision
+
+from . import namespaces, records, trace, work_folder
+from .load import Load, each
+from .profiler import Profiler
+from .side import BrokeOffError, Side
+from .spec import CHECKS, SideResult, Spec
+from .turns import Turns
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+
+class Round:
+    """A round on ``sides``. ``say`` is told each phase that begins."""
+
+    def __init__(self, spec: Spec, sides: Sequence[Side], say: Callable[[str], None]) -> None:
+        self._spec, self._sides, self._say = spec, sides, say
+        self._profilers = {side.name: Profiler(side) for side in sides}
+        self._load: Load | None = None
+        self._usage: dict[str, records.Usage] = {}
+
+    async def run(self) -> dict[str, SideResult]:
+        """Return the results of both sides, or only of those that broke the round off."""
+        async with contextlib.AsyncExitStack() as stack:
+            with contextlib.suppress(BrokeOffError):
+                await self._start_and_load(stack)
+            reported = [side for side in self._sides if side.error] or self._sides
+            samplers = await each(reported, lambda side: asyncio.to_thread(side.stop_sampler))
+            return {side.name: await self._result(side, one) for side, one in zip(reported, samplers, strict=True)}
+
+    async def _start_and_load(self, stack: contextlib.AsyncExitStack) -> None:
+        spec, sides = self._spec, self._sides
+        await each(sides, lambda side: asyncio.to_thread(side.start_manager))
+        end = time.monotonic() + spec["seconds"]
+        await each(sides, lambda side: asyncio.to_thread(side.start_workers))
+        await each(sides, lambda side: side.connect(stack))
+        turns = Turns(sides, spec["rate"], spec["seed"])
+        self._load = load = Load(spec, turns)
+        self._say("create")
+        await load.fill()
+        if spec["trace"]:
+            await trace.trace(load, turns, spec["trace"])
+        else:
+            await self._measure(load, turns, end)
+
+    async def _measure(self, load: Load, turns: Turns, end: float) -> None:
+        sides, profilers = self._sides, self._profilers
+        profiled = sides if self._spec["profile"] else []
+        allocated_before = await each(sides, lambda side: profilers[side.name].allocated())
+        async with contextlib.AsyncExitStack() as stack:
+            await each(profiled, lambda side: stack.enter_async_context(profilers[side.name].cpu()))
+            stack.enter_context(loop.frozen_gc())
+            began, calls_before = time.monotonic(), len(sides[0].methods)
+            cpu_before = [side.cpu_seconds() for side in sides]
+            await load.create()
+            self._say("latency")
+            await load.call_until(end)
+            peaks = [side.peak_memory() for side in sides]
+            await each(profiled, lambda side: profilers[side.name].heap("load", "heap"))
+            await each(sides, load.check_containers)
+            self._say("settle")
+            await load.delete()
+            seconds, cpu_after = time.monotonic() - began, [side.cpu_seconds() for side in sides]
+        allocated_after = await each(sides, lambda side: profilers[side.name].allocated())
+        await each(profiled, lambda side: profilers[side.name].heap("after", "allocs"))
+        for at, side in enumerate(sides):
+            before, after = allocated_before[at], allocated_after[at]
+            self._usage[side.name] = records.Usage(
+                seconds=seconds,
+                calls=len(side.methods) - calls_before,
+                cpu_seconds=cpu_after[at] - cpu_before[at],
+                idle_share=turns.idle_cpu[side.name] / turns.idle_seconds[side.name],
+                allocated=after - before if before and after else None,
+                peak_memory=peaks[at],
+            )
+
+    async def _result(self, side: Side, sampled: dict[str, t.Any]) -> SideResult:
+        usage, profiler, found = self._usage.get(side.name), self._profilers[side.name], {}
+        if self._load and not self._spec["trace"]:
+            with contextlib.suppress(WarrenError):
+                found[CHECKS] = await self._load.check(side)
+            found |= records.phase_records(self._spec, side, self._load, usage)
+            records.add_samples(side)
+        if usage and usage.peak_memory:
+            # The kernel's peak misses nothing between two samples, and was read before the profiles took memory.
+            for row in (one for one in sampled["rows"] if one["kind"] == "manager"):
+                row["rss_peak"]["value"] = round(usage.peak_memory / 2**20, 2)
+        profiles = {"captures": profiler.captures, "unavailable": profiler.unavailable}
+        return {
+            "error": side.error,
+            "log": side.log_tail() if side.error else [],
+            "records": found,
+            "cost": usage.cost() if usage else {},
+            "sampler": sampled,
+            "profiles": profiles if usage and self._spec["profile"] else {},
+            "files": {name: base64.b64encode(content).decode() for name, content in side.files.items()},
+        }
+
+
+def _send(**message: object) -> None:
+    sys.stdout.write(f"{json.dumps(message)}\n")
+    sys.stdout.flush()
+
+
+def _exit_at_eof() -> None:
+    os.read(sys.stdin.fileno(), 1)
+    os._exit(1)
+
+
+def main() -> None:
+    spec: Spec = json.loads(sys.stdin.readline())
+    threading.Thread(target=_exit_at_eof, daemon=True).start()
+    namespaces.raise_priority(os.getpid())
+    try:
+        sides = [Side(one, namespaces.Network(one["name"]), Path("/run", one["name"])) for one in spec["sides"]]
+        _send(sides=loop.run(lambda _stop: Round(spec, sides, lambda phase: _send(progress=phase)).run()))
+    except (OSError, state_folder.StateFolderError, supervision.SupervisionError) as error:
+        _send(error=work_folder.error_text(error))

@@ -1,0 +1,127 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""One cluster of a round: its processes, the connections to it, and what was recorded on it."""
+
+from __future__ import annotations
+
+import asyncio
+import concurrent.futures
+import contextlib
+import re
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.api.channel import Security
+from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
+from ansible_collections.warren.load.plugins.module_utils.engine.recording import Recording
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler
+from ansible_collections.warren.load.plugins.module_utils.node.targets import Target
+
+from . import namespaces
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
+    from ansible_collections.warren.load.plugins.module_utils.phases.messages import ServiceRecord
+
+    from .spec import SideSpec, Start, Tree
+
+T = t.TypeVar("T")
+TIMEOUT = 10.0  # seconds, for a call
+_MAX_SAMPLING_SECONDS = 7 * 86400.0  # the sampler ends with the round's pid namespace
+
+
+class BrokeOffError(Exception):
+    """Raised if a round cannot go on. The side that caused it has the reason in ``Side.error``."""
+
+
+class Side:
+    """A cluster, and what was measured on it. ``methods`` has the RPC of each call in ``recording``.
+
+    The journal goes to the folder ``memory``. On a disk, it would compete with the manager's writes.
+    """
+
+    cluster: Cluster
+    client: LeanClient
+
+    def __init__(self, spec: SideSpec, network: namespaces.Network, memory: Path) -> None:
+        self.spec, self.name, self.run_id = spec, spec["name"], spec["id"]
+        self.error, self.pid = "", 0
+        self.recording, self.methods = Recording(), list[str]()
+        self.services: list[ServiceRecord] = []
+        self.files: dict[str, bytes] = {}  # by their path in a run's folder
+        memory.mkdir()
+        self.reporter = Reporter(memory, "create", None)
+        self._network, self._sampler = network, f"{spec['folder']}/sampler"
+        self._threads = concurrent.futures.ThreadPoolExecutor(2, initializer=network.enter)
+
+    def break_off(self, reason: str) -> BrokeOffError:
+        """Record why this side ends the round, and return the error to raise."""
+        self.error = self.error or reason
+        return BrokeOffError()
+
+    def cpu_seconds(self) -> float:
+        return process_table.cpu_clock(self.pid) or 0.0
+
+    def peak_memory(self) -> float | None:
+        """Return the most bytes that the manager has had resident so far."""
+        found = re.search(r"^VmHWM:\s+(\d+) kB", process_table.read_text(f"/proc/{self.pid}/status"), re.MULTILINE)
+        return 1024 * int(found[1]) if found else None
+
+    def inside(self, function: Callable[[], T]) -> asyncio.Future[T]:
+        """Run a function in a thread that sees the manager's loopback interface."""
+        return asyncio.wrap_future(self._threads.submit(function))
+
+    def start_manager(self) -> None:
+        """Create the namespace, and start the manager in it. Raises BrokeOffError, or OSError if the host fails."""
+        state_folder.make(self.spec["folder"])
+        self._network.create()
+        if copy := self.spec["copy"]:
+            # Where a file lies in the page cache changes a program's speed and resident memory by a few percent.
+            # A new copy in each round turns that bias into noise.
+            namespaces.copy_to_memory(self.spec["binary"], copy)
+        self.pid = self._start(self.spec["manager"], self._network.prefix)
+
+    def start_workers(self) -> None:
+        """Start the hollow workers, and then the sampler. It scrapes nothing, because that would delay calls."""
+        manager, workers = self.spec["manager"], self.spec["workers"]
+        pid = self._start(workers, ())
+        targets = [
+            Target(manager["name"], pid=self.pid, log_file=manager["log_file"]),
+            Target(workers["name"], "other", pid=pid, log_file=workers["log_file"], stats_file=self.spec["stats_file"]),
+        ]
+        sampler.start(self._sampler, self.run_id, targets, interval=1.0, scrape=1.0, seconds=_MAX_SAMPLING_SECONDS)
+
+    def stop_sampler(self) -> Tree:
+        """Return the sampler's result, or {} if the round broke off before it started."""
+        return dict(sampler.collect(self._sampler, self.run_id, (None, None))) if Path(self._sampler).is_dir() else {}
+
+    async def connect(self, stack: contextlib.AsyncExitStack) -> None:
+        """Open the connections, which ``stack`` closes. Raises WarrenError."""
+        spec = self.spec
+        security = Security(spec["tls"], spec["ca_file"] or None, spec["tls_name"])
+        managers = [Manager(spec["manager"]["name"], spec["api_address"])]
+        self.cluster = await stack.enter_async_context(await Cluster.connect(managers, security, spec["dialect"]))
+        _name, leader = await self.cluster.leader()
+        self.client = await stack.enter_async_context(leader.lean())
+
+    def log_tail(self) -> list[str]:
+        return supervision.log_tail(self.spec["manager"]["log_file"])
+
+    def _start(self, start: Start, prefix: Sequence[str]) -> int:
+        fields: Tree = {**start, "argv": [*prefix, *start["argv"]]}
+        retries = fields.pop("retries")
+        while True:
+            try:
+                pid = supervision.start(supervision.Program(**fields))[0].pid
+            except supervision.SupervisionError as error:
+                if error.returncode is None or not retries:
+                    raise self.break_off(" ".join([str(error), *error.log_tail[-1:]])) from error
+                retries -= 1
+            else:
+                namespaces.raise_priority(pid)
+                return pid

@@ -1,0 +1,92 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Check whether a host can run the rounds of a side-by-side comparison, or remove what they needed."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _round_host
+short_description: Check or leave the host of a comparison's rounds
+version_added: 0.5.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the playbook C(ab). It can change in any release.
+extends_documentation_fragment:
+  - warren.load.attributes
+attributes:
+  check_mode:
+    description: Checks the host, and removes nothing.
+    support: full
+options:
+  state:
+    description: V(checked) changes nothing. V(absent) removes O(work_dir), and releases its lock.
+    type: str
+    choices: [checked, absent]
+    required: true
+  work_dir:
+    description: The comparison's folder on the host.
+    type: path
+    required: true
+  lock_file:
+    description: The cluster's lock.
+    type: path
+    required: true
+"""
+
+EXAMPLES = r"""
+- name: Check the host
+  warren.load._round_host:
+    state: checked
+    work_dir: /var/lib/warren-load/sandbox/runs/rounds-4f1a
+    lock_file: /var/lib/warren-load/sandbox/locks/sandbox.json
+"""
+
+RETURN = r"""
+obstacles:
+  description: What keeps the host from running rounds, each with its remedy.
+  returned: with O(state=checked)
+  type: list
+  elements: list
+  sample: [[has only one CPU available, use a host with two]]
+nodes:
+  description: The pids of the Warren managers and workers that run on the host.
+  returned: with O(state=checked)
+  type: list
+  elements: int
+  sample: []
+"""
+
+from pathlib import Path
+
+from ansible.module_utils.basic import AnsibleModule
+
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder, warren_nodes
+from ansible_collections.warren.load.plugins.module_utils.paired import namespaces, work_folder
+
+ARGUMENTS: dict[str, dict[str, object]] = {
+    "state": {"type": "str", "choices": ["checked", "absent"], "required": True},
+    "work_dir": {"type": "path", "required": True},
+    "lock_file": {"type": "path", "required": True},
+}
+
+
+def main() -> None:
+    module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
+    params = module.params
+    if params["state"] == "checked":
+        obstacles = list(namespaces.obstacles())
+        nodes = [] if obstacles else list(filter(warren_nodes.is_node, process_table.pids()))
+        module.exit_json(changed=False, obstacles=obstacles, nodes=nodes)
+    try:
+        if not module.check_mode:
+            work_folder.leave(Path(params["work_dir"]), params["lock_file"])
+    except (state_folder.StateFolderError, OSError) as error:
+        module.fail_json(msg=str(error))
+    module.exit_json(changed=True)
+
+
+if __name__ == "__main__":
+    main()

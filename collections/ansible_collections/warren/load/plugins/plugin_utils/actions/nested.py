@@ -1,0 +1,43 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Run one of the collection's modules from another action plugin, on that plugin's host."""
+
+from __future__ import annotations
+
+import contextlib
+import typing as t
+
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
+from ansible.plugins.loader import action_loader
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from ansible.plugins.action import ActionBase
+
+
+def load(parent: ActionBase, module: str, arguments: dict[str, t.Any], *, check_mode: bool = False) -> ActionBase:
+    """Return the action plugin that runs ``module`` over the connection of ``parent``."""
+    task, name = parent._task.copy(), f"warren.load.{module}"
+    task.action, task.args, task.check_mode = name, arguments, check_mode or parent._task.check_mode
+    return action_loader.get(
+        name if action_loader.has_plugin(name) else "warren.load._framed",
+        task=task,
+        connection=parent._connection,
+        play_context=parent._play_context,
+        loader=parent._loader,
+        templar=parent._templar,
+    )
+
+
+def run(action: ActionBase, task_vars: Mapping[str, object]) -> dict[str, t.Any]:
+    """Return the result of an action from load(). It has "failed" set if it fails or the host is unreachable."""
+    try:
+        return action.run(task_vars=task_vars)
+    except AnsibleError as error:
+        unreachable = {"unreachable": True} if isinstance(error, AnsibleConnectionFailure) else {}
+        return {"failed": True, "msg": str(error), **unreachable}
+    finally:
+        with contextlib.suppress(AnsibleError):
+            action.cleanup()

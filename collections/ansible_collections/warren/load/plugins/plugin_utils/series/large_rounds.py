@@ -1,0 +1,80 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The rounds in which one thing is large. They follow the small rounds of a default comparison."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet
+
+from .rounds import TRACES, Batch
+from .sides import RoundLoad
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Iterator
+
+    from .record import Series
+
+ROUNDS, CLOSE_CALL_ROUNDS = 3, 5  # for each size
+_SECONDS = 15.0  # a whole number of the periods of v1.6.0's scheduler, heartbeats and metrics
+
+
+class Size(t.NamedTuple):
+    label: str
+    load: RoundLoad
+
+
+# The services and the nodes are the guide's targets. Its 10 000 containers are out of reach, because a heartbeat of
+# v1.6.0 makes a commit for each container. The services have none, because the scheduler reads all for each service.
+SIZES = {
+    "services": Size("1000 services", RoundLoad(1000, 0, 2, running_seconds=_SECONDS)),
+    "nodes": Size("100 nodes", RoundLoad(50, 3, 100, running_seconds=_SECONDS)),
+    "containers": Size("1000 containers", RoundLoad(50, 20, 2, running_seconds=_SECONDS)),
+}
+
+
+@dataclasses.dataclass(frozen=True)
+class LargeRounds:
+    """The rounds of one size.
+
+    If the new program breaks off before a round has finished, nothing shows that the base would have lasted longer.
+    The ``control`` round then runs the base on both sides.
+    """
+
+    name: str
+    label: str
+    batch: Batch
+    control: Batch
+
+    @classmethod
+    def of(cls, series: Series) -> Iterator[LargeRounds]:
+        """Yield the sizes of a comparison."""
+        for name, (label, load) in SIZES.items():
+            if name in series.sizes:
+                control = Batch(series.part(f"{name}-base", 1), load, only_base=True)
+                yield cls(name, label, Batch(series.part(name, ROUNDS), load), control)
+
+    def results(self) -> sizes.SizeRounds:
+        series, sides = self.batch.series, [self.control.series.results(side) for side in ("base", "new")]
+        control = RunSet(
+            documents=[one for side in sides for one in side.documents],
+            errors=[one for side in sides for one in side.errors],
+            broken=[one for side in sides for one in side.broken],
+        )
+        base, new = series.results("base"), series.results("new")
+        return sizes.SizeRounds(self.name, self.label, base, new, control, series.folder / TRACES, not series.pending())
+
+    def pending(self, threshold: float) -> Iterator[tuple[Batch, str, Callable[[], bool]]]:
+        """Yield each batch that needs rounds, with its label and a function that says when it has had enough."""
+        series = self.batch.series
+        for rounds in (ROUNDS, CLOSE_CALL_ROUNDS):
+            if series.runs < rounds and sizes.is_close_call(self.results().changes(threshold)):
+                series.given_runs = rounds
+            if series.pending() and not self.results().has_failure:
+                yield self.batch, self.label, lambda: self.results().has_failure
+        if self.results().needs_control:
+            yield self.control, f"{self.label}, only the base", lambda: not self.results().needs_control

@@ -1,0 +1,137 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The host on which the rounds of a comparison run: the first generator. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import functools
+import secrets
+import typing as t
+from pathlib import Path
+
+from ansible_collections.warren.load.plugins.module_utils.node.host import parse_version
+from ansible_collections.warren.load.plugins.module_utils.paired import work_folder
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
+from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts import INTERNAL
+
+from .driver import StoppedError
+from .method import Obstacle
+from .request import SIMULATOR
+from .sides import role_defaults
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+    from ansible_collections.warren.load.plugins.module_utils.paired.spec import SideResult, Spec
+    from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
+
+    from .request import Program
+    from .sides import Context
+
+Result = dict[str, t.Any]
+DEADLINE = 3600.0  # seconds that a round may take beyond its planned calls; each call has its own timeout
+LOCK_EXPIRY = 3600.0  # the lock also lasts for as long as a round renews its lease
+
+
+class Modules(t.Protocol):
+    def __call__(
+        self, module: str, arguments: Result, python: str = "", on_status: Callable[[Result], None] | None = None
+    ) -> Result:
+        """Run one of the collection's modules on the host. The result has "failed" set if that fails."""
+
+
+class Installed(t.NamedTuple):
+    """What a round finds on its host. ``programs`` has each result of the module `program`, or {} for the simulator."""
+
+    python: str
+    simulator: str
+    programs: dict[str, Result]
+    facts: Result
+
+
+class RoundHost:
+    """Locks the host and installs the programs when the first round needs them. close() undoes the lock."""
+
+    def __init__(self, call: Modules, cluster: Settings, programs: Mapping[str, Program], context: Context) -> None:
+        self._call, self._cluster, self._programs, self._context = call, cluster, programs, context
+        self._name, self._run_id = cluster["generator"], work_folder.PREFIX + secrets.token_hex(4)
+        self.work_dir = f"{cluster['dir']}/runs/{self._run_id}"
+        self._place = {"work_dir": self.work_dir, "lock_file": cluster["lock_file"]}
+        self._locked = False
+
+    def obstacles(self) -> list[Obstacle]:
+        """Return the reasons why the host cannot run two clusters. Raises ResultsError."""
+        name = "this machine" if self._cluster["local"] else self._name
+        return [Obstacle(f"{name} {reason}", remedy) for reason, remedy in self._checked["obstacles"]]
+
+    def refuse_running_nodes(self) -> None:
+        """Raise ResultsError if Warren runs on an inventory's host. The rounds would take the CPUs from it."""
+        if not self._cluster["sandbox"] and (nodes := self._checked["nodes"]):
+            raise ResultsError(
+                f"Warren is running on {self._name} (process {nodes[0]}), and ab.yml needs that host for itself: "
+                "stop it, or put another host first in the group generators."
+            )
+
+    @functools.cached_property
+    def _checked(self) -> Result:
+        return self._require("_round_host", {"state": "checked", **self._place})
+
+    @functools.cached_property
+    def installed(self) -> Installed:
+        """Raises ResultsError."""
+        cluster, self._locked = self._cluster, True
+        lock = {"cluster": cluster["name"], "run_id": self._run_id, "expiry": LOCK_EXPIRY}
+        self._require("run_lock", {"path": cluster["lock_file"], "runs_dir": f"{cluster['dir']}/runs", **lock})
+        programs = {side: self._install(program) for side, program in self._programs.items()}
+        simulator = f"{self.work_dir}/warren-simulator.pyz"
+        self._require("simulator_archive", {"dest": simulator, "own_folder": True})
+        facts = self._require("host_info", {"name": self._name, "path": cluster["state_dir"]})["host"]
+        facts = {key: one for key, one in facts.items() if key not in INTERNAL}
+        return Installed(self._install_libraries(), simulator, programs, facts)
+
+    def _install(self, program: Program) -> Result:
+        if program.source == SIMULATOR:
+            return {}
+        cluster = self._cluster
+        files, dest = program.files(Path(cluster["programs_dir"])), f"{cluster['state_dir']}/programs"
+        found = self._call("program", {"files": files, "dest": dest, "in_place": cluster["local"]})
+        if found.get("failed"):
+            message = str(found.get("msg")).replace("warren_load_binary", program.option)
+            raise ResultsError(message if program.option in message else f"{program.option}: {message}")
+        return {key: found[key] for key in ("path", "sha256", "dialect", "flags")} | {
+            "version": parse_version(found["version"])
+        }
+
+    def _install_libraries(self) -> str:
+        """Do what the role `generator` does, and return the Python that has the libraries."""
+        default, cluster = role_defaults("generator", self._cluster, self._context), self._cluster
+        if "generator_python" in self._context[0]:
+            return str(default("generator_python"))
+        given = {"wheels": cluster["wheels"], "python": default("generator_base_python")}
+        arguments = {
+            "requirements": default("generator_requirements"),
+            "dest": cluster["libraries_dir"],
+            "cache": cluster["packed_dir"],
+            **{name: one for name, one in given.items() if one},
+        }
+        return str(self._require("python_libraries", arguments)["python"])
+
+    def run(self, spec: Spec, on_status: Callable[[Result], None]) -> dict[str, SideResult]:
+        """Run a round. Raises StoppedError if it fails for a reason that is not Warren's."""
+        arguments = {"spec": spec | {"kinds": ""}, "kinds": spec["kinds"], "deadline": DEADLINE + spec["seconds"]}
+        result = self._call("_round", arguments | self._place, self.installed.python, on_status)
+        if result.get("failed"):
+            raise StoppedError(f"A round failed on {self._name}: {str(result.get('msg')).rstrip('.')}.")
+        return result["sides"]
+
+    def close(self) -> None:
+        """Remove the comparison's folder and its lock. If the host does not answer, its last round does that."""
+        if self._locked:
+            self._call("_round_host", {"state": "absent", **self._place})
+
+    def _require(self, module: str, arguments: Result) -> Result:
+        result = self._call(module, arguments)
+        if result.get("failed"):
+            raise ResultsError(str(result.get("msg")))
+        return result

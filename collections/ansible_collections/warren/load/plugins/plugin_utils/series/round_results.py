@@ -1,0 +1,117 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Fold and judge what was measured on one side of a round, as for any run. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import base64
+import re
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.objectives import judging, rows
+from ansible_collections.warren.load.plugins.module_utils.paired.spec import CHECKS
+from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
+from ansible_collections.warren.load.plugins.plugin_utils._run import fold
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, process_figures
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
+    encode,
+    mask_file_content,
+    prepare,
+    write,
+)
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+    from pathlib import Path
+
+    from ansible_collections.warren.load.plugins.module_utils.masking import Secrets
+    from ansible_collections.warren.load.plugins.module_utils.paired.spec import SideResult
+    from ansible_collections.warren.load.plugins.plugin_utils._phases.step import StepOutline
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Record, Results
+
+# The objectives for which a round has measurements.
+OBJECTIVES = (
+    *("manager-memory", "api-latency-p50", "api-latency-p99", "list-average", "service-creation"),
+    *(f"reads-during-{write}-{statistic}" for write in ("create", "delete") for statistic in ("p50", "p99")),
+    *("failed-creations", "calls-answered", "wrong-replies", "calls-refused", "writes-applied"),
+    *("containers-running", "containers-stable", "process-stability"),
+)
+ROUND = "round"  # the phase that fails if a side breaks off
+_STEPS: list[StepOutline] = [
+    {"key": name, "id": name, "phase": name, "beside": "", "merged": True, "separate": False}
+    for name in ("create", "await", "latency", "settle")
+]
+# The names that a host may give its files.
+_FILE = re.compile(r"trace\.json|(profiles|samples)/[\w-]+(\.\w+)+")
+
+
+class Known(t.NamedTuple):
+    """The parts of a side's results.json that the controller knows without the round."""
+
+    run: Measurements
+    environment: Measurements
+    marks: list[str]
+
+
+def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], secrets: Secrets) -> Results:
+    """Return the content of a side's results.json."""
+    host = text_at(known.environment, "generator")
+    samplers = [{**side["sampler"], "item": {"host": host}}] if side["sampler"] else []
+    seen = Observations(
+        resources=process_figures.merge_sampler_results(samplers, managers=1),
+        hollow=fleets.merge_stats(rows_at(side["sampler"], "hollow")),
+        profiles={"profiles": side["profiles"]},
+        hosts=rows_at(known.environment, "hosts"),
+        generator=host,
+        has_hollow_workers=True,
+        managers=1,
+        simulated="simulator" in known.marks,
+        cost=side["cost"],
+    )
+    records = t.cast("dict[str, Record]", side["records"])
+    folded = fold.fold(_STEPS, records, {ROUND: side["error"]} if side["error"] else {}, seen)
+    judged = judging.judge(
+        folded["measurements"],
+        folded["audit"],
+        rows.load_rows([one for one in objectives if one["id"] in OBJECTIVES]),
+        scale=text_at(known.run, "scale"),
+        fail_at=text_at(known.run, "fail_at"),
+        marks=known.marks,
+    )
+    return assemble(
+        {
+            "run": known.run,
+            "marks": known.marks,
+            "phases": [row for row in folded["phases"] if row["name"] in (ROUND, *records)],
+            "environment": known.environment,
+            "plan": {},
+            "measurements": folded["measurements"],
+            "audit": folded["audit"],
+            "judgement": {"judgements": judged["judgements"]},
+            "findings": [*folded["problems"], *records.get(CHECKS, {}).get("problems", [])],
+            "records": {},
+            "files": sorted(filter(_FILE.fullmatch, side["files"])),
+        },
+        secrets,
+    )
+
+
+def write_files(side: SideResult, folder: Path, secrets: Secrets) -> None:
+    """Write a side's samples, profiles and trace. Raises ResultsError."""
+    prepare(folder)
+    for name in filter(_FILE.fullmatch, side["files"]):
+        content, path = base64.b64decode(side["files"][name]), folder / name
+        prepare(path.parent)
+        write(path, mask_file_content(path.name, content, secrets) if name.startswith("samples/") else content)
+
+
+def write_results(document: Results, folder: Path) -> None:
+    """Write a side's results and reports. Raises ResultsError."""
+    write(folder / "results.json", encode(document))
+    # The page would take a second and 2 MB for each run. report.yml writes it on demand.
+    for name, content in reports.files(document, folder, page=False).items():
+        write(folder / name, content)

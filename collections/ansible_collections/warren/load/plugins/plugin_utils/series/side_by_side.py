@@ -1,0 +1,77 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The course of a side-by-side comparison: the small rounds, then the large ones, and the traces of what got slower."""
+
+from __future__ import annotations
+
+import dataclasses
+import functools
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, sizes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import SLOWER
+from ansible_collections.warren.load.plugins.plugin_utils.results.storage import reporting_damaged_results
+
+from .driver import Driver, Progress, RunSpec
+from .large_rounds import LargeRounds
+from .rounds import TRACES, Batch, Rounds
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+    from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import Change
+
+    from .display import SeriesDisplay
+    from .record import Series
+    from .request import Program
+
+
+def has_pending_rounds(series: Series, threshold: float) -> bool:
+    return bool(series.pending()) or any(any(size.pending(threshold)) for size in _sizes_to_run(series))
+
+
+def _sizes_to_run(series: Series) -> list[LargeRounds]:
+    return [] if series.given_runs else list(LargeRounds.of(series))
+
+
+@dataclasses.dataclass(frozen=True)
+class SideBySide:
+    series: Series
+    programs: Mapping[str, Program]
+    rounds: Rounds
+    display: SeriesDisplay
+    threshold: float
+
+    def run(self) -> str:
+        """Run what is left of the comparison. Return the reason if it stopped early, else "". Raises ResultsError."""
+        series, small = self.series, Batch(self.series, self.rounds.load)
+        if stopped := self._drive(small):
+            return stopped
+        with reporting_damaged_results(series.folder):
+            found = gate.decide(series.results("base"), series.results("new"), self.threshold)
+        self._trace(small, found.changes)
+        for size in _sizes_to_run(series) if found.green else ():
+            for batch, label, is_decided in size.pending(self.threshold):
+                if stopped := self._drive(batch, label, is_decided):
+                    return stopped
+            loss = sizes.main_loss(size.results().changes(self.threshold))
+            if loss and not (size.batch.series.folder / TRACES).exists():
+                self._trace(size.batch, [loss])
+        return ""
+
+    def _drive(self, batch: Batch, label: str = "", is_decided: Callable[[], bool] = lambda: False) -> str:
+        def play(starts: list[RunSpec], progress: Progress) -> int:
+            self.rounds.play(batch, starts[0].log, functools.partial(self.display.on_output, progress))
+            return 0
+
+        if batch.series.pending():
+            self.rounds.prepare()  # or it would count towards the first round's time
+        return Driver(batch.series, self.programs, play, self.display.say, label, is_decided).run()
+
+    def _trace(self, batch: Batch, changes: Sequence[Change]) -> None:
+        slower = sorted({one.measure.rpc for one in changes if one.verdict == SLOWER and one.measure.rpc})
+        if slower and self.rounds.profiles:
+            self.display.say(f"profiling {all_of(slower)}")
+            self.rounds.trace(batch, slower)

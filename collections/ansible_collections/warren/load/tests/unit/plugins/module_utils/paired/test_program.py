@@ -1,0 +1,71 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Real rounds of the simulator on loopback, with the controller's folding and judging."""
+
+from __future__ import annotations
+
+import os
+import signal
+
+from ansible_collections.warren.load.plugins.module_utils.paired import load
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import readings
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import abort_reason
+from ansible_collections.warren.load.plugins.plugin_utils.series.sides import RoundLoad
+from ansible_collections.warren.load.tests.support.rounds import QUICK, Comparison, on_loopback
+
+
+def compare(folder, say=lambda phase, sides: None, variables=(), **settings):
+    return Comparison(folder, lambda spec: {"sides": on_loopback(spec, say)}, variables, **QUICK | settings)
+
+
+def failed(document):
+    exact = (one for one in document["judgement"]["objectives"] if one["direction"] == "equal")
+    return {one["id"] for one in exact if one["verdict"] == "fail"}
+
+
+def test_both_sides_get_the_same_calls_and_ordinary_results(tmp_path):
+    comparison = compare(tmp_path)
+    base, new = comparison.play().values()
+    assert base["measurements"]["latency"]["calls"] == new["measurements"]["latency"]["ok"]
+    for document in (base, new):
+        assert failed(document) == set()
+        assert [(one["name"], one["status"]) for one in document["run"]["phases"]] == [
+            (name, "ok") for name in ("create", "await", "latency", "settle")
+        ]
+        assert document["measurements"]["invariants"]["containers_running"] == 8
+        assert document["measurements"]["replies"]["checked"] > 0
+        assert {one.id for one in readings(document)} >= {
+            *("api-latency-p50", "create-p50", "delete-p50", "heartbeat-p50", "manager-memory", "manager-log")
+        }
+    assert len(list(comparison.series.folder.glob("*/*/samples/latency-samples.csv.gz"))) == 2
+
+
+def test_a_large_round_times_only_its_last_writes_and_needs_no_container(tmp_path, monkeypatch):
+    monkeypatch.setattr(load, "TIMED_WRITES", 5)
+    document = compare(tmp_path).play(RoundLoad(30, 0, 2, running_seconds=0.5))["new"]
+    measured = document["measurements"]
+    assert failed(document) == set()
+    assert (measured["create"]["created"], measured["create"]["reads"]["calls"]) == (30, 5)
+    assert measured["settle"]["reads"]["calls"] == 5
+    assert measured["latency"]["calls"] - measured["cost"]["cpu_per_call"]["n"] == 25
+
+
+def test_a_manager_that_dies_breaks_the_round_off_and_only_its_side_gets_results(tmp_path):
+    def kill(phase, sides):
+        if phase == "latency":
+            os.kill(sides["new"].pid, signal.SIGKILL)
+            os.waitpid(sides["new"].pid, 0)
+
+    comparison = compare(tmp_path, kill)
+    ((name, document),) = comparison.play().items()
+    assert (name, "process-stability" in failed(document)) == ("new", True)
+    assert "the phase round failed" in abort_reason(document)
+    assert "\nnew: " in (comparison.series.folder / "logs/round.log").read_text()
+
+
+def test_a_manager_that_does_not_start_is_named(tmp_path):
+    documents = compare(tmp_path, variables={"manager_program": ["sh", "-c", "echo panic: early; exit 3"]}).play()
+    assert ["exit code 3 before it was ready. panic: early" in abort_reason(one) for one in documents.values()] == [
+        True
+    ] * 2

@@ -1,0 +1,212 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whole comparisons with large rounds, from the host's answers to the report."""
+
+from __future__ import annotations
+
+import json
+
+import pytest
+
+from ansible_collections.warren.load.plugins.action._series import _build_report
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import sets
+from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports
+from ansible_collections.warren.load.plugins.plugin_utils.series import record
+from ansible_collections.warren.load.plugins.plugin_utils.series.large_rounds import SIZES
+from ansible_collections.warren.load.plugins.plugin_utils.series.side_by_side import has_pending_rounds
+from ansible_collections.warren.load.tests.support.rounds import Comparison, replayed
+
+SMALL = 2
+
+
+@pytest.fixture(autouse=True)
+def _quick_rounds(monkeypatch):
+    """Leave out what test_rounds.py covers and every round would repeat."""
+    monkeypatch.setattr(sets, "load", lambda path: json.loads(path.read_bytes()))
+    monkeypatch.setattr(reports, "files", lambda *_arguments, **_options: {})
+    monkeypatch.setattr(record, "MIN_ROUNDS", SMALL)
+    monkeypatch.setattr(record, "MAX_ROUNDS", SMALL)
+
+
+def size_of(spec):
+    return next(iter(spec["round"].split("/")[2:-1]), "small")
+
+
+@pytest.fixture
+def compare(tmp_path):
+    def make(sizes=("services",), **changes):
+        """Each keyword names a size, and has a function for each of its rounds. The last one repeats."""
+
+        def answer(spec):
+            sides, own = replayed(spec), changes.get(size_of(spec).replace("-", "_"), [lambda _sides: None])
+            own[min(len(own), int(spec["round"].rpartition("/")[2])) - 1](sides)
+            return sides.pop("result", {"sides": sides})
+
+        comparison = Comparison(tmp_path, answer)
+        comparison.series.sizes = list(sizes)
+        return comparison
+
+    return make
+
+
+def finish(comparison):
+    stopped = comparison.run()
+    return _build_report(comparison.series, 5.0, stopped)
+
+
+def rounds_of(comparison):
+    return list(map(size_of, comparison.specs))
+
+
+def lines(report):
+    return [one["summary"] for one in report.summary["sizes"]]
+
+
+def same(_sides):
+    pass
+
+
+def slower(factor):
+    def change(sides):
+        sides["new"]["records"]["latency"]["measurements"]["response_time"]["p50"]["value"] *= factor
+
+    return change
+
+
+def breaks(name, *, crash=False):
+    def change(sides):
+        side = sides[name]
+        sides.clear()
+        sides[name] = side | {"error": "ListServices timed out"}
+        side["sampler"]["rows"][0]["ended"] = crash
+
+    return change
+
+
+def test_the_large_rounds_follow_the_small_ones_and_are_kept_apart(compare):
+    comparison = compare(SIZES)
+    report = finish(comparison)
+    assert rounds_of(comparison) == ["small"] * SMALL + [name for name in SIZES for _round in range(3)]
+    loads = {
+        size_of(one): (one["services"], one["services"] * one["replicas"], one["workers"]) for one in comparison.specs
+    }
+    assert loads == {
+        "small": (50, 150, 2),
+        "services": (1000, 0, 2),
+        "nodes": (50, 150, 100),
+        "containers": (50, 1000, 2),
+    }
+    assert (report.verdict, report.green) == ("no change", True)
+    assert lines(report) == [f"With {size.label}, no loss was found." for size in SIZES.values()]
+    folder = comparison.series.folder
+    assert len(list(folder.glob("base/*"))) == len(report.summary["runs"]["new"]) == SMALL
+    assert (len(read_runs(folder).records), read_runs(folder).skipped) == (2 * SMALL, [])
+    assert [link.resolve() for link in folder.parent.rglob("latest-ab")] == [folder]
+    assert "round 3 of 3 (1000 containers): base pass, new pass" in comparison.said
+
+
+@pytest.mark.parametrize(
+    ("factors", "line"),
+    [
+        ([2.1], "ListServices is 2.1 times as slow"),
+        ([1.15], "no loss was found"),
+        ([1.0, 2.0, 1.7], "no loss was found; 1 of "),
+    ],
+    ids=["certain", "within the wider tolerance", "undecided"],
+)
+def test_a_size_is_red_only_if_a_loss_is_large_and_certain(compare, factors, line):
+    report = finish(compare(services=list(map(slower, factors))))
+    red = "slow" in line
+    assert lines(report)[0].startswith(f"With 1000 services, {line}")
+    assert (report.verdict, report.green) == (("slower", False) if red else ("no change", True))
+    assert (report.sentence == lines(report)[0]) == red
+    assert [one.name for one in report.suite.cases if one.state == "failure"] == [
+        "many services: not worse than the base",
+        "The new program passes",
+    ] * red
+
+
+@pytest.mark.parametrize(
+    ("factors", "count", "green"),
+    [([1.8, 1.3, 1.5], 5, False), ([1.8, 1.3, 1.5, 1.0], 5, True), ([1.8, 1.1, 1.5], 3, True)],
+    ids=["confirmed", "not confirmed", "not in every round"],
+)
+def test_a_loss_in_every_round_gets_two_more(compare, factors, count, green):
+    comparison = compare(services=list(map(slower, factors)))
+    assert (finish(comparison).green, rounds_of(comparison).count("services")) == (green, count)
+    assert not has_pending_rounds(comparison.series, 5.0)
+
+
+@pytest.mark.parametrize(("factor", "green"), [(1.4, True), (1.6, False)])
+def test_writes_have_a_wider_tolerance(compare, factor, green):
+    def change(sides):
+        sides["new"]["records"]["create"]["measurements"]["service_time"]["p50"]["value"] *= factor
+
+    assert finish(compare(services=[change])).green == green
+
+
+def test_red_small_rounds_end_the_comparison(compare):
+    comparison = compare(small=[slower(1.5)])
+    report = finish(comparison)
+    assert (rounds_of(comparison), report.verdict, "sizes" in report.summary) == (["small"] * SMALL, "slower", False)
+
+
+def test_a_size_that_the_base_cannot_carry_is_skipped_and_named(compare):
+    comparison = compare(("services", "nodes"), services=[breaks("base")])
+    report = finish(comparison)
+    assert rounds_of(comparison)[SMALL:] == ["services", "nodes", "nodes", "nodes"]
+    assert lines(report)[0].startswith("With 1000 services, nothing was compared: the base fails (")
+    assert "ListServices timed out" in lines(report)[0]
+    assert (report.green, report.suite.cases[-3].state) == (True, "skipped")
+
+
+@pytest.mark.parametrize(
+    ("new", "control", "played", "verdict"),
+    [
+        ([breaks("new")], same, ["services"] * 2 + ["services-base"], "fails"),
+        ([breaks("new")], breaks("new"), ["services"] * 2 + ["services-base"], "skipped"),
+        ([same, breaks("new")], same, ["services"] * 3, "fails"),
+        ([same, breaks("new", crash=True), same], same, ["services"] * 2, "fails"),
+        ([breaks("new"), same], same, ["services"] * 4, "no change"),
+    ],
+    ids=["always", "so would the base", "twice", "one crash", "one timeout"],
+)
+def test_a_failure_counts_if_only_the_new_program_has_it(compare, new, control, played, verdict):
+    comparison = compare(services=new, services_base=[control])
+    report = finish(comparison)
+    assert (rounds_of(comparison)[SMALL:], report.summary["sizes"][0]["verdict"]) == (played, verdict)
+    assert (report.verdict, report.green) == (("fails", False) if verdict == "fails" else ("no change", True))
+    assert "ListServices timed out" in lines(report)[0]
+    assert not has_pending_rounds(comparison.series, 5.0)
+
+
+def test_an_interrupted_size_is_no_pass_and_resumes(compare):
+    lost = [lambda sides: sides.update(result={"failed": True, "msg": "no answer"})]
+    comparison = compare(services=[same, lambda sides: lost and lost.pop()(sides), same])
+    report = finish(comparison)
+    assert (report.verdict, report.green) == ("error", False)
+    assert report.sentence.endswith(f"resume={comparison.series.folder.name}.")
+    assert lines(report) == ["With 1000 services, the rounds did not finish."]
+    comparison.series = record.Series.find(comparison.series.folder.parent, "ab", "latest")
+    assert has_pending_rounds(comparison.series, 5.0)
+    assert finish(comparison).green
+    assert rounds_of(comparison)[SMALL:] == ["services"] * 4
+
+
+def test_a_comparison_of_an_earlier_release_gets_no_large_rounds(compare):
+    comparison = compare()
+    comparison.series.save()
+    path = comparison.series.folder / record.FILE
+    path.write_text(json.dumps({key: one for key, one in json.loads(path.read_bytes()).items() if key != "sizes"}))
+    comparison.series = record.Series.find(path.parents[1], "ab", "latest")
+    assert (finish(comparison).green, rounds_of(comparison)) == (True, ["small"] * SMALL)
+
+
+def test_more_small_rounds_do_not_hide_a_red_size(compare):
+    comparison = compare(services=[slower(2)])
+    comparison.run()
+    comparison.series.given_runs = SMALL + 1
+    assert finish(comparison).verdict == "slower"
+    assert rounds_of(comparison)[SMALL + 3 :] == ["small"]
