@@ -99,7 +99,7 @@ def report(
     notes += [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
     hollow = any("hollow" in (one["run"].get("marks") or ()) for one in documents)
     searches = [tree_at(one["measurements"], "capacity") for one in documents]
-    notes += [HOLLOW] * hollow + [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
+    notes += [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
     shown = [one for one in gate.changes if _deserves_row(one, gate.changes)]
     hidden = [one for one in gate.changes if one not in shown]
     if noisy := [one.measure.label for one in hidden if one.verdict == UNKNOWN and not one.measure.part_of]:
@@ -113,7 +113,7 @@ def report(
         gains = profile_gains(base.folders, new.folders, heap=any(one.measure.id.endswith("memory") for one in worse))
         gains = gains.after(trace_gains(traces, worse) if traces else [])
         pages = gains.pages
-        sections += [_functions(gains)] if gains.gains or pages else []
+        sections += [_functions(gains, " in the small rounds" * bool(sizes))] if gains.gains or pages else []
         data["functions"] = [{"function": gain.function, "kind": gain.kind} for gain in gains.gains]
         notes += gains.notes
     elif gate.verdict == SLOWER:
@@ -196,10 +196,10 @@ def _table(changes: Sequence[Change]) -> Table:
     )
 
 
-def _functions(gains: Gains) -> Section:
+def _functions(gains: Gains, where: str) -> Section:
     texts = [gain.sentence for gain in gains.gains] or [NO_GAIN]
     pages = Section("flame-graphs", "Differential flame graphs", items=[Note(name, link=name) for name in gains.pages])
-    return Section("functions", "Functions that gained", items=[Note(text) for text in texts], details=[pages])
+    return Section("functions", f"Functions that gained{where}", items=list(map(Note, texts)), details=[pages])
 
 
 def verdict_text(change: Change) -> str:
