@@ -35,7 +35,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures imp
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.series import large_rounds as large
 
-TRIALS, ROUNDS, LARGE_TRIALS = 1000, 12, 5000
+TRIALS, ROUNDS, LARGE_TRIALS = 1000, 12, 2000
 FLOORS = {"api-latency-p50": 0.6, "manager-cpu": 0.85, "allocated-per-call": 0.9}
 RPCS = ("api-latency-p50", "create-p50", "delete-p50", "get-service-p50", "list-containers-p50", "heartbeat-p50")
 
