@@ -35,6 +35,12 @@ def _age(service: t.Any) -> float:
     return time.time() - service.created_at.seconds - service.created_at.nanos / 1e9
 
 
+def schedulable_nodes(manager: Manager) -> list[str]:
+    """Return the ids of the nodes that can be given containers."""
+    roles = ("worker", "hybrid") if manager.metrics.fed else ("worker",)
+    return [node.id for node in manager.store.nodes if node.role in roles and node.status == "ready"]
+
+
 def new_container(service: t.Any, node_id: str) -> Command:
     """Return the command that creates a container record for ``service`` on a node."""
     container = message("Container")(
@@ -113,8 +119,7 @@ class Scheduler:
         if manager.limits.skips_tick() or not manager.replica.is_leader:
             return
         store = manager.store
-        roles = ("worker", "hybrid") if manager.metrics.fed else ("worker",)
-        node_ids = [node.id for node in store.nodes if node.role in roles and node.status == "ready"]
+        node_ids = schedulable_nodes(manager)
         if not node_ids:
             return  # like Warren, create no pending records when no node is ready
         await self._apply_cycle_defects()

@@ -21,6 +21,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dia
 from ansible_collections.warren.load.plugins.module_utils.api.schema import METHODS, SERVICE, message
 
 from .raft import CommitError
+from .scheduler import schedulable_nodes
 from .store import SECOND, set_time, timestamp_to_ns, wrap_as_field_one
 
 if t.TYPE_CHECKING:
@@ -387,10 +388,11 @@ class Service:
         self.manager.metrics.observe_deployment(strategy, "success" if old else "failed", time.perf_counter() - start)
 
     async def _await_replicas(self, service_id: str) -> None:
-        """Wait until all of the service's replicas are running, or the service is deleted."""
+        """Wait until all of the service's containers are running, or the service is deleted."""
         while (service := self.store.services.get(service_id)) is not None:
             records = self.store.containers.of_service(service_id)
-            if sum(each.desired_state == each.actual_state == "running" for each in records) >= service.replicas:
+            wanted = len(schedulable_nodes(self.manager)) if service.mode == "global" else service.replicas
+            if sum(each.desired_state == each.actual_state == "running" for each in records) >= wanted:
                 return
             await asyncio.sleep(self.manager.clock.real(1.0))
 

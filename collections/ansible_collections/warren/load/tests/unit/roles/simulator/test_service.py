@@ -358,3 +358,28 @@ def test_a_create_keeps_its_memory_and_a_heartbeat_does_not(defect, kept, peak):
         tracemalloc.stop()
     assert now == kept
     assert most >= peak
+
+
+def test_a_repaired_update_of_a_global_service_waits_for_each_node():
+    world = World(defects=Defects(repairs=frozenset({"rolling-update"})))
+    made, store = world.call("CreateService", name="x", image="i", mode="global").service, world.manager.store
+
+    def start(name, node):
+        states = {"desired_state": "running", "actual_state": "running"}
+        container = message("Container")(id=name, service_id=made.id, node_id=node, **states)
+        store.apply(("put", "containers", container.SerializeToString()))
+
+    async def update():
+        deploying, stopped = asyncio.create_task(world.service._deploy(made.id, "j", "rolling")), []
+        for node in "abc":
+            for _turn in range(20):
+                await asyncio.sleep(0)
+            stopped.append(sum(one.desired_state == "shutdown" for one in store.containers))
+            start(f"new-{node}", node)
+        await deploying
+        return stopped
+
+    for node in "abc":
+        store.apply(("put", "nodes", message("Node")(id=node, role="worker", status="ready").SerializeToString()))
+        start(node, node)
+    assert asyncio.run(update()) == [1, 2, 3]
