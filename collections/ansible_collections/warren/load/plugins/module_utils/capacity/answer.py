@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES, Growth
+from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number
 
 from .search import format_load_size, format_spread
@@ -29,7 +30,6 @@ CAUSES = (
 WORKER_CAUSES = ("heartbeats", "nodes", "containers")
 CPU_INDEPENDENT_CAUSES = ("crash", "replies", "refusals", "memory", "creates", "duplicates")
 CREATES_FAILED = " creates failed: "
-CPU_WAIT_LIMIT = 20.0  # a process counts as starved if it waits for a CPU for more than this percentage of the time
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
 # Warren's load testing guide sets targets for the number of nodes, services and containers.
@@ -73,7 +73,7 @@ def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
     failures: list[Failure] = sorted(row["failures"], key=lambda one: CAUSES.index(one["cause"]))
     # The CPU wait is summed over all threads, so divide it by the number of cores that the manager used.
     waited = (row.get("cpu_wait") or 0.0) / max(1.0, (row.get("cpu") or 0.0) / 100)
-    if waited > CPU_WAIT_LIMIT:
+    if is_starved(waited / 100):
         excuse = f", while a manager waited {waited:.0f} % of the time for a CPU that other programs used"
         failures = [
             Failure(cause=one["cause"], of=CPU, evidence=one["evidence"] + excuse)

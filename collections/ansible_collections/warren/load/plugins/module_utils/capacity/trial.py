@@ -20,9 +20,10 @@ from ansible_collections.warren.load.plugins.module_utils.phases.probe_results i
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes, watch_records
 from ansible_collections.warren.load.plugins.module_utils.phases.reply_checks import ReplySummary, merge_summaries
 from ansible_collections.warren.load.plugins.module_utils.phases.throughput import BUSY, MAX_OPEN_LOOP_CALLS
+from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity
 
-from .answer import CPU, CPU_WAIT_LIMIT, GENERATOR, HOLLOW, WARREN, Failure, failed_creates_text, rank_failures
+from .answer import CPU, GENERATOR, HOLLOW, WARREN, Failure, failed_creates_text, rank_failures
 from .census import Census, take_census
 from .fleets import describe_failed_calls, failed_calls
 from .options import SCENARIO
@@ -275,7 +276,7 @@ def _objective_failure(cause: str, judged: Data, generator: ResourceUsage | None
     if judged["verdict"] != "invalid" and not (cause == "calls" and saturated):
         return _failure(cause, f"{text}: {next(iter(errors))}" if errors and judged["id"] == "calls-answered" else text)
     text = text if judged["failing"] else "fewer calls were sent than planned"
-    if generator is not None and generator.cpu_wait > CPU_WAIT_LIMIT:
+    if generator is not None and is_starved(generator.cpu_wait / 100):
         return _failure(
             cause, f"{text}, while the generator waited {generator.cpu_wait:.0f} % of the time for a CPU", CPU
         )

@@ -29,6 +29,7 @@ from ansible_collections.warren.load.plugins.module_utils.engine.generator_audit
 from ansible_collections.warren.load.plugins.module_utils.engine.live_figures import LiveMetrics, final_text
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import frozen_gc
 from ansible_collections.warren.load.plugins.module_utils.engine.samples import calls_into
+from ansible_collections.warren.load.plugins.module_utils.stats import starvation
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, rate_number
 
 from .calibration import calibrate
@@ -75,7 +76,7 @@ GROWTH = 1.1  # a rate counts as higher only if it exceeds the previous best by 
 BUSY = 90.0  # the generator is saturated if its CPU use plus CPU wait time reaches this percentage
 # The generator's host is reported as the bottleneck if the generator's CPU wait time reaches this percentage.
 # A server on the same host as the generator is probably starved of CPU too when the generator has to wait for it.
-CPU_WAIT_LIMIT_PERCENT = 20.0
+CPU_WAIT_LIMIT_PERCENT = 100 * starvation.NOISE
 
 
 @dataclasses.dataclass(frozen=True)

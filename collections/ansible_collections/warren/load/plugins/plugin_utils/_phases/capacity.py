@@ -32,9 +32,9 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.search import
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, heartbeat_errors
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, workload
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
+from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import clock, many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact, Table
-from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_shortage import STARVATION_THRESHOLD
 from ansible_collections.warren.load.plugins.plugin_utils.results.cpu_waits import manager_waits, process_waits
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
@@ -343,7 +343,7 @@ def _reattribute_failure(failure: Failure, starved: float) -> Failure:
 
     ``starved`` is the fraction of the time that the hollow workers waited for a CPU.
     """
-    if starved < STARVATION_THRESHOLD or failure["of"] != WARREN or failure["cause"] not in WORKER_CAUSES:
+    if not is_starved(starved, unfinished=True) or failure["of"] != WARREN or failure["cause"] not in WORKER_CAUSES:
         return failure
     evidence = f"{failure['evidence']}, while hollow workers waited {min(1.0, starved):.0%} of the time for a CPU"
     return Failure(cause=failure["cause"], of=HOLLOW, evidence=evidence)

@@ -12,6 +12,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE_DOWN_AFTER
+from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import cpu_waits
@@ -22,9 +23,6 @@ from .measurement import (
     tree_at,
 )
 from .model import Measurements
-
-# A process counts as CPU-starved if its threads wait for a CPU for a total of this many seconds per second.
-STARVATION_THRESHOLD = 0.5
 
 
 def mark_cpu_shortages(
@@ -93,7 +91,7 @@ def _shortage(phase: Measurements, waits: Mapping[str, cpu_waits.Waits]) -> str:
         name: one.max_wait_fraction(window[1], NODE_DOWN_AFTER) if lost else one.mean(window)
         for name, one in waits.items()
     }
-    starved = {name: share for name, share in shares.items() if share is not None and share >= STARVATION_THRESHOLD}
+    starved = {name: share for name, share in shares.items() if share and is_starved(share, unfinished=True)}
     if not starved:
         return ""
     name = max(starved, key=starved.__getitem__)

@@ -19,6 +19,7 @@ import typing as t
 from collections.abc import Mapping, Sequence
 
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES
+from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 
 from .measurement import (
     lookup,
@@ -30,7 +31,6 @@ from .measurement import (
     value_at,
 )
 from .model import Measurements
-from .process_figures import DISTURBED_LIMIT
 
 TIMED = ("response_time", "service_time", "delete_time", "scheduling_latency", "create_to_running", "rate")
 TAIL = ("p99", "p999", "max")
@@ -178,7 +178,7 @@ def with_starved_fractions(measurements: Measurements, waits: Mapping[str, Waits
     def mark(number: object, share: float | None) -> object:
         if share is None or not isinstance(number, Mapping):
             return number
-        share = min(1.0, round(share, 3)) if 1e3 * share > DISTURBED_LIMIT else 0.0
+        share = min(1.0, round(share, 3)) if is_starved(share) else 0.0
         return {**number, "starved": share} if share or busy else number
 
     found = tree_at(walk(measurements, {}))

@@ -10,6 +10,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampler import FILES, IN_MANAGER, LOG_SOURCE
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import PAGE
+from ansible_collections.warren.load.plugins.module_utils.stats import starvation
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
 from .measurement import (
@@ -27,7 +28,7 @@ from .model import Measurements
 SLACK = 3.0  # seconds at the load's start and end that may go unsampled, due to sample timing or clock skew
 
 
-DISTURBED_LIMIT = 200.0  # a host counts as busy if its manager waits for a CPU for more than this many ms per second
+DISTURBED_LIMIT = 1e3 * starvation.NOISE  # in ms per second
 
 Row = Measurements
 
@@ -238,7 +239,7 @@ def _words(name: str) -> str:
 
 
 def disturbance(resources: Measurements) -> Measurements:
-    """Return the CPU wait of the most starved manager and a message about it, or {} if it is within DISTURBED_LIMIT.
+    """Return the CPU wait of the most starved manager and a message about it, or {} if none was starved.
 
     The wait includes time taken by other programs on the host and by other virtual machines (steal time).
     """
@@ -246,7 +247,7 @@ def disturbance(resources: Measurements) -> Measurements:
     stolen = {text_at(row, "name"): value_at(row, "stolen") or 0.0 for row in rows}
     waits = {text_at(row, "name"): (value_at(row, "disturbed") or 0.0) + stolen[text_at(row, "name")] for row in rows}
     name = max(waits, key=waits.__getitem__, default="")
-    if not name or waits[name] <= DISTURBED_LIMIT:
+    if not name or not starvation.is_starved(waits[name] / 1e3):
         return {}
     sentence = f"the threads of {name} waited {waits[name]:.0f} ms of each second for a CPU that other programs used"
     found = {"disturbed": waits[name] / 1e3}

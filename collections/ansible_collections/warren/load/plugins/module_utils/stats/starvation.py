@@ -1,0 +1,18 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The one rule that says whether a process was starved of CPU. PRIVATE to the collection.
+
+A *wait* is the seconds per second that a process's threads waited for a CPU that other programs or the hypervisor had.
+"""
+
+from __future__ import annotations
+
+NOISE = 0.2  # a wait up to this explains nothing
+# How much more time unfinished work would have needed is unknown, so it takes a wait that at least doubles its time.
+UNFINISHED = 0.5
+
+
+def is_starved(wait: float | None, *, unfinished: bool = False) -> bool:
+    """Return whether a wait can explain that work was slow, or with ``unfinished`` that it was never done."""
+    return wait is not None and (wait >= UNFINISHED if unfinished else wait > NOISE)
