@@ -49,13 +49,11 @@ def _section(document: Results) -> Iterator[Entry]:
             start, end = require(one, "start"), value_at(one, "end")
             when = f"{start - first:.1f}s after the first create" if first is not None else "under load"
             if end is not None:
-                lasted = f"for {end - start:.1f}s ({one['outcome']})"
+                lasted = f"for {end - start:.1f}s; {one['outcome']}"
             else:
                 lasted = "for good" if one["kind"] in FATAL else "duration unknown"
-            if len(episodes) > 1:
-                yield fact(f"Fault {place}", f"{one['kind']} of {one['target']}, {when}, {lasted}")
-            else:
-                yield fact(f"{one['target']}", f"{one['kind']}, {when}, {lasted}")
+            name = f"Fault {place}" if len(episodes) > 1 else "Fault"
+            yield fact(name, f"{one['kind']} of {one['target']}, {when}, {lasted}")
         yield from _failover_entries(episode)
         yield from _worker_loss_entries(episode)
         yield from _latency_entries(episode)
@@ -163,7 +161,7 @@ class Faults(FaultPhase):
     injects_fault = True
     yields = ("failover", "loss")
     sections = {"faults": _section}
-    main_facts = {"faults": ("Fault ", "New Leader", "Workers", "Containers", "Creates", "Latency p50")}
+    main_facts = {"faults": ("Fault", "New Leader", "Workers", "Containers", "Creates", "Latency p50")}
 
     def apply(self, load: Load, step: Step, settings: Settings) -> None:
         if not load.batches:

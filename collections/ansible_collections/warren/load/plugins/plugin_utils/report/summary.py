@@ -35,19 +35,25 @@ if t.TYPE_CHECKING:
 SCREEN_LINES = 40  # the number of lines on one screen
 MAX_EVIDENCE_LINES = 4
 MAX_FINDINGS_ON_FAILURE = 3  # maximum findings shown for a failed run; most of them are just symptoms of the failure
-# Findings that are shown even if the summary outgrows the screen: in a run that passed, nothing else tells of them.
-_ALWAYS_SHOWN = ("waste-", "not-found-")
+# Findings that are shown even if the summary outgrows the screen: nothing else tells of them.
+_ALWAYS_SHOWN = ("waste-", "not-found-", "fault-not-as-planned", "audit-void")
+# The findings that tell of a busy host. The summary has only the first that applies, and the report has all.
+_BUSY_HOST = ("manager-disturbed", "audit-void", "host-floor")
+MAX_FAULT_FACTS = 12
 CELL_WIDTH = (WIDTH - 2) // 2  # width in characters of one objective when two share a line
-# The lines that the summary always shows, as name prefixes by section. They match the sample output in Warren's guide.
+# The lines that the summary always shows, as name prefixes by section. Most are in the sample of Warren's guide.
 _REQUIRED_FACTS: dict[str, tuple[str, ...]] = {
     "configuration": ("",),
     "results": ("Total Duration", "Service Creation Rate", "Failed Creations"),
+    "faults": ("Fault", "New Leader", "Workers", "Containers"),
     "cost": ("",),
     "memory": ("Manager", "Worker"),
     **{section: ("",) for phase in PHASES.values() if phase.standalone for section in phase.sections},
 }
 _ALL_FACTS = _REQUIRED_FACTS | {"profiles": ("Flame Graphs",)}
 _ALL_FACTS |= {section: prefixes for phase in PHASES.values() for section, prefixes in phase.main_facts.items()}
+# In a fault test, the guide's lines give way before the faults do.
+_FAULT_FACTS = {"configuration": ("Scenario", "Build", "Scale"), "faults": _REQUIRED_FACTS["faults"]}
 _WITH_NODES = _ALL_FACTS | {"nodes": ("Spread", "Slowest")}
 
 
@@ -56,13 +62,36 @@ def summary(report: Report, path: str = "", columns: int = WIDTH) -> list[Line]:
 
     It shows the problems, main metrics, judged objectives, urgent findings, verdict, and the report's ``path``.
     """
+    report = _with_one_busy_host_finding(report)
     # The finding that offers to spread the load already says how it is spread.
     most = _ALL_FACTS if any(finding.command for finding in report.findings) else _WITH_NODES
-    for wanted in (most, _ALL_FACTS, _REQUIRED_FACTS):
+    has_faults = any(section.id == "faults" for section in report.figures)
+    for wanted in (most, _ALL_FACTS, _REQUIRED_FACTS, *([_FAULT_FACTS] if has_faults else [])):
         lines = _summary(report, path, columns, wanted)
         if report.verdict != "pass" or len(lines) <= SCREEN_LINES:
             break
     return lines
+
+
+def _with_one_busy_host_finding(report: Report) -> Report:
+    busy = [one for name in _BUSY_HOST for one in report.findings if one.id == name]
+    if len(busy) < 2:
+        return report
+    kept = busy[0]
+    if busy[1].id == "audit-void" and report.verdict != "pass":  # the verdict of a run that passed says that itself
+        sentence = f"{kept.sentence} The generator was not fit to measure."
+        kept = dataclasses.replace(kept, id=busy[1].id, sentence=sentence)
+    others = tuple(one.sentence for one in busy[1:])
+
+    def evidence(problem: Problem) -> tuple[str, ...]:
+        texts = (text for text in problem.evidence if not text.startswith(others))
+        return tuple(text.replace(busy[0].sentence, kept.sentence) for text in texts)
+
+    return dataclasses.replace(
+        report,
+        findings=tuple(kept if one is busy[0] else one for one in report.findings if one not in busy[1:]),
+        problems=tuple(dataclasses.replace(one, evidence=evidence(one)) for one in report.problems),
+    )
 
 
 def _summary(report: Report, path: str, columns: int, wanted: dict[str, tuple[str, ...]]) -> list[Line]:
@@ -123,8 +152,6 @@ def _trust(report: Report, columns: int) -> Iterator[Line]:
     starred = {mark for row in report.objectives if row.kind == "judged" for mark in row.marks}
     for mark in report.trust.marks:
         yield from _text(mark.text, "* " if mark.name in starred else "  ", columns, "mark")
-    if report.trust.fit is False:
-        yield from _text(f"Generator: {report.trust.audit}", "! ", columns, "warning")
 
 
 def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> Iterator[Line]:
@@ -135,10 +162,14 @@ def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> 
             continue
         if facts and section.id != "cost":  # its lines continue the results
             yield [(f"{section.title}:", "")]
-        for fact in facts:
-            text = fact.text.partition("; ")[0] if section.id == "memory" else fact.text
+        shown = facts[:MAX_FAULT_FACTS] if section.id == "faults" else facts
+        for fact in shown:
+            is_brief = section.id == "memory" or (section.id == "faults" and fact.name.startswith("Fault"))
+            text = fact.text.partition("; ")[0] if is_brief else fact.text
             yield from _text(f"{fact.name}: {text}", "  ", columns, below="    ")
-        if section.id == "memory":
+        if len(shown) < len(facts):
+            yield [("  and more in the report", "dim")]
+        if section.id == "memory" and section.id in wanted:
             for note in section.notes:
                 yield from _text(note.text, "", columns, note.style, "  ")
 

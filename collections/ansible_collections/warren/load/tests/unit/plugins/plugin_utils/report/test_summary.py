@@ -51,10 +51,34 @@ def test_findings_that_do_not_fit_are_counted(small):
 def test_a_scenario_s_figures_give_way_on_a_full_screen(small):
     report = content(assemble(small))
     for count in (1, 30):
-        faults = Section("faults", "Faults", (Fact("New Leader", "manager-2"),) * count)
-        lines = lines_of(dataclasses.replace(report, figures=(*report.figures, faults)))
+        rates = Section("throughput", "Throughput", (Fact("Highest Rate", "900/s"),) * count)
+        lines = lines_of(dataclasses.replace(report, figures=(*report.figures, rates)))
         assert len(lines) <= 40
-        assert ("Faults:" in lines) == (count == 1)
+        assert ("Throughput:" in lines) == (count == 1)
+
+
+@pytest.mark.parametrize("count", [1, 2, 30])
+def test_what_the_faults_did_never_gives_way(small, count):
+    report = content(assemble(small))
+    facts = (Fact("Fault", "pause of w1; w1 goes on"), Fact("Workers", "1 down"), Fact("Containers", "3 replaced"))
+    rates = Section("throughput", "Throughput", (Fact("Highest Rate", "900/s"),) * 30)
+    figures = (*report.figures, rates, Section("faults", "Faults", facts * count))
+    lines = lines_of(dataclasses.replace(report, figures=figures))
+    assert lines.count("  Fault: pause of w1") == lines.count("  Containers: 3 replaced") == min(count, 4)
+    assert ("  and more in the report" in lines) == (count > 4)
+    assert len(lines) <= 40
+
+
+@pytest.mark.parametrize("verdict", ["pass", "fail", "invalid"])
+def test_a_busy_host_is_said_once(small, verdict):
+    small["audit"]["generator"] |= {"valid": False, "reasons": ["it waited 258 ms of each second for a CPU"]}
+    small["audit"]["managers"] = {"disturbed": 0.5, "disturbance": "manager-1 waited 534 ms of each second for a CPU"}
+    if verdict != "pass":
+        miss(small, "api-latency-p99", 900.0).update(verdict=verdict)
+    report = content(assemble(small))
+    assert {"audit-void", "manager-disturbed"} <= {one.id for one in report.findings}
+    text = " ".join(" ".join(lines_of(report)).split())
+    assert [text.count(words) for words in ("for a CPU", "host was busy", "not fit to measure")] == [1, 1, 1]
 
 
 @pytest.mark.parametrize("columns", [40, 59, 78])
