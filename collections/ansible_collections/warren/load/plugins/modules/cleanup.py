@@ -84,6 +84,13 @@ options:
     type: bool
     default: false
     version_added: 0.3.0
+  _stop_timeout:
+    description:
+      - Private to the collection. The seconds that a worker gets to stop a container that Warren retired. The module
+        lets them pass before it deletes anything, and returns those containers.
+    type: float
+    default: 0
+    version_added: 0.5.0
 """
 
 EXAMPLES = r"""
@@ -213,6 +220,7 @@ ARGUMENTS: Arguments = {
     "hollow_workers": {"type": "path"},
     "tell_containers": {"type": "bool", "default": False},
     "discard": {"type": "bool", "default": False},
+    "_stop_timeout": {"type": "float", "default": 0},
 }
 
 

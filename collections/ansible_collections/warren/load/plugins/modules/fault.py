@@ -18,6 +18,8 @@ description:
     O(state=undone) therefore works even if the watchdog was killed. Reverting is idempotent.
   - After reverting, the host is checked. If anything is left of the fault, the task fails with the command that repairs
     it, and the fault stays recorded as active, so that O(state=undone) can try again.
+  - Once a second, the watchdog checks that the fault is still in effect. At the end, it checks that the fault has
+    reached the process in O(pid_file). RV(faults) has the result.
   - A process is identified by its pid and start time, so another process that reuses the pid is never touched.
   - A host has one fault at a time, unless O(together) is set.
 extends_documentation_fragment:
@@ -84,14 +86,15 @@ options:
     description:
       - For V(cut), addresses as C(host:port). An outgoing packet is dropped if its source or destination port is one of
         these ports.
+      - The other kinds use these ports to find the connections of the process.
       - To cut off a manager, list the addresses of all managers, because their ports may differ.
     type: list
     elements: str
     default: []
   interface:
     description: >-
-      For V(packet_loss), the network interface. Defaults to the interface of the default route, or else to the host's
-      only interface.
+      For V(packet_loss), the network interface. Defaults to the one that the connections of the process use. If it has
+      none, the default is the interface of the default route, or else the host's only interface.
     type: str
     default: ""
   loss:
@@ -107,7 +110,7 @@ options:
     type: int
     default: 0
   path:
-    description: For V(slow_disk), any path on the disk to throttle.
+    description: For V(slow_disk), any path on the disk to throttle. Defaults to the process's data folder.
     type: path
     default: ""
   bytes_per_second:
@@ -169,6 +172,8 @@ faults:
     - C(undone_by) says why the fault was reverted. The value is C(told) if a task requested the revert, C(deadline) if
       O(seconds) had passed, and C(lease) if the lease had expired. It is C(cleanup) if the fault's watchdog was killed,
       and C(restart) if the host restarted. C(outcome) describes the target's state after the revert.
+    - C(evidence) is empty until the watchdog ends the fault. Its C(held) is the seconds for which the fault was in
+      effect without a break. Its C(miss) is null, or a reason and a remedy if the fault lapsed or missed the process.
   returned: always
   type: list
   elements: dict
@@ -183,6 +188,7 @@ faults:
       seconds: 20.0
       undone_by: deadline
       outcome: manager-1 goes on
+      evidence: {held: 20.0, miss: null}
       watched: false
 pid:
   description: The pid of the process in O(pid_file), to pass as O(pid) later. V(0) if it is not running.
@@ -235,7 +241,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "shares_kernel": {"type": "bool", "default": False},
     "anyway": {"type": "bool", "default": False},
 }
-SHOWN = ("id", "kind", "run_id", "state", "began", "ended", "seconds", "undone_by", "outcome")
+SHOWN = ("id", "kind", "run_id", "state", "began", "ended", "seconds", "undone_by", "outcome", "evidence")
 
 
 class _Result(t.TypedDict, total=False):

@@ -133,6 +133,12 @@ options:
   steady_to:
     description: The Unix time at which the steady load ended.
     type: float
+  _retired:
+    description: Private to the collection. The containers for which to return when the hollow workers stopped them.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.5.0
   shortest:
     description:
       - How many seconds of steady load are needed to compute a memory trend. Go collects garbage at least every 2

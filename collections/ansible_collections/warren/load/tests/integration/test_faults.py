@@ -167,6 +167,7 @@ def test_two_workers_are_lost_and_regained_under_a_steady_load(sandbox: Sandbox,
     verdicts = {one["id"]: one["verdict"] for one in found["judgement"]["objectives"]}
     assert {verdicts[f"replicas-missing-{name}"] for name in ("first", "second")} == {"pass"}
     assert verdicts["containers-stable"] == verdicts["load-held"] == verdicts["calls-answered"] == "pass"
+    assert verdicts["containers-stopped"] == "pass"
     assert sandbox.processes() == {}
 
 

@@ -48,6 +48,7 @@ def test_both_phases_as_steps(sandbox):
     assert code == 0
     for row in ("scale-converged-up", "scale-converged-down", "update-finished", "containers-running"):
         assert verdicts[row] == "pass"
+    assert verdicts["containers-stopped"] == "pass"
     assert results["measurements"]["rolling_update"]["fewest_available"]["value"] >= 3
     assert "down: 12 to 3 replicas in " in (sandbox.results / "latest/report.txt").read_text()
     for step in ("up", "rolling_update", "down"):

@@ -15,7 +15,7 @@ from collections import Counter
 from pathlib import Path
 
 from . import samples
-from .journal import Journal
+from .journal import FAULT_STAYS, Journal
 from .loop import Stop
 from .status import Lease, Status
 
@@ -73,6 +73,8 @@ class Reporter:
         self._stop = stop or Stop()
         self._status = Status(self.work_dir, phase)
         self._lease = Lease(self.work_dir, deadline)
+        if phase != "cleanup":
+            self._lease.veto = self.run_dir / FAULT_STAYS, "a fault was not undone"
         self._label: str | None = None  # the progress prefix of a nested phase; None at the top level
         self._part_ends = math.inf
         self._root = self

@@ -110,6 +110,7 @@ class Lease:
         self._mtime = 0
         self._renewed = self._since
         self._lost: str | None = None
+        self.veto: tuple[Path, str] | None = None  # a file that stops the phase if it exists, and the reason
 
     def time_left(self) -> float:
         """Return the seconds until the deadline, or infinity if there is no deadline."""
@@ -129,9 +130,12 @@ class Lease:
         if self._deadline is not None and now - self._began >= MAX_DEADLINE_FACTOR * self._deadline + self.extra:
             over = "over " if self.extra else ""
             return f"it has taken {over}{MAX_DEADLINE_FACTOR} times its deadline of {self._deadline:g} s"
-        if self._held and self._lost is None and now - self._checked_at >= LEASE_PERIOD:
+        if self._lost is None and now - self._checked_at >= LEASE_PERIOD:
             self._checked_at = now
-            self._lost = self._check_file(now)
+            if self.veto and self.veto[0].exists():
+                self._lost = self.veto[1]
+            elif self._held:
+                self._lost = self._check_file(now)
         return self._lost
 
     def _check_file(self, now: float) -> str | None:

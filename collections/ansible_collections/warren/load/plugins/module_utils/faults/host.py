@@ -15,10 +15,11 @@ import shlex
 import sys
 import time
 
-from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.plugins.module_utils.node import process_table, warren_nodes
 
-from .kind import FaultError, FaultRequest, Kind, Plan, Remnant
-from .process import target_process
+from . import traffic
+from .kind import FaultError, FaultRequest, Kind, Miss, Plan, Remnant
+from .process import no_process, target_plan, target_process
 
 CGROUPS = "/sys/fs/cgroup"
 BLOCK_DEVICES = "/sys/dev/block"
@@ -57,15 +58,17 @@ class SlowDisk(Kind):
                 f"Fault `slow_disk` would also slow process {others[0]}, which shares the control group of "
                 f"{ask.name}: run the node as a systemd unit, or set warren_load_fault to `pause`."
             )
-        if _disk_number(ask.path) is None:
+        folder = _data_folder(ask, record.pid)
+        if _disk_number(folder) is None:
             return (
-                f"Fault `slow_disk` found no disk behind {ask.path or 'no path'} (the file system is in memory, or is "
-                "an overlay): set warren_load_data_dir to a folder on a disk, or set warren_load_fault to `pause`."
+                f"Fault `slow_disk` found no disk behind {folder} (the file system is in memory, or is an overlay): "
+                "set warren_load_state_dir to a folder on a disk, or set warren_load_fault to `pause`."
             )
         return None
 
     def prepare(self, ask: FaultRequest) -> Plan:
-        group, disk = _control_group(target_process(ask).pid), _disk_number(ask.path)
+        pid = target_process(ask).pid
+        group, disk = _control_group(pid), _disk_number(_data_folder(ask, pid))
         if group is None or disk is None:
             raise FaultError(str(self.refusal(ask)))
         path = os.path.join(group, "io.max")
@@ -78,10 +81,31 @@ class SlowDisk(Kind):
         }
         during = " ".join(f"{name}={limit}" for name, limit in limits.items() if limit > 0)
         unlimited = f"{disk} rbps=max wbps=max riops=max wiops=max"
-        return {"name": ask.name, "file": path, "during": f"{disk} {during}", "before": before or unlimited}
+        return {
+            "name": ask.name,
+            "file": path,
+            "during": f"{disk} {during}",
+            "before": before or unlimited,
+            "operations": _operations(group, disk),
+        }
 
     def apply(self, plan: Plan) -> None:
         _write(plan["file"], plan["during"])
+
+    def lapse(self, plan: Plan) -> Miss | None:
+        disk = plan["during"].split()[0]
+        if _limits([plan["during"]], disk) <= _limits(process_table.read_text(plan["file"]).splitlines(), disk):
+            return None
+        return Miss(f"the limit in {plan['file']} was removed", "Check what else configures that control group.")
+
+    def miss(self, plan: Plan) -> Miss | None:
+        disk = plan["during"].split()[0]
+        if _operations(os.path.dirname(plan["file"]), disk) > plan["operations"]:
+            return None
+        return Miss(
+            f"{plan['name']} neither read from nor wrote to disk {disk}",
+            "Set warren_load_fault_target to a manager, which writes all the time.",
+        )
 
     def revert(self, plan: Plan) -> str:
         if not os.path.exists(plan["file"]):
@@ -118,10 +142,18 @@ class ClockStep(Kind):
         return None
 
     def prepare(self, ask: FaultRequest) -> Plan:
-        return {"name": ask.name, "offset": ask.offset, "difference": _wall_clock_offset()}
+        return {**target_plan(ask), "offset": ask.offset, "difference": _wall_clock_offset()}
 
     def apply(self, plan: Plan) -> None:
         _set_clock(_now() + plan["offset"])
+
+    def lapse(self, plan: Plan) -> Miss | None:
+        if self.remnants(plan):
+            return None
+        return Miss("the clock was set again", "Stop the host's time service, such as chrony, for the test.")
+
+    def miss(self, plan: Plan) -> Miss | None:
+        return no_process(plan)
 
     def revert(self, plan: Plan) -> str:
         wrong = _wall_clock_offset() - plan["difference"]
@@ -167,7 +199,7 @@ class MemoryPressure(Kind):
         return None
 
     def prepare(self, ask: FaultRequest) -> Plan:
-        return {"name": ask.name, "memory": ask.memory}
+        return {**target_plan(ask), "memory": ask.memory}
 
     def apply(self, plan: Plan) -> None:
         try:
@@ -182,6 +214,15 @@ class MemoryPressure(Kind):
                 part[offset] = 1  # a page uses physical memory only once it is written to
             self._allocations.append(part)
             left -= len(part)
+
+    def lapse(self, plan: Plan) -> Miss | None:
+        usage = process_table.usage(os.getpid())
+        if usage and 2 * usage.rss >= plan["memory"] << 20:
+            return None
+        return Miss("most of the fault's memory was swapped out", "Turn swap off on the host for the test.")
+
+    def miss(self, plan: Plan) -> Miss | None:
+        return no_process(plan)
 
     def revert(self, plan: Plan) -> str:
         while self._allocations:
@@ -198,6 +239,19 @@ def _limits(lines: list[str], disk: str) -> set[str]:
     """Return the limits that the lines of an io.max file set for a disk. The kernel omits a disk without limits."""
     words = (word for line in lines if line.startswith(f"{disk} ") for word in line.split()[1:])
     return {word for word in words if not word.endswith("=max")}
+
+
+def _operations(group: str, disk: str) -> int:
+    """Return how many reads and writes a cgroup has done on a disk."""
+    lines = process_table.read_text(os.path.join(group, "io.stat")).splitlines()
+    own = (line for line in lines if line.startswith(f"{disk} "))
+    return sum(int(count) for line in own for count in re.findall(r"\b[rw]ios=(\d+)", line))
+
+
+def _data_folder(ask: FaultRequest, pid: int) -> str:
+    """Return a folder on the disk to throttle. The process's data may be on another disk than its pid file."""
+    data = warren_nodes.data_dir(pid)
+    return ask.path or (data if data and os.path.isdir(data) else os.path.dirname(ask.pid_file))
 
 
 def _memory_free() -> int | None:
@@ -228,11 +282,7 @@ def _control_group(pid: int) -> str | None:
 
 def _unrelated_pids(group: str, pid: int) -> list[int]:
     """Return the pids in the cgroup other than ``pid`` and its descendants."""
-    children = process_table.children()
-    family, pending = set(), [pid]
-    while pending:
-        family.add(pending[-1])
-        pending.extend(children.get(pending.pop(), []))
+    family = traffic.family(pid)
     listed = process_table.read_text(os.path.join(group, "cgroup.procs")).split()
     return [int(each) for each in listed if int(each) not in family]
 

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The interface of a fault kind: check that the host supports the fault, apply it, undo it, and check the result.
+"""The interface of a fault kind: check that the host supports the fault, apply it, observe it, and undo it.
 
 ``prepare`` returns everything that ``undo`` needs as plain JSON data, so that another process can undo the fault later.
 
@@ -18,8 +18,10 @@ class Plan(TypedDict, total=False):
     """The data needed to apply and undo a fault. ``name`` is always set; the other keys depend on the kind of fault."""
 
     name: str
-    pid: int  # for kill and pause faults: the id of the target process
-    start_time: str  # for kill and pause faults: the target process's start time, to detect a reused pid
+    pid: int  # the id of the target process
+    start_time: str  # the target process's start time, to detect a reused pid
+    wrapped: int  # for kill and pause faults: the pid of a child that does the target's work, or 0
+    flows: list[tuple[str, str]]  # for network faults: the local and remote address of some of Warren's connections
     ports: list[int]  # for a network cut fault: the TCP ports whose packets are dropped
     preference: int  # for a network cut fault: the priority of the routing rules that drop the packets
     local: dict[str, list[tuple[int, str, str]]]  # for a network cut fault: each family's rules for local traffic
@@ -28,6 +30,7 @@ class Plan(TypedDict, total=False):
     file: str  # for a slow_disk fault: the path of the cgroup's io.max file
     during: str  # for a slow_disk fault: the line to write to the cgroup's io.max file to throttle the disk
     before: str  # for a slow_disk fault: the line to write to the cgroup's io.max file to restore the old limits
+    operations: int  # for a slow_disk fault: the cgroup's reads and writes on the disk before the fault
     offset: float  # for a clock_step fault: the seconds by which the clock is stepped
     difference: float  # for a clock_step fault: wall clock minus monotonic clock before the fault
     memory: int  # for a memory_pressure fault: the MB to allocate
@@ -44,6 +47,20 @@ class Remnant(NamedTuple):
     repair: str
 
 
+class Miss(NamedTuple):
+    """Why a fault did not test Warren: a clause, and a sentence that says what to change."""
+
+    reason: str
+    remedy: str
+
+
+class Evidence(TypedDict, total=False):
+    """What the watchdog saw of a fault. It is empty until the fault has ended, and stays so if the watchdog dies."""
+
+    held: float  # the seconds for which the fault was in effect without a break
+    miss: Miss | None  # why it ended by itself, or did not reach Warren
+
+
 @dataclass(frozen=True)
 class FaultRequest:
     """A request to inject a fault. Fields that do not apply to the fault's kind are left empty.
@@ -52,7 +69,7 @@ class FaultRequest:
         name: The target's name, for messages.
         pid_file: The pid file of the target process.
         pid: The pid that the pid file must contain, or 0 to accept any.
-        addresses: The ``host:port`` addresses to cut off.
+        addresses: The ``host:port`` addresses on which Warren's nodes talk to each other.
         loss: The packet loss, in percent.
         offset: The clock step, in seconds.
         memory: The memory to allocate, in MB.
@@ -96,6 +113,17 @@ class Kind:
 
     def apply(self, plan: Plan) -> None:
         """Apply the fault. Raises FaultError or OSError."""
+        raise NotImplementedError
+
+    def lapse(self, plan: Plan) -> Miss | None:
+        """Inspect the host, and return why the fault is not in effect now, or None. Raises FaultError or OSError."""
+        raise NotImplementedError
+
+    def miss(self, plan: Plan) -> Miss | None:
+        """Return why the fault has not reached Warren, or None if it has. Raises FaultError or OSError.
+
+        This is called once, just before the fault is reverted.
+        """
         raise NotImplementedError
 
     def revert(self, plan: Plan) -> str:

@@ -18,8 +18,8 @@ import sys
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands, identity, process_table
 
-from . import routing_rules
-from .kind import FaultError, FaultRequest, Kind, Plan, Remnant
+from . import routing_rules, traffic
+from .kind import FaultError, FaultRequest, Kind, Miss, Plan, Remnant
 from .routing_rules import FAMILIES, KERNEL, LOCAL, Change, Rule
 
 RULE_PRIORITY = 1913  # the preference (priority) of our routing rules, unless they must precede the local rule
@@ -90,6 +90,7 @@ class Cut(Kind):
             "name": ask.name,
             "ports": sorted({int(address.rpartition(":")[2]) for address in ask.addresses}),
             "preference": _preference(ask),
+            "flows": traffic.flows(ask),
             "local": {family: [*_local_rules(routing_rules.listed(family))] for family in FAMILIES},
         }
 
@@ -105,6 +106,18 @@ class Cut(Kind):
                 refused = Change(family, verb, rule).run()
                 if refused is not None and not routing_rules.is_unsupported(family, refused):
                     raise FaultError(f"{plan['name']} could not be cut off: ip: {refused}.")
+
+    def lapse(self, plan: Plan) -> Miss | None:
+        if passing := next((flow for flow in plan["flows"] if traffic.interface_of(flow)), None):
+            return Miss(
+                f"Warren's packets from {passing[0]} to {passing[1]} got through",
+                "A cut spares traffic within a host, and traffic that an earlier routing rule matches. Check `ip rule` "
+                "and what rewrites it, or set warren_load_fault to `pause`.",
+            )
+        return None
+
+    def miss(self, plan: Plan) -> Miss | None:
+        return _no_traffic(plan)
 
     def revert(self, plan: Plan) -> str:
         # This first pass works even if the rules cannot be listed.
@@ -153,7 +166,21 @@ class PacketLoss(Kind):
                 f"Fault `packet_loss` needs the kernel's netem, which this kernel lacks ({refused}): load module "
                 "sch_netem, or set warren_load_fault to `cut`."
             )
-        interface = ask.interface or _default_interface()
+        try:
+            used = _interfaces(traffic.flows(ask))
+        except FaultError as error:
+            return str(error)
+        if used == ["lo"] and not ask.interface:
+            return (
+                f"Fault `packet_loss` needs separate hosts: the traffic of {ask.name} does not leave its host; use "
+                "inventory netns, or set warren_load_fault to `pause`."
+            )
+        if used and ask.interface and ask.interface not in used:
+            return (
+                f"Fault `packet_loss` on {ask.interface} would miss {ask.name}, whose traffic uses {used[0]}: leave "
+                "warren_load_fault_interface out."
+            )
+        interface = _interface(ask, used)
         if not interface:
             return "Fault `packet_loss` found no network interface: set warren_load_fault_interface."
         shown = commands.output(["tc", "qdisc", "show", "dev", interface])
@@ -170,13 +197,30 @@ class PacketLoss(Kind):
         return None
 
     def prepare(self, ask: FaultRequest) -> Plan:
-        return {"name": ask.name, "interface": ask.interface or _default_interface(), "loss": ask.loss}
+        flows = traffic.flows(ask)
+        return {"name": ask.name, "interface": _interface(ask, _interfaces(flows)), "loss": ask.loss, "flows": flows}
 
     def apply(self, plan: Plan) -> None:
         words = ["dev", plan["interface"], "root", "netem", "loss", f"{plan['loss']:g}%"]
         refused = _run("tc", "qdisc", "add", *words)
         if refused is not None:
             raise FaultError(f"Packet loss could not be set up on {plan['name']}: tc: {refused}.")
+
+    def lapse(self, plan: Plan) -> Miss | None:
+        if self.remnants(plan):
+            return None
+        return Miss(f"the qdisc on {plan['interface']} was removed", "Check what else configures that interface.")
+
+    def miss(self, plan: Plan) -> Miss | None:
+        interface = plan["interface"]
+        if interface not in _interfaces(plan["flows"]):
+            remedy = "Set warren_load_fault_interface to the interface that it uses."
+            return _no_traffic(plan) or Miss(f"Warren's traffic did not use {interface}", remedy)
+        shown = commands.output(["tc", "-s", "qdisc", "show", "dev", interface, "root"])
+        if re.search(r"\(dropped [1-9]", shown):
+            return None
+        remedy = "Raise warren_load_fault_loss or warren_load_fault_seconds."
+        return Miss(f"no packet was dropped on {interface}", remedy)
 
     def revert(self, plan: Plan) -> str:
         if not self.remnants(plan):
@@ -197,6 +241,27 @@ class PacketLoss(Kind):
         if re.search(r"(?m)^qdisc netem \S+ root\b", shown):  # a netem below another qdisc is not ours
             return [Remnant(f"{plan['name']} still loses packets", shlex.join(_qdisc_removal(plan)))]
         return []
+
+
+def _no_traffic(plan: Plan) -> Miss | None:
+    if plan["flows"]:
+        return None
+    return Miss(
+        f"{plan['name']} had no connection on Warren's ports",
+        "Check that the inventory has the addresses and ports that the nodes use.",
+    )
+
+
+def _interfaces(flows: list[tuple[str, str]]) -> list[str]:
+    return sorted(set(filter(None, map(traffic.interface_of, flows))))
+
+
+def _interface(ask: FaultRequest, used: list[str]) -> str:
+    """Return the interface on which to drop packets. On a cloud host, Warren's is often not the default route's."""
+    if ask.interface:
+        return ask.interface
+    default = _default_interface()
+    return used[0] if used and default not in used else default
 
 
 def _qdisc_removal(plan: Plan) -> list[str]:

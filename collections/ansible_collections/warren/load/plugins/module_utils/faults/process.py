@@ -11,10 +11,14 @@ from __future__ import annotations
 import os
 import signal
 import sys
+import time
 
 from ansible_collections.warren.load.plugins.module_utils.node import commands, identity, process_table
 
-from .kind import FaultError, FaultRequest, Kind, Plan, Remnant
+from . import traffic
+from .kind import FaultError, FaultRequest, Kind, Miss, Plan, Remnant
+
+SIGNAL_TIMEOUT = 3.0  # seconds for a signal to take effect
 
 
 def target_process(ask: FaultRequest) -> identity.Record:
@@ -41,6 +45,17 @@ def target_process(ask: FaultRequest) -> identity.Record:
         f"No such process: {ask.name} (process {record.pid}) has ended; start the cluster again with playbooks "
         "cluster-down and cluster-up, or choose another target with warren_load_fault_target."
     )
+
+
+def target_plan(ask: FaultRequest) -> Plan:
+    """Return the part of a plan that names the target, and its process if that is running."""
+    record = identity.running_record(ask.pid_file) if ask.pid_file else None
+    return {"name": ask.name, "pid": record.pid, "start_time": record.start_time} if record else {"name": ask.name}
+
+
+def no_process(plan: Plan) -> Miss | None:
+    """Return why a fault of the whole host could not reach Warren, or None if the target ran there when it began."""
+    return None if "pid" in plan else Miss(f"{plan['name']} was not running", "Start the cluster again.")
 
 
 def signal_process(pid: int, start: str, signum: signal.Signals) -> bool:
@@ -89,7 +104,9 @@ class _SignalFault(Kind):
 
     def prepare(self, ask: FaultRequest) -> Plan:
         record = target_process(ask)
-        return {"name": ask.name, "pid": record.pid, "start_time": record.start_time}
+        serving = next((pid for pid in traffic.family(record.pid) if traffic.sockets(pid, ask)), record.pid)
+        wrapped = 0 if serving == record.pid else serving
+        return {"name": ask.name, "pid": record.pid, "start_time": record.start_time, "wrapped": wrapped}
 
     def apply(self, plan: Plan) -> None:
         if not signal_process(plan["pid"], plan["start_time"], self.number):
@@ -97,10 +114,26 @@ class _SignalFault(Kind):
                 f"No such process: {plan['name']} (process {plan['pid']}) ended before the fault; run the playbook "
                 "again."
             )
+        deadline = time.monotonic() + SIGNAL_TIMEOUT
+        while self.lapse(plan) and time.monotonic() < deadline:
+            time.sleep(0.01)
+
+    def miss(self, plan: Plan) -> Miss | None:
+        if not plan["wrapped"]:
+            return None
+        return Miss(
+            f"the signal hit process {plan['pid']}, but Warren's connections belong to its child {plan['wrapped']}",
+            "If warren_load_binary is a script, make it start Warren with exec.",
+        )
 
 
 class Kill(_SignalFault):
     """Kills the process with SIGKILL, so it cannot shut down cleanly. It stays down until it is restarted."""
+
+    def lapse(self, plan: Plan) -> Miss | None:
+        if not process_table.is_running(plan["pid"], plan["start_time"]):
+            return None
+        return Miss(f"process {plan['pid']} outlived SIGKILL", "Check the host for a disk that hangs.")
 
     def revert(self, plan: Plan) -> str:
         return f"{plan['name']} stays down until it is restarted"
@@ -113,6 +146,12 @@ class Pause(_SignalFault):
     """Freezes the process with SIGSTOP: its connections stay open, but it does not respond."""
 
     number = signal.SIGSTOP
+
+    def lapse(self, plan: Plan) -> Miss | None:
+        if _is_stopped(plan["pid"]):
+            return None
+        what = "was resumed" if process_table.is_running(plan["pid"], plan["start_time"]) else "ended"
+        return Miss(f"process {plan['pid']} {what}", "Check what else signals that process, and run again.")
 
     def revert(self, plan: Plan) -> str:
         # SIGCONT is harmless if the process was never stopped.

@@ -7,9 +7,10 @@ The data needed to undo the fault is saved first. Then the watchdog starts in it
 the fault, and it undoes the fault when it is signalled, when the duration is over, or when the lease expires. So a
 fault never exists without a process to undo it. If the watchdog itself is killed, undo() works from the saved record.
 The record stays open until an undo has found nothing left of the fault, so that a later call can try again.
+While the fault lasts, the watchdog checks that it is still in effect, and at the end that it has reached Warren.
 Each fault has a subfolder named after its id:
 
-    fault.json   the fault's record: the request, the data needed to undo it, and the outcome
+    fault.json   the fault's record: the request, the data needed to undo it, the evidence and the outcome
     lease        a file that the controller touches to keep the fault active
     pid.json     the watchdog's pid file, written by node/supervision.py
 
@@ -24,7 +25,7 @@ import os
 import signal
 import sys
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field
 from types import FrameType
@@ -39,12 +40,13 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 )
 
 from . import fault_kinds
-from .kind import FaultError, FaultRequest, Kind, Plan
+from .kind import Evidence, FaultError, FaultRequest, Kind, Miss, Plan
 
 APPLIED = "Applied"
 FAILED = "Failed: "
 GOING = ("arming", "armed", "active")
 POLL_INTERVAL = 0.1  # seconds between the watchdog's checks of whether the fault should end
+CHECK_INTERVAL = 1.0  # seconds between the watchdog's checks of whether the fault is still in effect
 UNDO_ATTEMPTS = 60  # attempts that the watchdog makes to undo a fault, one second apart
 STOP_TIMEOUT = 20.0  # seconds that the watchdog gets to undo the fault and exit before it is killed
 READY_TIMEOUT = 30.0  # seconds for the watchdog to apply the fault; allocating a lot of memory is slow
@@ -81,6 +83,7 @@ class State:
     outcome: str = ""
     error: str = ""
     clock: float = field(default=0.0)  # time.monotonic() when the fault began
+    evidence: Evidence = field(default_factory=Evidence)
 
     @property
     def needs_undo(self) -> bool:
@@ -287,32 +290,49 @@ class Watchdog:
         final_state, undone_by = "failed", "failed"
         try:
             self.kind.apply(self.state.plan)
+            applied = time.monotonic()
             self.state.state = "active"
             self._try_save()
             sys.stdout.write(f"{APPLIED}\n")
             sys.stdout.flush()
-            final_state, undone_by = "undone", self._wait()
+            final_state, undone_by = "undone", self._hold(applied)
         except (FaultError, OSError, MemoryError) as error:
             raise FaultError(_error_message(error, self.state)) from error
         finally:
             self._undo(final_state, undone_by)
 
-    def _wait(self) -> str:
-        """Wait until the fault should be undone, and return the reason: "deadline", "lease" or "told" (signalled)."""
-        deadline = self.state.clock + self.state.seconds
+    def _hold(self, applied: float) -> str:
+        """Wait until the fault should be undone, and record the evidence.
+
+        Return the reason: "deadline", "lease" or "told" (signalled).
+        """
+        deadline = applied + self.state.seconds
         renewed, last_mtime = time.monotonic(), self._lease_mtime()
-        while not self.told:
-            now = time.monotonic()
-            if now >= deadline:
-                return "deadline"
-            mtime = self._lease_mtime()
+        seen, miss = applied, self._observe(self.kind.lapse)
+        while True:
+            now, mtime = time.monotonic(), self._lease_mtime()
             if mtime != last_mtime:
                 renewed, last_mtime = now, mtime
             # Also end the fault if its folder was removed: nobody could then renew the lease or signal the watchdog.
-            if mtime is None or (self.state.lease and now - renewed >= self.state.lease):
-                return "lease"
-            time.sleep(min(POLL_INTERVAL, max(0.0, deadline - now)))
-        return "told"
+            expired = mtime is None or (self.state.lease and now - renewed >= self.state.lease)
+            reason = "told" if self.told else "deadline" if now >= deadline else "lease" if expired else ""
+            if not miss and (reason or now - seen >= CHECK_INTERVAL):
+                miss = self._observe(self.kind.lapse)
+                seen = seen if miss else now
+            if reason:
+                self.state.evidence = {"held": round(seen - applied, 3), "miss": miss or self._observe(self.kind.miss)}
+                return reason
+            time.sleep(min(POLL_INTERVAL, max(0.0, deadline - time.monotonic())))
+
+    def _observe(self, check: Callable[[Plan], Miss | None]) -> Miss | None:
+        """Run one of the kind's checks. A check that fails proves nothing, but does not end the fault."""
+        told = self.told
+        try:
+            miss = check(self.state.plan)
+        except (FaultError, OSError) as error:
+            miss = Miss("the host could not be inspected", _error_message(error, self.state))
+        # The signal that ends the fault also kills a command that the check is running.
+        return self._observe(check) if miss and self.told != told else miss
 
     def _lease_mtime(self) -> int | None:
         """Return the lease file's mtime, or None if the file is gone.

@@ -22,7 +22,7 @@ FAMILIES = {
     "creates": ("failed-creations", "service-creation", "create-p99", "churn-failures"),
     "workers": ("worker-undetected", "worker-detection", "replicas-", "workers-back"),
     "containers": (
-        *("containerd-", "containers-died", "containers-stable", "containers-running"),
+        *("containerd-", "containers-died", "containers-stable", "containers-running", "containers-stopped"),
         *("load-held", "schedule", "start-p99"),
     ),
     "rollout": ("scale-converged", "update-"),

@@ -17,7 +17,7 @@ from . import causes
 from .limits import deciding_limit_text
 from .model import Conclusion, Judgement
 from .type_narrowing import as_dict
-from .validity import audit_reasons
+from .validity import NOT_UNDONE, UNPROVEN, audit_reasons
 
 VERDICTS = ("pass", "fail", "inconclusive", "invalid", "not judged")
 """The verdicts of a row. A run can also get ``error``: no objective failed, but a phase did."""
@@ -39,7 +39,7 @@ def conclude(
 
     The verdict is the first of these that applies: ``fail``, ``error``, ``invalid``, ``not judged``,
     ``inconclusive``, ``pass``. A run is ``not judged`` if a required objective, or every objective, could not be
-    judged. If the test bed broke, a run that does not fail is ``invalid``.
+    judged. If the test bed broke, a run that does not fail is ``invalid``, or ``error`` if a fault was not undone.
 
     ``green`` is true if the playbook should exit with 0. For that, the verdict must be ``pass`` or ``inconclusive``,
     at least one objective must have passed, and no inconclusive objective's measured value may violate its limit.
@@ -60,8 +60,11 @@ def conclude(
     )
     if verdict == "pass" and audit_reasons(audit):
         summary = summary.replace("pass:", "pass, but the generator was not fit to measure:", 1)
-    if (bed := as_dict(as_dict(audit).get("test_bed"))) and verdict != "fail":
-        return {"verdict": "invalid", "green": False, "counts": counts, "summary": f"invalid: {bed['failure']}"}
+    bed = as_dict(as_dict(audit).get("test_bed"))
+    # An unproven fault cannot make a phase fail, so that error stands.
+    if bed and verdict != "fail" and not (broken and bed["kind"] == UNPROVEN):
+        verdict = "error" if bed["kind"] == NOT_UNDONE else "invalid"
+        return {"verdict": verdict, "green": False, "counts": counts, "summary": f"{verdict}: {bed['failure']}"}
     if broken:
         # A run with a failed phase cannot pass, because the part that was not measured might have been worse.
         failed = f"the phase{'s' if len(broken) > 1 else ''} {all_of(list(broken))} failed"

@@ -362,7 +362,7 @@ _AUDIT_WRITES = Fields(
         "unreadable": _UNREADABLE,
     }
 )
-_FAULT = ("kind", "target", "host", "undone_by", "outcome", "start", "end", "uncertainty")
+_FAULT = ("kind", "target", "host", "undone_by", "outcome", "start", "end", "uncertainty", "planned")
 _FAILOVER = Fields(
     {
         "was": Leaf(),
@@ -503,6 +503,14 @@ MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
         "invariants": _INVARIANTS,
+        "retired": Fields(
+            {
+                **dict.fromkeys(("observed", "not_stopped"), Leaf("containers")),
+                "timeout": Leaf("s"),
+                "nodes": Each(Leaf("containers")),
+                "example": Leaf(),
+            }
+        ),
         "workers": Fields({"lost": Leaf("nodes"), "lost_names": Items(Leaf())}),
         "failing": _FAILING,
         "rpcs": Fields({"rows": Items(_RPC), "refused": Leaf("calls")}),

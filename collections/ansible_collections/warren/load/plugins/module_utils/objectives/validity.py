@@ -8,6 +8,7 @@ from __future__ import annotations
 import dataclasses
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.type_narrowing import Tree, as_dict
+from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import (
     dimension,
 )
@@ -17,8 +18,8 @@ from .limits import LimitCheck
 from .measured import Measured, format_value, parse_measurement, percentile_to_maximum
 from .rows import Row, search
 
-# A timed-out call is not blamed on Warren if a manager waited for a CPU for at least this fraction of the call.
-_TIMEOUT_EXCUSE_SHARE = 0.5
+# Two ways in which the test bed can fail: a fault did not happen as planned, or it outlasted its step.
+UNPROVEN, NOT_UNDONE = "unproven-fault", "active-fault"
 
 # The phase to check for a CPU shortage, keyed by a substring of the affected measurement's path.
 _CPU_SHORTAGE_PHASES = {
@@ -68,12 +69,7 @@ def why_invalid(
     The load generator may have added delay or sent less load than planned, or a host may have been short of CPU.
     """
     bed = as_dict(as_dict(audit).get("test_bed"))
-    # If hollow workers exit, only what rests on them is in doubt. Other failures of the test bed can break anything.
-    if (
-        verdict != "pass"
-        and bed
-        and (bed["kind"] != "process" or ("hollow" in row.marks and not is_root_cause({"id": row.id})))
-    ):
+    if verdict != "pass" and bed and _can_break(str(bed["kind"]), row):
         return str(bed["failure"])
     if check.fails(measured.value) and (excuse := _busy_host_reason(row, measurements, audit, check, measured)):
         return excuse
@@ -99,6 +95,13 @@ def why_invalid(
     return "; ".join([reason, *audit_reasons(audit), *shortfalls(audit)])
 
 
+def _can_break(failure: str, row: Row) -> bool:
+    """Return whether a kind of failure of the test bed can make Warren miss an objective."""
+    symptom = not is_root_cause({"id": row.id})
+    # If hollow workers exit, only what rests on them is in doubt. Less of a fault than planned excuses nothing.
+    return {"process": symptom and "hollow" in row.marks, UNPROVEN: False, NOT_UNDONE: symptom}.get(failure, True)
+
+
 def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitCheck, measured: Measured) -> str:
     """Return a message if a CPU shortage on the host explains why the value violates its limit, else ""."""
     for phase in (phase for part, phase in _CPU_SHORTAGE_PHASES.items() if part in row.path):
@@ -113,7 +116,7 @@ def _busy_host_reason(row: Row, measurements: Tree, audit: object, check: LimitC
     waited = min(waited, 1 - _sleeping_share(row, measurements))
     if counts_answers:
         explained = are_all_timeouts(search("latency.errors", measurements)) and (
-            starved is None or waited >= _TIMEOUT_EXCUSE_SHARE
+            starved is None or is_starved(waited, unfinished=True)
         )
     else:
         explained = _is_cpu_sensitive(row) and check.verdict(_without_cpu_wait(row, measured, waited))[0] != "fail"

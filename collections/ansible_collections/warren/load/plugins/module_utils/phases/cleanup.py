@@ -94,6 +94,7 @@ class Options:
     tell_containers: bool = False
     check_mode: bool = False
     discard: bool = False
+    _stop_timeout: float = 0.0
 
     def __post_init__(self) -> None:
         check_positive(outstanding=self.outstanding, interval=self.interval)
@@ -107,6 +108,10 @@ class Options:
     def one_run(self) -> bool:
         """Whether this cleanup covers only the run ``run_id``. A cleanup of several runs takes no measurements."""
         return not (self.all_runs or self.runs)
+
+    @property
+    def stop_timeout(self) -> float:
+        return self._stop_timeout
 
     def owns(self, name: str) -> bool:
         """Return whether the service or node with this name belongs to a run that is being cleaned up."""
@@ -122,6 +127,10 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     if counting:
         await withdrawal.note(cluster, reporter)
         await checks.before_deletes(cleanup.services.values(), cleanup.containers_left.values())
+        if options.stop_timeout:
+            reporter.returned["_retired"] = await checks.wait_for_stops(
+                cleanup.services.values(), options.stop_timeout, options.run_id
+            )
     if options.tell_containers:
         reporter.returned["containers"] = _container_history(cleanup, reporter, checks)
     vanished = cleanup.vanished

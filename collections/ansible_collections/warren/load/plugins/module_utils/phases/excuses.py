@@ -27,7 +27,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.run_names import r
 
 from .container_ids import EVENT as CAME
 from .container_ids import MOVED, RECORDS
-from .expected_services import EDITED, EXCUSED, HIT, LOST, UNDELETED
+from .expected_services import BACK, EDITED, EXCUSED, HIT, LOST, UNDELETED
 from .workload import GLOBAL
 
 if t.TYPE_CHECKING:
@@ -64,6 +64,7 @@ class Container:
     came: float
     ended: float | None = None
     moved: bool = False  # whether it ended by moving to another node
+    last_ended: float | None = None  # differs from ``ended`` if a heartbeat revived its record in between
 
 
 class History:
@@ -81,6 +82,7 @@ class History:
         self._retired: set[str] = set()
         self._hits: dict[str, list[tuple[Period, float]]] = defaultdict(list)  # with the time when the node was back
         self._overloads: list[Period] = []
+        self._silences: dict[str, list[Period]] = defaultdict(list)
         for event in events:
             try:
                 self._apply(event)
@@ -116,6 +118,10 @@ class History:
         periods = (*rollouts, *self._overloads)
         return at >= min(service.deleted, service.edited) or any(since <= at <= until for since, until in periods)
 
+    def silences(self, node: str) -> list[Period]:
+        """Return the periods in which the run's own actions may have kept a worker from its manager, in order."""
+        return sorted([*self._silences.get(node, ()), *self._overloads])
+
     def excused_periods(self) -> dict[str, tuple[float, float | None]]:
         """Return the period in which a container may be missing, for those that a fault or a user's task can end.
 
@@ -150,6 +156,9 @@ class History:
         elif kind == HIT:
             period = float(event["since"]), float(event["until"] or math.inf)
             self._hits[event["node"]].append((period, float(event.get("back") or math.inf)))
+        elif kind == BACK:
+            for node, back in event["at"].items():
+                self._silences[node].append((float(event["since"]), float(back or math.inf)))
         elif kind == EXCUSED and event.get("phase") == "capacity":
             open_ended = self._overloads and self._overloads[-1][1] == math.inf
             since = self._overloads.pop()[0] if open_ended else float(event["since"])
@@ -175,6 +184,7 @@ class History:
                 service.containers.append(self.containers[one])
         for container in filter(None, map(self.containers.get, event.get("ended", ()))):
             container.ended = at if container.ended is None else min(at, container.ended)
+            container.last_ended = max(at, container.last_ended or at)
 
     def _apply_moves(self, nodes: Mapping[str, str], at: float) -> None:
         for old in filter(None, map(self.containers.get, nodes)):

@@ -32,6 +32,8 @@ EXCUSED = "excused"
 # The journal event for a fault on a worker. The containers that came to ``node`` before it was ``back`` may end between
 # ``since`` and ``until``.
 HIT = "hit"
+# The journal event after any fault, which began at ``since``. ``at`` says when each worker was back, if ever.
+BACK = "back"
 # The journal event at the end of a user's step, which began at ``since`` and changed the services in ``ids``.
 EDITED = "edited"
 

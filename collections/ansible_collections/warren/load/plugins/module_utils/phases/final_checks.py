@@ -14,17 +14,19 @@ from ansible_collections.warren.load.plugins.module_utils.api import call_times
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import run_id_of, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
+from ansible_collections.warren.load.plugins.module_utils.ownership.claims import renewing
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import failing_services, invariants, lost_writes, read_checks
-from .observing import ELECTION_SECONDS, Observer, nanoseconds, ready_workers
+from . import failing_services, invariants, lost_writes, read_checks, retirements
+from .excuses import History
+from .observing import ELECTION_SECONDS, Observer, is_active, nanoseconds, ready_workers
 from .placement import Spread
 from .record_watch import Changes
 from .retries import Retries
 from .workload import GLOBAL
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
+    from collections.abc import Collection, Iterable, Mapping
 
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
@@ -38,6 +40,7 @@ EDITED_AFTER = 100_000_000
 # Seconds that global services get to follow a node that has just joined or left: the critical limit for scheduling.
 FOLLOW_TIMEOUT = 30.0
 FOLLOW_INTERVAL = 1.0
+CLOCK_MARGIN = 1.0  # seconds by which a worker's clock may differ from the generator's, after correction
 
 
 class FinalChecks:
@@ -84,6 +87,26 @@ class FinalChecks:
             self._replies = await read_checks.check(leader, self._reporter, services, kept, self._reads)
             with contextlib.suppress(WarrenError):  # the check of the reads has reported it
                 self._ready = ready_workers(await Observer(self._cluster, time_left=self._reporter.time_left).nodes())
+
+    async def wait_for_stops(
+        self, services: Collection[ServiceRecord], timeout: float, run_id: str | None
+    ) -> dict[str, retirements.Retired]:
+        """Wait until the workers have had time to stop the containers that Warren retired, and return those.
+
+        Call this between before_deletes() and the deletes, because the purge stops them too.
+        """
+        reporter, active = self._reporter, {one.id for one in self._records if is_active(one)}
+        timeout += max((one.stop_timeout for one in services if run_id_of(one.name)), default=0)
+        history = History(journal.read(reporter.journal.path))
+        found = retirements.retired(history, active, self._ready or (), {one.id for one in services}, timeout)
+        last = max((one["due"] for one in found.values()), default=0.0)
+        end = time.monotonic() + min(timeout, last - time.time()) + CLOCK_MARGIN
+        async with renewing(self._cluster, run_id if end > time.monotonic() else None):
+            while (left := end - time.monotonic()) > 0 and not reporter.stopped():
+                reporter.extend()
+                reporter.progress(0, 0, "records", "giving the workers time to stop the retired containers")
+                await reporter.pause(min(left, FOLLOW_INTERVAL))
+        return {name: one for name, one in found.items() if one["due"] <= time.time()}
 
     async def _check_global_services(self, services: list[ServiceRecord], changes: Changes) -> None:
         """Find out where the containers of the global services are, and give them time to follow the ready nodes."""

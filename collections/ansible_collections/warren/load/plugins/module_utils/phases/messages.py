@@ -50,6 +50,7 @@ class ServiceRecord(t.Protocol):
     replicas: int
     mode: str
     env: Mapping[str, str]
+    stop_timeout: int
     created_at: Timestamp
     updated_at: Timestamp
 

@@ -32,6 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 
 from . import fault_marks
+from .expected_services import BACK
 from .expected_services import HIT as HIT_EVENT
 from .observing import Observer, check_positive, check_run_id, is_active, is_running, nanoseconds, ready_workers
 from .placement import Sizes, Slot, journaled_size, size_of, slot_of, slots
@@ -271,10 +272,13 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> Measure
         folder = _marker_folder(options, reporter)
         if episode := fault_marks.read_episode(folder):
             until = time.time() if found["settled"] else None
+            # After a short fault, the longest silence may be an ordinary one from before it.
+            back = {node: None if at is None else max(at, episode.ended) for node, at in found["back"].items()}
+            # A worker that was spared, or only slowed, may not have been heard from yet when the step ends.
+            heard = {node: at or (until if node in sightings.ready else None) for node, at in back.items()}
+            shared.write(reporter.phase, {"event": BACK, "since": episode.began, "at": heard})
             for node in sorted(episode.nodes & sightings.status.keys()):
-                # After a short fault, the longest silence may be an ordinary one from before it.
-                back = None if (heard := found["back"].get(node)) is None else max(heard, episode.ended)
-                period = {"since": episode.began, "back": back, "until": until}
+                period = {"since": episode.began, "back": back.get(node), "until": until}
                 shared.write(reporter.phase, {"event": HIT_EVENT, "node": node, **period})
             if found["settled"]:
                 (folder / fault_marks.RECOVERED).touch()

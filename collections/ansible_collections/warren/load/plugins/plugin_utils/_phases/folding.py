@@ -29,6 +29,7 @@ class Observations:
     removed: Sequence[Measurements] = ()  # the results of removing leftover containers from the hosts
     # The run's containers as Warren's API reported them.
     containers: Measurements = dataclasses.field(default_factory=dict)
+    retired: Measurements = dataclasses.field(default_factory=dict, kw_only=True)  # those that had to stop, by id
     hosts: Sequence[Measurements] = ()
     generator: str = ""
     workers: Sequence[str] = ()  # the hosts that run containers

@@ -100,4 +100,9 @@ def max_stop_seconds(options: Options) -> float:
 
 
 def _stop_timeout(options: Options) -> float:
-    return max(MIN_STOP_TIMEOUT, STOP_TIMEOUT / timing.speed_up(options))
+    return stop_timeout(timing.speed_up(options))
+
+
+def stop_timeout(speed_up: float) -> float:
+    """Return the seconds allowed for a container to stop, if Warren's timers run ``speed_up`` times as fast."""
+    return max(MIN_STOP_TIMEOUT, STOP_TIMEOUT / speed_up)

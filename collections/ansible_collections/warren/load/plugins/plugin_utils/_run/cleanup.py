@@ -5,7 +5,9 @@
 
 from __future__ import annotations
 
-from . import captures
+from ansible_collections.warren.load.plugins.plugin_utils._phases.rollout import stop_timeout
+
+from . import captures, faults
 from .host import Host, require_success
 from .run import Run
 from .state import Result
@@ -29,11 +31,12 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         "work_dir": run.work_dir,
         "losses_judged": True,
         "tell_containers": run.real_workers,
+        "_stop_timeout": _stop_timeout(run),
     }
     try:
         if state.plan and not settings["keep"]:
             with run.phase("cleanup"):
-                own: Result = {"hollow_workers": run.hollow_pid_file, "deadline": run.cleanup_deadline}
+                own: Result = {"hollow_workers": run.hollow_pid_file, "deadline": _deadline(run)}
                 job, limits = state.jobs.pop(JOB, None), captures.profiling_thresholds(run) if may_capture else {}
                 own |= {"discard": run.discards_cluster, "limits": limits or None, **(job or {})}
                 result = host.call("cleanup", {**arguments, **own})
@@ -48,9 +51,28 @@ def clean_up(run: Run, host: Host, *, may_capture: bool = False) -> Result:
         if stays and "leader" in state.preflight and "measurements" not in state.cleanup:
             # A run that keeps its services skips the cleanup, so the unlock call also does the final checks.
             checking = state.plan and settings["keep"]
-            deadline = run.cleanup_deadline if checking else RELEASE_DEADLINE
+            deadline = _deadline(run) if checking else RELEASE_DEADLINE
             state.release = host.call("cleanup", {**arguments, "claim_only": True, "deadline": deadline})
             if checking and state.release.get("failed"):
                 with run.phase("cleanup"):
                     require_success(state.release)
     return state.cleanup
+
+
+def _deadline(run: Run) -> float:
+    """Return the cleanup's time limit. It is short if the only manager is still under a fault."""
+    managers = [one["name"] for one in run.settings["managers"]]
+    is_out = any([one["target"]] == managers for one in faults.still_active(run))
+    return min(RELEASE_DEADLINE, run.cleanup_deadline) if is_out else run.cleanup_deadline
+
+
+def _stop_timeout(run: Run) -> float | None:
+    """Return the seconds that a worker gets to stop a container, or None if that cannot be judged."""
+    processes = (process for one in run.settings["samplers"] for process in one["processes"])
+    observed = run.settings["container_hosts"] or any("stats_file" in process for process in processes)
+    return stop_timeout(run.settings["clock_factor"]) if observed and not faults.still_active(run) else None
+
+
+def retired_containers(run: Run) -> Result:
+    """Return the containers that had to stop before the cleanup, by id."""
+    return dict(run.state.cleanup.get("_retired") or run.state.release.get("_retired") or {})

@@ -12,7 +12,7 @@ from __future__ import annotations
 import json
 import time
 
-from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER
+from ansible_collections.warren.load.plugins.module_utils.engine.journal import FAULT_OVER, FAULT_STAYS
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
 from ansible_collections.warren.load.plugins.module_utils.phases.fault_marks import HIT, HITTING
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
@@ -167,9 +167,13 @@ def hold_fault(run: Run, host: Host, step: Step) -> None:
     """
     plan, interval = run.fault_of(step), float(run.variables.get("load_fault_renewal"))
     target, step_failed = _target(run, plan), not _current(run)[1]["announced"]
-    while not step_failed and plan["kind"] not in FATAL and _seconds_left(run, plan) > 0:
+    renewed = _current(run)[1]["since"]  # the injection started the lease
+    while not step_failed and plan["kind"] not in FATAL:
+        host.sleep(min(renewed + interval - time.monotonic(), _seconds_left(run, plan)))
+        if _seconds_left(run, plan) <= 0:
+            break
         host.call("fault", {"state": "renewed", "dir": target["dir"], "run_id": run.id})
-        host.sleep(min(interval, _seconds_left(run, plan)))
+        renewed = time.monotonic()
     require_success(_undo(run, host, target))
 
 
@@ -182,11 +186,18 @@ def _undo(run: Run, host: Host, target: FaultTarget) -> Result:
     undone = host.call("fault", {"state": "undone", **which})
     queried = host.call("fault", {"state": "queried", "dir": target["dir"]})
     ours = [row for row in queried.get("faults", []) if (row["run_id"], row["id"]) == (run.id, which["id"])]
+    key, fault = _current(run)
     if began := [row for row in ours if row["began"]]:
-        key, fault = _current(run)
         fault["rows"] = _located(began, target)
-        run.state.faults[key] = fault
+    if undone.get("failed"):
+        fault["rows"] = [row | {"error": undone.get("msg")} for row in fault["rows"]]
+    run.state.faults[key] = fault
     return undone if undone.get("failed") else queried
+
+
+def still_active(run: Run) -> list[Result]:
+    """Return the faults whose undo failed, so that the cluster cannot be expected to recover from them."""
+    return [row for row in injected_faults(run) if "error" in row and row["kind"] not in FATAL and not row["ended"]]
 
 
 def _which(run: Run, target: FaultTarget) -> dict[str, str]:
@@ -205,6 +216,8 @@ def finish(run: Run, host: Host, step: Step) -> None:
     run.state.records[step["key"]] = {"measurements": {"rows": injected, "role": run.fault_of(step)["role"]}}
     lost = [row["target"] for row in injected if row["kind"] in FATAL]
     over = {"lost": lost, "silent": any(row["kind"] in SILENT_KINDS for row in injected)}
+    if still_active(run):
+        host.append(f"{run.work_dir}/{FAULT_STAYS}", "")
     if step["fault"]["steady"]:  # the folder is missing if the recovery step did not start
         host.append(f"{_markers(run, step)}/{FAULT_OVER}", "")
     host.files().write(f"{_markers(run, step)}/{FAULT_OVER}", json.dumps(over))

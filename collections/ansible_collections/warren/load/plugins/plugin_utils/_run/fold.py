@@ -23,11 +23,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cost,
     cpu_shortage,
     cpu_waits,
+    fault_proof,
     invariants,
     process_figures,
     published_targets,
     replies,
     rpcs,
+    stops,
     waste,
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -119,6 +121,9 @@ def fold(
             observations.workers,
             mixed=observations.has_both_kinds,
         ),
+        "retired": stops.retired_metrics(
+            observations.retired, observations.samplers, observations.resources, observations.clocks
+        ),
         "steps": {key: result["measurements"] for key, result in separate.items() if "measurements" in result}
         | tree_at(measurements, "steps"),
     }
@@ -135,7 +140,8 @@ def fold(
     audits = {
         "managers": process_figures.disturbance(observations.resources),
         "test_bed": bed_failures.reported_failure(records.values())
-        or bed_failures.find_failure(measurements, [*problems, *broken.values()]),
+        or bed_failures.find_failure(measurements, [*problems, *broken.values()])
+        or next(fault_proof.failures(measurements), {}),
         "steps": {key: result["audit"] for key, result in separate.items() if result.get("audit")},
     }
     clocks = observations.clocks

@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import fleets,
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Record
 
 from . import builds, faults, fold, notes
+from .cleanup import retired_containers
 from .run import Run
 from .state import Result
 from .variables import overridable
@@ -126,6 +127,7 @@ class Outcome:
             samplers=self.stopped_samplers,
             removed=self.removals,
             containers=state.cleanup.get("containers") or state.release.get("containers", {}),
+            retired=retired_containers(run),
             hosts=run.tested["hosts"],
             generator=run.settings["generator"],
             workers=run.settings["container_hosts"],

@@ -25,7 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import UNITS
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import Step
 
-from . import captures
+from . import captures, faults
 from .host import Host, StageError, require_success
 from .lanes import MAIN, Lanes
 from .relay import FirstGeneratorRelay
@@ -122,7 +122,7 @@ def _begin(run: Run, host: Host, step: Step) -> bool:
     A parallel step first waits for its main step to begin. It ignores errors that occurred on other hosts.
     """
     errors = [error for error in run.errors if not step["beside"] or error["host"] == run.host]
-    if errors and not (step["after_failure"] and run.state.records):
+    if errors and not (step["after_failure"] and run.state.records and not faults.still_active(run)):
         return False
     play = run.variables.get("ansible_play_hosts_all")
     if any(run.schedule.step(key)["host"] not in play for key in step["companions"]):

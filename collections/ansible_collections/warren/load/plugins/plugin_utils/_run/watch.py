@@ -14,6 +14,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_o
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process, Profiler, Sampler
 
 from . import captures
+from .cleanup import retired_containers
 from .host import Call, Host
 from .run import Run
 from .state import CollectionResults, MonitoringResults, Result
@@ -130,6 +131,8 @@ def collect(run: Run, host: Host, name: str) -> None:
         "shortest": run.variables.get("load_shortest_trend"),
         **({"run_id": run.id, "fetch_to": str(run.samples_dir)} if planned else {}),
     }
+    if any("stats_file" in process for one in samplers for process in one["processes"]):
+        stop_sampler["_retired"] = list(retired_containers(run))
     stop_profiler = {"state": "stopped", **({"run_id": run.id, "fetch_to": str(run.profiles_dir)} if planned else {})}
     calls = [
         *([removal] * len(samplers) if removal else []),

@@ -14,7 +14,8 @@ COLLECTION = Path(__file__).resolve().parents[3]
 PACKAGE = "warren_simulator"
 UTILS = "ansible_collections/warren/load/plugins/module_utils"
 API = f"{UTILS}/api"
-SHARED_MODULES = ("untrusted.py", "files.py")  # the module_utils files that the simulator and the API client import
+# The module_utils files that the simulator and the API client import.
+SHARED_MODULES = ("untrusted.py", "files.py", "hollow_log.py")
 START = f"import sys\n\nfrom {PACKAGE}.cli import main\n\nsys.exit(main(sys.argv[1:]))\n"
 DATE = (2026, 1, 1, 0, 0, 0)
 

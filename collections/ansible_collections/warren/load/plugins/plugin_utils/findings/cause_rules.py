@@ -70,7 +70,7 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         if (
             (free := value_at(row, "disk.free")) is not None
             and free < MIN_FREE_DISK_MB
-            and "test_bed" not in evidence.audit
+            and text_at(evidence.audit, "test_bed.kind") != "disk"
         ):
             sentence = f"The disk of {name} is nearly full: {quantity(free, 'MB')} were left"
             yield Finding("disk-full", "warning", sentence, "Free space in the manager's data directory.")

@@ -11,9 +11,10 @@ import functools
 from collections.abc import Callable, Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
-from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
+from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, fault_proof
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     require,
+    text_at,
 )
 
 from .evidence import Evidence, Finding
@@ -32,6 +33,12 @@ def _for_each_fault(rule: Rule) -> Rule:
             yield from rule(own)
 
     return apply
+
+
+def not_as_planned(evidence: Evidence) -> Iterator[Finding]:
+    for one in fault_proof.failures(evidence.measurements):
+        failure = text_at(one, "failure")
+        yield Finding("fault-not-as-planned", "problem", failure[0].upper() + failure[1:], text_at(one, "remedy"))
 
 
 @_for_each_fault

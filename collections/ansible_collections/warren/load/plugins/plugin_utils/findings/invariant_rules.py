@@ -8,7 +8,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
+from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes
 from ansible_collections.warren.load.plugins.plugin_utils.results.invariants import describe_reply_limit
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -50,6 +50,17 @@ def containers(evidence: Evidence) -> Iterator[Finding]:
     examples = texts_at(evidence.measurements, "invariants.examples.containers")
     if parts:
         yield Finding("containers-changed", "problem", ", and ".join(parts), f"For example, {examples[0]}.")
+
+
+def not_stopped(evidence: Evidence) -> Iterator[Finding]:
+    if count := evidence.count("retired.not_stopped"):
+        yield Finding(
+            "containers-not-stopped",
+            "problem",
+            f"{count} of the {evidence.format_count('retired.observed', 'container')} that Warren retired still ran on "
+            f"{some(list(evidence.counts('retired.nodes')), 2)} {evidence.read('retired.timeout')} s later",
+            f"For example, {evidence.get('retired.example')}.",
+        )
 
 
 def writes(evidence: Evidence) -> Iterator[Finding]:

@@ -71,13 +71,19 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
 
 
 def not_stopped(evidence: Evidence) -> Iterator[Finding]:
+    """Report what the records say. If the workers were observed, that only matters if the records are wrong."""
+    if evidence.count("retired.not_stopped"):
+        return
+    severity, because = "warning", "Either their workers did not stop them, or the workers did not report it."
+    if evidence.count("retired.observed"):
+        severity, because = "note", "The workers that could be observed did stop them, but did not report it."
     for key, one in rollouts(evidence.measurements).items():
         if one["not_stopped"] and not one["unconverged"]:
             yield Finding(
                 f"not-stopped-{key}",
-                "warning",
+                severity,
                 f"Step {key}: {one['not_stopped']} of the {many(int(require(one, 'retired')), 'container')} that "
                 "Warren marked for shutdown were still recorded as running "
                 f"{number(require(one, 'duration') - require(one, 'time'))} s after the services had converged",
-                "Either their workers did not stop them, or the workers did not report it.",
+                because,
             )

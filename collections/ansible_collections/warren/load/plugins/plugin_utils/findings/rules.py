@@ -85,6 +85,7 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
 
 RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     phases_failed,
+    fault_rules.not_as_planned,
     worker_limit_rules.limits,
     cause_rules.disk,
     cause_rules.network,
@@ -97,6 +98,7 @@ RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
     resource_rules.processes_not_found,
     invariant_rules.writes,
     invariant_rules.containers,
+    invariant_rules.not_stopped,
     invariant_rules.failed_or_slow_rpcs,
     invariant_rules.leaks,
     container_rules.creations,

@@ -13,6 +13,7 @@ from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
+from ansible_collections.warren.load.plugins.module_utils.objectives.validity import NOT_UNDONE
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import LAST_PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
@@ -102,22 +103,9 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
     if judgement["verdict"] == "pass":
         return ()
     rows = judgement["objectives"]
-    if (bed := tree_at(document, "audit.test_bed")) and judgement["verdict"] == "invalid":
-        # Whatever else went wrong may follow from this, so it gets no problem and no advice of its own.
-        missed = [entry for entry in rows if entry["verdict"] in ("invalid", "inconclusive")]
-        told = tuple(one for one in findings if one.severity == "problem")
-        names, remedy = tuple(entry["id"] for entry in missed), (text_at(bed, "remedy"),)
-        return (
-            Problem(
-                text_at(bed, "failure"),
-                "invalid",
-                tuple(map(_miss_text, missed)),
-                (),
-                remedy,
-                objectives=names,
-                findings=told,
-            ),
-        )
+    bed = tree_at(document, "audit.test_bed")
+    if bed and judgement["verdict"] == ("error" if bed["kind"] == NOT_UNDONE else "invalid"):
+        return (_bed_problem(document, findings),)
     left = [finding for finding in findings if finding.severity != "note"]
     found: dict[str, list[Problem]] = {}
     groups = [
@@ -159,6 +147,21 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         problem = Problem("Required objectives could not be judged", "not judged", (), evidence, ())
         broken.append(dataclasses.replace(problem, objectives=tuple(entry["id"] for entry in unproven)))
     return (*found.get("fail", ()), *broken, *found.get("invalid", ()), *found.get("inconclusive", ()))
+
+
+def _bed_problem(document: Results, findings: t.Sequence[Finding]) -> Problem:
+    """Describe a failure of the test bed. Whatever else went wrong may follow from it, and gets no advice."""
+    judgement, bed = document["judgement"], tree_at(document, "audit.test_bed")
+    missed = [entry for entry in judgement["objectives"] if entry["verdict"] in ("invalid", "inconclusive")]
+    return Problem(
+        text_at(bed, "failure"),
+        judgement["verdict"],
+        tuple(map(_miss_text, missed)),
+        (),
+        (text_at(bed, "remedy"),),
+        objectives=tuple(entry["id"] for entry in missed),
+        findings=tuple(one for one in findings if one.severity == "problem"),
+    )
 
 
 def _with_failed_phase(problem: Problem, findings: t.Sequence[Finding]) -> Problem:

@@ -60,6 +60,10 @@ def to_generator_clock(faults: Sequence[Row], ahead: Mapping[str, tuple[float, f
         shift, within = (0.0, 0.0) if fault.get("own_clock") is False else ahead.get(host, (0.0, None))
         over = None if fault.get("kind") in FATAL else value_at(fault, "ended")  # a kill is never undone
         described = {key: fault.get(key) for key in ("kind", "target", "host", "undone_by", "outcome")}
+        if "evidence" in fault:
+            described |= {"planned": fault.get("seconds"), "evidence": fault["evidence"]}
+        if "error" in fault:
+            described["error"] = fault["error"]
         times = {
             "start": round(began - shift, 4),
             "end": None if over is None else round(over - shift, 4),

@@ -25,6 +25,9 @@ class Fault(Period):
     host: str
     undone_by: object
     outcome: object
+    planned: t.NotRequired[float]  # in seconds
+    evidence: t.NotRequired[object]  # see module_utils/faults/kind.py
+    error: t.NotRequired[str]  # why the fault could not be undone
     uncertainty: float | None  # the uncertainty of the times in seconds; None if the host's clock was not compared
 
 

@@ -206,7 +206,7 @@ def candidates(
                 "pid_file": process["pid_file"],
                 # Managers connect to each other's API and Raft ports. Workers connect only to the API.
                 "addresses": [*api, *raft] if process["name"] in names else api,
-                "path": posixpath.dirname(process["pid_file"]),
+                "path": "",  # the host knows the process's data folder
                 "shares_kernel": shares_kernel(sampler["host"]),
                 "anyway": fault["anyway"],
                 "together": fault["together"],

@@ -520,8 +520,8 @@ argument_specs:
         default: 0
       warren_load_fault_interface:
         description: >-
-          Network interface for fault V(packet_loss). Defaults to the interface of the default route, or else to the
-          host's only interface.
+          Network interface for fault V(packet_loss). Defaults to the one that the target's connections to the other
+          nodes use.
         type: str
       warren_load_fault_offset:
         description: How far the fault V(clock_step) shifts the host's clock. Duration in seconds, -1000000 or more.

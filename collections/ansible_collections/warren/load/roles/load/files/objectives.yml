@@ -558,6 +558,22 @@
   advice: &lives
     - The events containers and records in samples/journal.jsonl say when each container appeared and ended.
 
+- id: containers-stopped
+  label: Retired but running
+  sentence: A container that Warren has retired stops on its worker.
+  junit_name: A container that Warren has retired stops on its worker.
+  source: "an invariant of every run; Warren's worker polls every 3 s, and kills a container 10 s after SIGTERM"
+  statistic: count
+  path: retired.not_stopped
+  unit: containers
+  direction: equal
+  limits: {target: 0}
+  timed: false
+  marks: [hollow]
+  if_missing: no container was retired on a worker that could be observed
+  advice:
+    - Check that ListContainers for a node returns its containers with desired state shutdown, and see the worker's log.
+
 - id: containers-died
   label: Containers that died
   sentence: No container ends before its service is deleted, unless a fault hits its node.

@@ -4,10 +4,10 @@ worker_cluster: "{{ lookup('warren.load.cluster') }}"
 worker_data_dir: "{{ worker_cluster.worker_dir }}/data"
 worker_home: "{{ worker_cluster.worker_dir }}/home"
 worker_log_file: "{{ worker_cluster.worker_dir }}/log"
-# The paths that a worker writes. The last three belong to a hollow worker.
+# The paths that a worker writes. The last four belong to a hollow worker.
 worker_written: >-
   {{ [worker_data_dir, worker_home, worker_log_file, worker_log_file ~ '.1']
-     + [worker_cluster.worker_dir] | product(['warren-simulator.pyz', 'ca.crt', 'stats.json']) | map('join', '/') | list }}
+     + [worker_cluster.worker_dir] | product(['warren-simulator.pyz', 'ca.crt', 'stats.json', 'containers.log']) | map('join', '/') | list }}
 worker_cpu: 4
 worker_memory: 8
 worker_first_manager: "{{ worker_cluster.manager_hosts[0] }}"

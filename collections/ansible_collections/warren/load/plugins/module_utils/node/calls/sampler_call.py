@@ -46,6 +46,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "shortest": {"type": "float", "default": growth_rates.MIN_MEMORY_WINDOW},
     "fetch_to": {"type": "path"},
     "label": {"type": "str", "default": "host"},
+    "_retired": {"type": "list", "elements": "str", "default": []},
 }
 REQUIRED_IF = [("state", "started", ["run_id", "processes"])]
 
@@ -96,7 +97,7 @@ def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
             return start(params)
         if params["run_id"]:
             window = (params["steady_from"], params["steady_to"])
-            samples = sampler.collect(params["dir"], params["run_id"], window, params["shortest"])
+            samples = sampler.collect(params["dir"], params["run_id"], window, params["shortest"], params["_retired"])
             return {"changed": True, "ended": params["run_id"], **samples}
         ended = sampler.stop(params["dir"])
         supervision.remove([params["dir"]])

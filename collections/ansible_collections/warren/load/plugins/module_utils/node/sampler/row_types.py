@@ -126,3 +126,4 @@ class SamplerResults(TypedDict, total=False):
     captures: str
     capture_errors: list[str]
     hollow: list[dict[str, object]]
+    _stops: dict[str, float | None]

@@ -20,6 +20,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import TYPE_CHECKING
 
+from ansible_collections.warren.load.plugins.module_utils import hollow_log
 from ansible_collections.warren.load.plugins.module_utils.node import (
     containerd,
     containerd_events,
@@ -130,7 +131,11 @@ def stop(folder: str) -> str:
 
 
 def collect(
-    folder: str, run_id: str, window: tuple[float | None, float | None], min_trend_seconds: float = MIN_MEMORY_WINDOW
+    folder: str,
+    run_id: str,
+    window: tuple[float | None, float | None],
+    min_trend_seconds: float = MIN_MEMORY_WINDOW,
+    retired: Sequence[str] = (),
 ) -> SamplerResults:
     """Stop the sampler, and return a summary of its data and the paths of its gzipped data files.
 
@@ -139,7 +144,7 @@ def collect(
     entry.
 
     ``window`` is the period of steady load, in Unix seconds. Trends are reported only if it lasts at least
-    ``min_trend_seconds`` seconds.
+    ``min_trend_seconds`` seconds. ``retired`` are the containers to look up in the logs of hollow workers.
     """
     try:
         targets, settings = sampling.load(os.path.join(folder, "settings.json"))
@@ -228,6 +233,9 @@ def collect(
     result["hollow"] = [
         fleet_stats.stats_between(settings["stats"][name], found) for name, found in stats.items() if found
     ]
+    if retired:
+        logs = (hollow_log.read_stops(target.stats_file, set(retired)) for target in targets if target.stats_file)
+        result["_stops"] = {name: at for log in logs for name, at in log.items()}
     if settings["images"]:
         events = Tally()
         lines = data_lines(

@@ -25,6 +25,7 @@ from pathlib import Path
 
 import grpc
 
+from ansible_collections.warren.load.plugins.module_utils import hollow_log
 from ansible_collections.warren.load.plugins.module_utils.api.call_times import CallTimes
 from ansible_collections.warren.load.plugins.module_utils.api.channel import Resolved, Security, resolve
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client, detect_dialect
@@ -129,6 +130,9 @@ class Fleet:
         self.workers = list(workers) or [
             HollowWorker(node_id, options.behaviour, options.seed) for node_id in options.node_ids
         ]
+        self._log = hollow_log.Writer(options.stats_file) if options.stats_file else None
+        for worker in self.workers:
+            worker.on_change = self._log.add if self._log else None
         self._started = time.monotonic()
         self._deadline = max(MIN_CALL_TIMEOUT, CALL_DEADLINE / options.clock_factor)
         self._address = options.manager
@@ -405,9 +409,10 @@ class Fleet:
         }
 
     def write_stats(self) -> None:
-        """Write the stats file atomically, so that readers never see a partial file."""
-        if self.options.stats_file:
+        """Write the stats file atomically, so that readers never see a partial file, and the log of containers."""
+        if self.options.stats_file and self._log:
             try:
+                self._log.flush()
                 with replacing(self.options.stats_file) as file:
                     file.write(json.dumps(self.stats()).encode())
             except OSError as error:

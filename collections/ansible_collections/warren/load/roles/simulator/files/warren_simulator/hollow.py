@@ -32,7 +32,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.worker_limits impo
 )
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterable
+    from collections.abc import Callable, Iterable
 
 # The timers of Warren's worker, in simulated seconds (divide by the clock factor to get real seconds).
 MONITOR_TICK = 5.0  # between checks whether a container has exited
@@ -115,6 +115,7 @@ class HollowWorker:
         self.states: Counter[str] = Counter()  # the number of this worker's containers in each state
         self.foreign: list[ForeignContainer] = []  # as of the last poll
         self.rejected_replies = 0
+        self.on_change: Callable[[str, bool], None] | None = None  # gets a container's id, and whether it runs now
         self.forgotten_stops = 0  # stopped containers that were forgotten before any heartbeat carried them
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
@@ -241,11 +242,17 @@ class HollowWorker:
         self.states[held.state] += 1
         self.held[container_id] = held
         self._full_beat = None
+        self._notify(container_id, before, runs=held.state == RUNNING)
+
+    def _notify(self, container_id: str, before: LocalContainer | None, *, runs: bool) -> None:
+        if self.on_change and runs != (before is not None and before.state == RUNNING):
+            self.on_change(container_id, runs)
 
     def _forget(self, container_id: str) -> None:
         if before := self.held.pop(container_id, None):
             self.states[before.state] -= 1
         self._full_beat = None
+        self._notify(container_id, before, runs=False)
         if not self._leaks_shutdowns:
             # Make the next poll recheck every record, in case the manager silently dropped the final status.
             self._last_reply = None

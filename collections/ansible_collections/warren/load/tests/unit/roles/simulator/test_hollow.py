@@ -17,6 +17,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from ansible_collections.warren.load.plugins.module_utils import hollow_log
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES, PURGE_MARK
@@ -577,3 +578,18 @@ def test_a_foreign_container_is_never_started_or_reported():
     overloaded.reject(encoded, now=0)
     assert statuses(one.heartbeats_to_send()[0]).keys() == {"ours"}
     assert one.foreign == overloaded.foreign == [("theirs", "theirs")]
+
+
+def test_the_log_says_which_containers_stopped_and_which_run_on(tmp_path):
+    stats = str(tmp_path / "stats.json")
+    (tmp_path / hollow_log.NAME).write_text("1.0 start earlier\n")
+    fleet = Fleet(FleetOptions(("worker-1",), "127.0.0.1:1", stats_file=stats))
+    (one,) = fleet.workers
+    one.observe(reply(*((name, "running", "pending") for name in ("told", "omitted", "unasked"))), now=0)
+    fleet.write_stats()
+    one.observe(reply(("told", "shutdown", "running"), ("never", "shutdown", "failed")), now=3)
+    one.advance(10)
+    fleet.write_stats()
+    stops = hollow_log.read_stops(stats, {"told", "omitted", "never", "earlier"})
+    assert {name: at is not None for name, at in stops.items()} == {"told": True, "omitted": False}
+    assert hollow_log.read_stops(str(tmp_path / "elsewhere/stats.json"), {"told"}) == {}

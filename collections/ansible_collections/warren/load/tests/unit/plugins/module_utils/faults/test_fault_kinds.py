@@ -18,7 +18,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, watchdog
+from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds, traffic, watchdog
 from ansible_collections.warren.load.plugins.module_utils.faults import host as host_faults
 from ansible_collections.warren.load.plugins.module_utils.faults import network as network_faults
 from ansible_collections.warren.load.plugins.module_utils.faults import process as process_faults
@@ -546,3 +546,141 @@ def test_the_time_that_a_host_was_suspended_is_no_remnant(clock):
 def test_a_kind_that_does_not_exist_is_a_sentence():
     with pytest.raises(FaultError, match=r"^warren_load_fault is 'flood': choose one of kill, pause, cut"):
         watchdog.create_kind("flood")
+
+
+# --- the evidence -----------------------------------------------------------------------------------------------------
+
+TALKER = """
+import socket, sys, time
+peer = socket.create_connection((sys.argv[1], 7946))
+print("connected", flush=True)
+time.sleep(60)
+"""
+OBSERVE = """
+import subprocess, sys
+from ansible_collections.warren.load.plugins.module_utils.faults import network, traffic
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import FaultRequest
+kind, ask = network.Cut(), FaultRequest("cut", "worker-1", sys.argv[1], addresses=["10.99.0.1:" + sys.argv[2]])
+print(network.PacketLoss().prepare(ask)["interface"])
+plan = kind.prepare(ask)
+kind.apply(plan)
+subprocess.run(sys.argv[3], shell=True, check=True)
+print((kind.lapse(plan) or kind.miss(plan) or ["proven"])[0])
+kind.undo(plan)
+"""
+
+
+def write_record(folder, pid):
+    record = supervision.Record("worker-1", pid, process_table.start_time(pid), "", {})
+    supervision._write_record(str(folder / "pid.json"), record)
+    return str(folder / "pid.json")
+
+
+@pytest.mark.parametrize("name", fault_kinds.KINDS)
+def test_every_kind_supplies_evidence(name):
+    kind = type(watchdog.create_kind(name))
+    assert (kind.lapse is Kind.lapse, kind.miss is Kind.miss) == (False, False)
+
+
+@pytest.mark.parametrize(
+    ("host", "port", "meanwhile", "interface", "evidence"),
+    [
+        (1, 7946, "true", "wlf0", "proven"),
+        (1, 7946, "ip rule add pref 100 from 10.99.0.2 lookup main", "wlf0", "Warren's packets from 10.99.0.2:"),
+        (1, 7946, "ip rule del pref 1913; ip rule del pref 1913", "wlf0", "Warren's packets from 10.99.0.2:"),
+        (1, 7947, "true", "public", "worker-1 had no connection on Warren's ports"),
+        (0, 7946, "true", "lo", "Warren's packets from 10.99.0.1:"),
+    ],
+)
+def test_network_faults_follow_warrens_connections(two_hosts, tmp_path, host, port, meanwhile, interface, evidence):
+    """As in a cloud, the default route is on another interface than the cluster's network."""
+    public = "ip link add public type veth peer name far && ip link set far up && ip link set public up"
+    two_hosts(host, "sh", "-c", f"{public} && ip route add default dev public")
+    inside = ["ip", "netns", "exec", f"wlf{os.getpid()}{'ab'[host]}"]
+    with subprocess.Popen([*inside, PYTHON, "-c", TALKER, "10.99.0.1"], stdout=subprocess.PIPE) as worker:
+        try:
+            assert worker.stdout.readline()
+            told = two_hosts(host, PYTHON, "-c", OBSERVE, write_record(tmp_path, worker.pid), str(port), meanwhile)
+        finally:
+            worker.kill()
+    assert told.startswith(f"{interface}\n{evidence}")
+
+
+@pytest.mark.parametrize(
+    ("used", "given", "sentence"), [("lo", "", "needs separate hosts"), ("eth1", "eth0", "whose traffic uses eth1")]
+)
+@linux_only
+def test_packet_loss_that_would_miss_warren_is_refused(monkeypatch, program, used, given, sentence):
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(traffic, "flows", lambda ask: [("10.0.0.2:40000", "10.0.0.1:8080")])
+    for name in ("tc", "unshare", "ip"):
+        program(name, f"echo 10.0.0.1 from 10.0.0.2 dev {used} uid 0")
+    assert sentence in refusal("packet_loss", loss=5, interface=given)
+
+
+@pytest.mark.parametrize(
+    ("qdisc", "dropped", "used", "reason"),
+    [
+        ("netem", 12, "eth1", None),
+        ("netem", 0, "eth1", "no packet was dropped on eth1"),
+        ("netem", 12, "eth0", "Warren's traffic did not use eth1"),
+        ("fq_codel", 12, "eth1", "the qdisc on eth1 was removed"),
+    ],
+)
+def test_packet_loss_must_drop_packets_where_warren_sends(program, qdisc, dropped, used, reason):
+    counters = f" Sent 9000 bytes 90 pkt (dropped {dropped}, overlimits 0 requeues 0)"
+    program("tc", f"echo qdisc {qdisc} 8001: root refcnt 2; echo '{counters}'")
+    program("ip", f"echo 10.0.0.1 from 10.0.0.2 dev {used} uid 0")
+    kind = network_faults.PacketLoss()
+    plan = {"name": "worker-1", "interface": "eth1", "flows": [("10.0.0.2:40000", "10.0.0.1:8080")]}
+    assert (kind.lapse(plan) or kind.miss(plan) or [None])[0] == reason
+
+
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
+def test_a_slow_disk_must_keep_its_limit_and_be_used(slow):
+    group, options = slow
+    counters = "8:0 rbytes=0 wbytes=9 rios=0 wios={} dbytes=0 dios=0\n254:0 rbytes=0 wbytes=9 rios=1 wios={} dbytes=0"
+    (group / "io.stat").write_text(counters.format(5, 5))
+    kind = host_faults.SlowDisk()
+    plan = kind.prepare(FaultRequest("slow_disk", "worker-1", iops=20, **options))
+    (group / "io.max").write_text("254:0 rbps=max wbps=max riops=20 wiops=20\n")
+    (group / "io.stat").write_text(counters.format(9, 5))
+    assert (kind.lapse(plan), kind.miss(plan).reason) == (None, "worker-1 neither read from nor wrote to disk 254:0")
+    (group / "io.max").write_text("")
+    (group / "io.stat").write_text(counters.format(9, 6))
+    assert (kind.lapse(plan).reason, kind.miss(plan)) == (f"the limit in {group}/io.max was removed", None)
+
+
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
+def test_the_disk_to_slow_is_that_of_the_data_folder(slow, monkeypatch):
+    monkeypatch.setattr(host_faults.warren_nodes, "data_dir", lambda pid: "/proc")
+    assert "found no disk behind /proc" in refusal("slow_disk", iops=20, pid_file=slow[1]["pid_file"])
+
+
+def test_a_clock_step_lapses_when_a_time_service_corrects_it(clock, tmp_path):
+    kind = host_faults.ClockStep()
+    plan = kind.prepare(FaultRequest("clock_step", "worker-1", write_record(tmp_path, os.getpid()), offset=45.0))
+    kind.apply(plan)
+    assert (kind.lapse(plan), kind.miss(plan)) == (None, None)
+    clock["off"] = 0.4
+    assert kind.lapse(plan).reason == "the clock was set again"
+    assert kind.miss(kind.prepare(FaultRequest("clock_step", "worker-1"))).reason == "worker-1 was not running"
+
+
+def test_memory_pressure_lapses_when_its_memory_is_not_resident():
+    kind = host_faults.MemoryPressure()
+    assert kind.lapse({"memory": 1}) is None
+    assert kind.lapse({"memory": 1 << 20}).reason == "most of the fault's memory was swapped out"
+
+
+@pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
+@pytest.mark.parametrize("start", ["exec ", ""])
+def test_a_signal_to_a_wrapper_misses_warren(tmp_path, start):
+    code = "import socket, sys; own = socket.create_server(('127.0.0.1', 0)); print(own.getsockname()[1]); input()"
+    script = ["sh", "-c", f'{start}"$0" -u -c "$1"; true', PYTHON, code]
+    with subprocess.Popen(script, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
+        address = f"127.0.0.1:{process.stdout.readline().strip()}"
+        kind = process_faults.Pause()
+        plan = kind.prepare(FaultRequest("pause", "worker-1", write_record(tmp_path, process.pid), addresses=[address]))
+        process.communicate("\n")
+    assert (kind.miss(plan) is None) == bool(start)

@@ -9,6 +9,7 @@ from __future__ import annotations
 import errno
 import fcntl
 import io
+import itertools
 import json
 import os
 import signal
@@ -18,13 +19,14 @@ import sys
 import threading
 import time
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.faults import fault_kinds
 from ansible_collections.warren.load.plugins.module_utils.faults import process as process_faults
 from ansible_collections.warren.load.plugins.module_utils.faults import watchdog as faults
-from ansible_collections.warren.load.plugins.module_utils.faults.kind import FaultError, FaultRequest, Kind
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import FaultError, FaultRequest, Kind, Miss
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, standalone, supervision
 
 pytestmark = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")
@@ -64,6 +66,12 @@ class Counted(Kind):
 
     def apply(self, plan):
         self.done.append("applied")
+
+    def lapse(self, plan):
+        return None
+
+    def miss(self, plan):
+        return None
 
     def undo(self, plan):
         self.done.append("undone")
@@ -461,7 +469,7 @@ def test_who_cannot_say_that_the_fault_is_done_undoes_it(place, counted, monkeyp
 def test_an_undo_that_fails_is_tried_again_on_a_full_disk(place, counted, full_disk, monkeypatch):
     counted.failures = 3
     watchdog = faults.Watchdog(recorded(place))
-    monkeypatch.setattr(watchdog, "_wait", lambda: full_disk() or "told")
+    monkeypatch.setattr(watchdog, "_hold", lambda _applied: full_disk() or "told")
     watchdog.run()
     assert counted.done == ["applied", *["undone"] * 4]
     assert watchdog.state.error == ""
@@ -520,3 +528,56 @@ def test_a_fault_that_stays_after_a_failed_start_is_said(place, counted, monkeyp
     with pytest.raises(FaultError, match=r"^Not yet\.$"):
         arm(place, FaultRequest("counted", "manager-1"))
     assert faults.read(f"{place}/one").needs_undo
+
+
+GONE = Miss("it is gone", "Bring it back.")
+
+
+@pytest.mark.parametrize(
+    ("check", "answers", "whole", "reason"),
+    [
+        ("lapse", [], True, None),
+        ("lapse", [GONE], False, GONE.reason),
+        ("lapse", [None, GONE], False, GONE.reason),
+        ("lapse", [FaultError("No ip.")], False, "the host could not be inspected"),
+        ("miss", [GONE], True, GONE.reason),
+    ],
+)
+def test_the_evidence_has_the_first_break_and_the_fault_goes_on(
+    place, counted, monkeypatch, check, answers, whole, reason
+):
+    monkeypatch.setattr(faults, "CHECK_INTERVAL", 0.0)
+    setattr(counted, check, Mock(side_effect=itertools.chain(answers, itertools.repeat(None))))
+    clock = itertools.count(step=0.001)
+    monkeypatch.setattr(faults, "time", Mock(monotonic=lambda: next(clock), time=time.time))
+    faults.Watchdog(own := recorded(place)).run()
+    state = faults.read(own)
+    assert (state.undone_by, state.evidence["held"] >= state.seconds) == ("deadline", whole)
+    assert (state.evidence["miss"] or [None])[0] == reason
+
+
+@pytest.mark.parametrize("kind", ["kill", "pause"])
+def test_a_real_watchdog_proves_a_signal(folder, sleeper, kind):
+    arm(folder, ask(sleeper, kind))
+    (state,) = faults.undo(folder)
+    assert state.evidence["held"] > 0
+    assert state.evidence["miss"] is None
+
+
+def test_a_pause_that_somebody_ends_is_noticed(folder, sleeper):
+    arm(folder, ask(sleeper))
+    os.kill(pid_of(sleeper), signal.SIGCONT)
+    assert faults.undo(folder)[0].evidence["miss"][0] == f"process {pid_of(sleeper)} was resumed"
+
+
+def test_a_check_that_the_final_signal_interrupts_is_repeated(place, counted):
+    watchdog = faults.Watchdog(own := recorded(place))
+
+    def lapse(_plan):
+        if not watchdog.told:
+            watchdog.handle_signal()
+            raise FaultError("ip ended with exit code -15")
+
+    counted.lapse = lapse
+    watchdog.run()
+    assert faults.read(own).evidence["miss"] is None

@@ -9,6 +9,7 @@ import json
 
 import pytest
 
+from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.plugin_utils._run import faults
 from ansible_collections.warren.load.tests.support.runs import RUN_ID, Tasks
 
@@ -80,7 +81,7 @@ def test_each_target_is_chosen_when_its_turn_comes(inject):
 
 def test_a_fault_is_renewed_until_its_time_is_up(inject):
     tasks = inject(kind="pause", seconds=20)
-    assert (times(tasks, "renewed"), times(tasks, "undone")) == ([0, 8, 16], [20])
+    assert (times(tasks, "renewed"), times(tasks, "undone")) == ([8, 16], [20])
     assert tasks.host.called("fault", "undone")[0]["run_id"] == RUN_ID
     assert over(tasks) == {"lost": [], "silent": True}
 
@@ -134,3 +135,17 @@ def test_the_refusal_of_an_earlier_runs_fault_does_not_count(run):
     later = run("worker-loss", workers=4)
     later.state.fault_support["manager-1"] = {"manager-1": {"reason": "No netem."}}
     assert faults.refusals(later) == []
+
+
+@pytest.mark.parametrize(("kind", "stays"), [("pause", True), ("kill", False)])
+def test_nothing_waits_for_a_recovery_from_a_fault_that_stays(inject, kind, stays):
+    tasks = inject({f"fault {state}": UNREACHABLE for state in ("undone", "queried")}, kind=kind)
+    assert ("/work/fault-stays" in tasks.host.written) == stays
+    assert tasks("start_step", load_step={"key": "audit_writes"}).get("skipped", False) == stays
+
+
+@pytest.mark.parametrize(("phase", "reason"), [("hold", "a fault was not undone"), ("cleanup", None)])
+def test_a_fault_that_stays_stops_every_step_but_the_cleanup(tmp_path, phase, reason):
+    (tmp_path / "fault-stays").touch()
+    with Reporter(tmp_path, phase, 60) as reporter:
+        assert reporter.stopped() == reason

@@ -1,0 +1,61 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Finds the connections of a Warren process, and asks the kernel which way their packets go.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on nodes.
+"""
+
+from __future__ import annotations
+
+from ansible_collections.warren.load.plugins.module_utils.node import addresses, commands, identity, process_table
+
+from .kind import FaultError, FaultRequest
+
+BLACKHOLE = "RTNETLINK answers: Invalid argument"  # ip's error for a packet that a blackhole rule drops
+TCP = "6"  # ip knows the name only from /etc/protocols, which a minimal host lacks
+TIMEOUT = 10  # timeout in seconds for ip
+
+
+def family(pid: int) -> list[int]:
+    """Return a process and its descendants, parents first."""
+    children, found = process_table.children(), [pid]
+    for one in found:
+        found += children.get(one, [])
+    return found
+
+
+def sockets(pid: int, ask: FaultRequest) -> list[process_table.Socket]:
+    """Return the sockets that a process has on Warren's ports."""
+    ports = {addresses.parse(one).port for one in ask.addresses}
+    own, exact = process_table.tcp_sockets(pid)
+    return [one for one in own if exact and ports & {addresses.parse(end).port for end in (one.local, one.remote)}]
+
+
+def flows(ask: FaultRequest) -> list[tuple[str, str]]:
+    """Return the target's connections as (local, remote): one for each local address, port of Warren and direction.
+
+    Connections within the host count only if there are no others.
+    """
+    record = identity.running_record(ask.pid_file) if ask.pid_file else None
+    ports = {addresses.parse(one).port for one in ask.addresses}
+    found = {}
+    for one in (one for pid in (family(record.pid) if record else ()) for one in sockets(pid, ask)):
+        local, remote = addresses.parse(one.local), addresses.parse(one.remote)
+        if not one.listening:
+            known = [end.port if end.port in ports else 0 for end in (local, remote)]
+            found[(local.host, remote.is_local, *known)] = str(local), str(remote)
+    return [flow for key, flow in sorted(found.items()) if not key[1]] or list(found.values())
+
+
+def interface_of(flow: tuple[str, str]) -> str | None:
+    """Return the interface on which a connection's packets leave, or None if they are dropped. Raises FaultError."""
+    local, remote = map(addresses.parse, flow)
+    ports = ["ipproto", TCP, "sport", str(local.port), "dport", str(remote.port)]
+    shown, error = commands.run(["ip", "-o", "route", "get", remote.host, "from", local.host, *ports], TIMEOUT)
+    if error == BLACKHOLE:
+        return None
+    words = shown.split()
+    if "dev" not in words[:-1]:
+        raise FaultError(f"The route to {remote} cannot be looked up (ip route get: {error or shown.strip()}).")
+    return words[words.index("dev") + 1]

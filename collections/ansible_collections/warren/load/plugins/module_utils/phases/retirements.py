@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Work out by when each container that Warren retired must have stopped on its worker. PRIVATE to the collection.
+
+A container is retired once its record is gone or no longer says that it should run. Its worker gets time to stop it,
+from then or from the end of a fault that kept the worker from hearing of it. Nothing is expected of a worker that is
+not ready at the end, nor for a service that is deleted before the time is up.
+"""
+
+from __future__ import annotations
+
+import math
+import typing as t
+
+if t.TYPE_CHECKING:
+    from collections.abc import Collection, Iterable
+
+    from .excuses import History, Period
+
+
+class Retired(t.TypedDict):
+    node: str
+    service: str
+    wanted_until: float  # the Unix time of its retirement, or of the fault that led to it
+    since: float  # the Unix time from which its worker could know
+    due: float
+
+
+def retired(
+    history: History, active: Collection[str], ready: Collection[str], listed: Collection[str], timeout: float
+) -> dict[str, Retired]:
+    """Return the containers that must stop, by id.
+
+    ``active`` are the containers that Warren still wants, ``ready`` its ready workers, and ``listed`` its services.
+    """
+    found: dict[str, Retired] = {}
+    for one in history.containers.values():
+        service = one.service
+        if one.last_ended is None or one.id in active or one.node not in ready or service.failing:
+            continue
+        if service.id not in listed and service.deleted == math.inf:  # deleted by a user's task, at an unknown time
+            continue
+        silences = history.silences(one.node)
+        since = _in_contact_from(one.last_ended, silences, timeout)
+        if since + timeout < service.deleted:
+            until = min([one.last_ended, *(start for start, end in silences if end >= one.last_ended)])
+            found[one.id] = Retired(
+                node=one.node, service=service.name, wanted_until=until, since=since, due=since + timeout
+            )
+    return found
+
+
+def _in_contact_from(moment: float, silences: Iterable[Period], timeout: float) -> float:
+    """Return the first time from ``moment`` on after which a worker had ``timeout`` seconds without a silence."""
+    for start, end in silences:
+        if start < moment + timeout:
+            moment = max(moment, end)
+    return moment

@@ -1,0 +1,62 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Decide whether a run's faults happened as planned. PRIVATE to the collection.
+
+One rule holds for every kind: the watchdog must have seen the fault in effect for its planned time, and reach Warren.
+What that means for a kind is in module_utils/faults/. The faults of releases up to 0.4 have no evidence, and pass.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL
+from ansible_collections.warren.load.plugins.module_utils.faults.kind import Miss
+from ansible_collections.warren.load.plugins.module_utils.objectives.validity import NOT_UNDONE, UNPROVEN
+
+from .measurement import require, rows_at, text_at, texts_at, tree_at
+from .model import Measurements
+
+TOLERANCE = 1.0  # seconds by which a fault may end early, since the controller and the host time it separately
+_AGAIN = "Run again."
+_ENDED_EARLY = {
+    "lease": Miss(
+        "its watchdog lost contact with the controller",
+        "Run again with a steady connection to the hosts, and keep the controller awake.",
+    ),
+    "restart": Miss("its host restarted", _AGAIN),
+    "cleanup": Miss("its watchdog died", "Check the host's log for the OOM killer, and run again."),
+}
+
+
+def failures(measurements: Measurements) -> Iterator[Measurements]:
+    """Yield ``{kind, failure, remedy}`` for each fault that did not happen as planned, those still in effect first."""
+    faults = [one for one in rows_at(measurements, "faults.faults") if "evidence" in one]
+    for one in filter(_may_be_in_effect, faults):
+        yield {"kind": NOT_UNDONE, "failure": f"{_name(one)} was not undone", "remedy": text_at(one, "error")}
+    for one in faults:
+        if not _may_be_in_effect(one) and (miss := _miss(one)):
+            yield {"kind": UNPROVEN, "failure": f"{_name(one)} {miss.reason}", "remedy": miss.remedy}
+
+
+def _name(fault: Measurements) -> str:
+    return f"the {fault['kind']} of {fault['target']}"
+
+
+def _may_be_in_effect(fault: Measurements) -> bool:
+    return fault["kind"] not in FATAL and fault["end"] is None and "error" in fault
+
+
+def _miss(fault: Measurements) -> Miss | None:
+    ended = _ENDED_EARLY.get(str(fault["undone_by"]), Miss("it was told to end", _AGAIN))
+    if not tree_at(fault, "evidence"):
+        cause = ended if fault["undone_by"] else Miss("its host did not report back", _AGAIN)
+        return Miss(f"proves nothing, because {cause.reason}", cause.remedy)
+    planned = 0.0 if fault["kind"] in FATAL else require(fault, "planned")
+    held = require(fault, "evidence.held")
+    seen = Miss(*words) if (words := texts_at(fault, "evidence.miss")) else None
+    if held < planned - TOLERANCE:
+        cause = seen or ended
+        return Miss(f"lasted {held:.0f} of {planned:g} s, because {cause.reason}", cause.remedy)
+    return Miss(f"proves nothing, because {seen.reason}", seen.remedy) if seen else None

@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Whether retired containers have stopped, by what their hosts saw."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.module_utils.objectives import judging, rows
+from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
+from ansible_collections.warren.load.plugins.plugin_utils.results.stops import retired_metrics
+from ansible_collections.warren.load.tests.support.searches import objectives
+
+RETIRED = {"c": {"node": "worker-1", "service": "web", "wanted_until": 90.0, "since": 100.0, "due": 130.0}}
+
+
+def hollow(end):
+    return {"item": {"host": "edge"}, "_stops": {"c": end}}
+
+
+def real(end, start=50.0, **gaps):
+    lives = [["c", start, end, None, False], ["wanted", 50.0, None, None, False]]
+    return {"item": {"host": "edge"}, "containerd": {"since": 0.0, "until": None, "silent": [], "lives": lives, **gaps}}
+
+
+@pytest.mark.parametrize("host", [hollow, real])
+@pytest.mark.parametrize(
+    ("end", "ahead", "late"), [(113, 0, 0), (None, 0, 1), (140, 0, 1), (140, 27, 0), (113, -27, 1)]
+)
+def test_a_container_must_have_stopped_when_it_is_due(host, end, ahead, late):
+    found = retired_metrics(RETIRED, [host(end)], {}, {"edge": (ahead, 0.1)})
+    assert (found["observed"], found["not_stopped"]) == (1, late)
+
+
+@pytest.mark.parametrize(
+    ("samplers", "worker"),
+    [
+        ([], {}),
+        ([{"item": {"host": "edge"}}], {}),
+        ([real(None, start=95.0)], {}),
+        ([real(None, until=110.0)], {}),
+        ([real(None, silent=[[105.0, 120.0, "it hangs"]])], {}),
+        ([real(None, unreadable=[{"count": 1}])], {}),
+        ([real(None)], {"restarts": 1}),
+        ([real(None)], {"ended": True}),
+    ],
+)
+def test_nothing_is_said_without_observation_or_of_what_v1_6_0_is_known_to_do(samplers, worker):
+    resources = {"workers": [{"host": "edge", "ended": False, "restarts": 0, **worker}]}
+    assert retired_metrics(RETIRED, samplers, resources, {}) == {}
+
+
+@pytest.mark.parametrize(
+    ("samplers", "verdict"), [([hollow(None)], "fail"), ([hollow(103)], "pass"), ([], "not judged")]
+)
+def test_the_objective(small, samplers, verdict):
+    measured = small["measurements"] | {"retired": retired_metrics(RETIRED, samplers, {}, {})}
+    own = rows.load_rows([row for row in objectives() if row["id"] in ("containers-stopped", "manager-memory")])
+    judgement = judging.judge(measured, small["audit"], own, scale="small", marks=["hollow"])
+    assert (judgement["judgements"][-1]["verdict"], judgement["green"]) == (verdict, verdict != "fail")
+    findings = assemble(small | {"measurements": measured, "judgement": judgement})["findings"]
+    told = [one["because"] for one in findings if one["id"] == "containers-not-stopped"]
+    assert told == ["For example, c of web on worker-1."] * (verdict == "fail")
