@@ -49,6 +49,7 @@ class ActionModule(ProgressAction):
     """Runs one stage of a load test, and gives the stage access to Ansible features such as running modules."""
 
     relays_captures = True
+    runs_in_check_mode = True
 
     def act(self, task_vars: Result) -> Result:
         options = self.validate_argument_spec(SPEC)[1]

@@ -34,11 +34,10 @@ class _Options(t.TypedDict):
 
 class ActionModule(ControllerAction):
     spec = documented_spec(__name__)
+    _supports_check_mode = False
 
     def act(self, options: Mapping[str, object], task_vars: dict[str, object]) -> dict[str, object]:
         """Write the profiles' index and flame graphs, and print a summary."""
-        if self._task.check_mode:
-            return {"changed": False, "skipped": True}
         given = t.cast("_Options", options)
         folder = Path(given["folder"]).expanduser()
         rows, notes = profiles.rows_of(given["results"])

@@ -21,8 +21,8 @@ extends_documentation_fragment:
   - warren.load.attributes.controller
 attributes:
   check_mode:
-    description: In check mode nothing is read or written.
-    support: full
+    description: The task is skipped.
+    support: none
 options:
   results:
     description: >-

@@ -94,7 +94,7 @@ def start(run: Run, host: Host, step: Step) -> Result:
     if not job and (request := captures.steady_load_request(run, step)):
         return request
     if not (job or _begin(run, host, step)):
-        return {"skipped": True}
+        return {}
     if step["tasks"]:
         _write_journal_event(run, host, step, event=BEGINS)
         _look_for_edits(run, host, step, ended=False)

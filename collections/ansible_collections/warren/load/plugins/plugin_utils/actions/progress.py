@@ -96,6 +96,11 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
     deadline_moves = False
     """Whether the deadline restarts whenever the phase makes progress."""
 
+    def run(self, tmp: str | None = None, task_vars: dict[str, object] | None = None) -> dict[str, t.Any]:
+        """Let Ansible skip the task in check mode. It deprecates a result in which the action itself sets "skipped"."""
+        self._supports_check_mode = self.runs_in_check_mode
+        return super().run(tmp, task_vars)
+
     def act(self, task_vars: dict[str, object]) -> dict[str, t.Any]:
         """Run the task's module, show its progress, and return its result. On failure, ``msg`` has the error."""
         return self.follow(self._task.action, self._task.args, task_vars)
@@ -104,9 +109,7 @@ class ProgressAction(ansible_compat.QuotedAsyncPython, ReachingAction):
         """Run ``module`` with ``arguments``, show its progress, and return its result."""
         self._module, self._arguments = module, arguments
         if self._task.check_mode:
-            if self.runs_in_check_mode:
-                return super().act(task_vars)
-            return {"changed": False, "skipped": True, "msg": f"Check mode: {self.phase} is not run."}
+            return super().act(task_vars)
         work_dir = str(self._arguments.get("work_dir") or "")
         if not work_dir:
             # Without a work folder there is no status to poll. Let the module report the missing argument.

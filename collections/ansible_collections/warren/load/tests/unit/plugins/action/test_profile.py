@@ -12,6 +12,7 @@ from pathlib import Path
 from unittest.mock import Mock
 
 import pytest
+from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.action import profile, profile_report
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE
@@ -96,6 +97,5 @@ def test_nothing_taken_leaves_nothing(tmp_path, report):
 
 
 def test_in_check_mode_nothing_is_read(tmp_path, report):
-    told, lines = report(check=True, folder=str(tmp_path), show=True)
-    assert told["skipped"]
-    assert lines == []
+    with pytest.raises(AnsibleError, match="does not support check mode"):
+        report(check=True, folder=str(tmp_path), show=True)

@@ -12,7 +12,7 @@ import signal
 import subprocess
 
 import pytest
-from ansible.errors import AnsibleConnectionFailure
+from ansible.errors import AnsibleConnectionFailure, AnsibleError
 
 from ansible_collections.warren.load.plugins.action import cleanup
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
@@ -258,10 +258,11 @@ def test_ansible_may_read_results_in_other_ways(screen, kind, monkeypatch):
     assert action.run() == {"changed": True}
 
 
-def test_check_mode_runs_nothing(screen):
-    assert Action([""], check=True).run()["skipped"]
+def test_check_mode_runs_nothing():
+    with pytest.raises(AnsibleError, match="does not support check mode"):
+        Action([""], check=True).run()
     action = Action([""], check=True)
-    action.runs_in_check_mode = True
+    action.runs_in_check_mode, action._connection._shell.tmpdir = True, "/tmp"
     assert action.run() == {"changed": False, "ran": "directly"}
 
 
