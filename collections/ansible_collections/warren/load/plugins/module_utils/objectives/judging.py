@@ -80,7 +80,7 @@ from .limits import (
     level_of,
     limit_text,
 )
-from .measured import Measured, format_value, parse_measurement, percentile_to_maximum, quantile_of
+from .measured import Measured, format_value, is_sampled, parse_measurement, percentile_to_maximum, quantile_of
 from .model import JudgedRun, Judgement
 from .notes import explain, samples_needed, too_few_samples_note
 from .rows import Row, search
@@ -250,6 +250,8 @@ def _judge_value(
     judgement["failing"] = check.fails(measured.value)
     verdict, judgement["by"] = check.verdict(measured)
     verdict = "inconclusive" if inconclusive_reason else verdict
+    if verdict == "pass" and measured.largest is not None and measured.high is None and is_sampled(row, measured):
+        judgement["largest"] = measured.largest
     if measured.capped and row.direction == "above" and (verdict, judgement["level"]) != ("pass", "target"):
         # A rate that the user capped says nothing about Warren's maximum, so it is not judged and cannot fail the run.
         judgement.pop("required", None)

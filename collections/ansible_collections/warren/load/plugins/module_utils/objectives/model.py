@@ -28,6 +28,7 @@ class Judgement(t.TypedDict):
     at_least: t.NotRequired[bool]
     shown: t.NotRequired[str]  # the value, its interval and its sample size, formatted for reports
     by: t.NotRequired[str]  # the basis of the verdict: "point" (the value) or "interval" (its confidence interval)
+    largest: t.NotRequired[float]  # the largest sample, if it decided a pass because the interval has no upper bound
     level: str | None
     failing: t.NotRequired[bool]  # whether the measured value violates the limit, ignoring its confidence interval
     verdict: str

@@ -12,7 +12,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import (
     quantity,
 )
 
-from .measured import Measured, is_sampled, quantile_of
+from .measured import Measured, quantile_of
 from .model import Judgement
 from .rows import Row
 
@@ -37,11 +37,10 @@ def explain(row: Row, judgement: Judgement, measured: Measured, verdict: str) ->
         return _inconclusive_note(row, judgement, measured, judgement["limit"])
     if verdict == "fail" and measured.example:
         return f"for example, {measured.example}"
-    if verdict == "pass" and measured.largest is not None and measured.high is None and is_sampled(row, measured):
+    if "largest" in judgement:
         worth = f"{measured.n} {row.samples}, equivalent to {measured.effective} independent samples"
-        return (
-            f"{worth}, are too few to bound {row.statistic}, but the largest is {quantity(measured.largest, row.unit)}"
-        )
+        largest = quantity(judgement["largest"], row.unit)
+        return f"{worth}, are too few to bound {row.statistic}, but the largest is {largest}"
     return ""
 
 

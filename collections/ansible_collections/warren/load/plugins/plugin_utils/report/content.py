@@ -139,6 +139,7 @@ def _objective(entry: Judgement) -> Objective:
         marks=tuple(wording.objective_caveats(entry)),
         direction=entry["direction"],
         advice=tuple(entry["advice"]),
+        weak_basis=wording.weak_basis(entry),
     )
 
 

@@ -41,6 +41,8 @@ class Objective:
     marks: tuple[str, ...]
     direction: str
     advice: tuple[str, ...]
+    weak_basis: str = ""
+    """What the verdict rests on, if that is very few samples or the largest one."""
 
 
 @dataclasses.dataclass(frozen=True)

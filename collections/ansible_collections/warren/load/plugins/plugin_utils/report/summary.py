@@ -177,12 +177,12 @@ def _facts(report: Report, columns: int, wanted: dict[str, tuple[str, ...]]) -> 
 def _objectives(report: Report, columns: int) -> list[Line]:
     """Format the judged objectives, one per line.
 
-    Objectives that met their target and have no confidence interval are shown in two columns, to save space.
+    Objectives that met their target and need no note on their basis are shown in two columns, to save space.
     """
     rows = [row for row in report.objectives if row.kind == "judged"]
     if not rows:
         return []
-    plain = [row for row in rows if (row.verdict, row.level, row.interval) == ("pass", "target", "")]
+    plain = [row for row in rows if (row.verdict, row.level, _basis(row)) == ("pass", "target", "")]
     short = [row for row in plain if columns >= WIDTH and width(_unpadded(row)) <= CELL_WIDTH]
     lines: list[Line] = [[("Objectives (value, limit, interval):", "")]]
     limits = max(width(row.limit) for row in rows)
@@ -193,6 +193,10 @@ def _objectives(report: Report, columns: int) -> list[Line]:
         left, *right = (_cell(row, limits) for row in short[place : place + 2])
         lines.append([*left, ("  ", ""), *right[0]] if right else left)
     return lines
+
+
+def _basis(row: Objective) -> str:
+    return ", ".join(filter(None, (row.interval, row.weak_basis)))
 
 
 def _label(row: Objective) -> str:
@@ -214,8 +218,8 @@ def _cell(row: Objective, limits: int) -> Line:
 
 def _row(row: Objective, limits: int, columns: int) -> list[Line]:
     line = _cell(row, limits)
-    if row.interval:
-        line.append((f"  ({row.interval})", "dim"))
+    if basis := _basis(row):
+        line.append((f"  ({basis})", "dim"))
     outcome = row.level if row.verdict in ("pass", "fail") else row.verdict
     if outcome != "target":
         line.append((f"  {outcome}", outcome))

@@ -57,6 +57,7 @@ SIGNS = {"pass": "✓", "fail": "✗", "inconclusive": "?", "invalid": "!", "not
 FINDING_SIGNS = {"problem": "✗", "warning": "!", "note": "-"}
 NARROW_RANGE_FRACTION = 0.02  # a range narrower than this fraction of its upper end is shown as a single value
 _MAX_KINDS_OF_HOST = 6  # hosts of one machine type can differ in their CPU model or by a few MB
+_FEW_SAMPLES = 10  # the summary gives the number of samples if there are fewer
 _HASH_DIGITS = 12  # hex digits of a program's hash to show
 
 
@@ -83,6 +84,14 @@ def uncertainty_text(entry: Judgement) -> str:
     """
     text = str(entry.get("shown") or "")
     return text if "(" in text else ""
+
+
+def weak_basis(entry: Judgement) -> str:
+    """Say what a verdict rests on if that is very few samples (``of 2 reads``) or the largest (``largest 7.1``)."""
+    if "largest" in entry:
+        return f"largest {number(entry['largest'])}"
+    first = uncertainty_text(entry).partition("(")[2].removesuffix(")").partition(", ")[0]
+    return first if first.startswith("of ") and (entry.get("n") or 0) < _FEW_SAMPLES else ""
 
 
 def verdict_with_basis(entry: Judgement) -> str:

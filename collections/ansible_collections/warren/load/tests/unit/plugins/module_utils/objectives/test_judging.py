@@ -421,6 +421,7 @@ def test_each_number_says_what_it_is_worth_and_what_decided():
     clumped["latency"]["response_time"]["p99"] |= {"effective": 102, "largest": 190}
     judgement = one(clumped)
     assert (judgement["shown"], judgement["by"]) == ("164 ms (96 to –, worth 102 calls)", "point")
+    assert judgement["largest"] == 190
     assert one(latency(10, 9, 11, 5000))["by"] == "interval"
     assert one(latency(10, 9, 11, 5000), [{**LATENCY, "exact": True}])["shown"] == "10 ms (of 5000 calls)"
 

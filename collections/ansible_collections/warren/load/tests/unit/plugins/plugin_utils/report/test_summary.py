@@ -41,6 +41,22 @@ def test_a_passing_run_fits_one_screen_with_every_judged_objective(small):
         assert (shown in text) == (row.kind == "judged"), shown
 
 
+@pytest.mark.parametrize(
+    ("entry", "basis"),
+    [
+        ({"low": 2.06, "high": None, "largest": 7.1, "shown": "2.38 ms (2.06 to –)"}, "(2.06 to –, largest 7.1)"),
+        ({"n": 2, "shown": "2.38 ms (of 2 reads)"}, "(of 2 reads)"),
+        ({"n": 20, "shown": "2.38 ms (of 20 reads)"}, "< 500"),
+        ({"n": 1, "shown": "2.38 ms (1 of 1 manager)"}, "< 500"),
+    ],
+)
+def test_a_line_says_if_it_rests_on_few_samples_or_on_the_largest(small, entry, basis):
+    row = next(row for row in small["judgement"]["judgements"] if row["id"] == "api-latency-p99")
+    row.update({"value": 2.38, "low": None, "high": None} | entry)
+    line = next(line for line in lines_of(content(assemble(small))) if row["label"] in line)
+    assert line.partition(row["label"])[2].partition("✓")[0].strip().endswith(basis)
+
+
 def test_findings_that_do_not_fit_are_counted(small):
     findings = tuple(Finding("x", "warning", f"Warning {number}.", "", True) for number in range(30))
     lines = lines_of(dataclasses.replace(content(assemble(small)), findings=findings))
