@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import json
-import time
 
 import pytest
 
@@ -21,6 +20,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
     purge,
     settle,
 )
+from ansible_collections.warren.load.plugins.module_utils.phases.purge import DELETE_ATTEMPTS
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
@@ -163,7 +163,7 @@ def test_wrong_replies_are_one_failure_with_their_true_latency(tmp_path, defect)
     assert failed(results) == {"wrong-replies"}
     calls = results["measurements"]["latency"]
     assert (calls["ok"], calls["error_count"], calls["unsent"]) == (100, 0, 0)
-    assert calls["response_time"]["max"]["value"] < 5000
+    assert calls["response_time"]["max"]["value"] <= 1000 * (calls["ended"] - calls["started"])  # no penalty is added
     assert "latency-rate" not in findings(results)
 
 
@@ -194,12 +194,11 @@ def test_records_that_survive_the_purge_are_leftovers(tmp_path):
 
 @pytest.mark.parametrize("discard", [True, False])
 def test_the_cleanup_gives_up_on_deletes_that_do_nothing(tmp_path, discard):
-    began = time.monotonic()
     results = changed("lost-delete=1", tmp_path, discard=discard)
     assert failed(results) == {"writes-applied", "no-leftover"}
     assert results["judgement"]["summary"].startswith("fail: Writes without effect")
     assert "Leftover" not in results["judgement"]["summary"]
-    assert results["measurements"]["cleanup"]["duration"] < time.monotonic() - began < 60
+    assert results["measurements"]["cleanup"]["writes"] <= (SERVICES + 1) * DELETE_ATTEMPTS  # and the run's claim
 
 
 def test_a_scheduler_without_a_timer_has_no_ticks(tmp_path):

@@ -6,15 +6,20 @@
 
 from __future__ import annotations
 
+import asyncio
 import re
 import time
+from unittest import mock
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.tests.support.worlds import World, simulator
+from warren_simulator.service import Service
+from warren_simulator.store import Store
 
 
 def world(*flags):
@@ -194,7 +199,6 @@ def test_freeze():
 
 def test_measured_costs_make_a_heartbeat_pay_for_every_status():
     with world("--costs", "measured") as slow, slow.workers("worker-1"):
-        states = [{"container_id": "unknown", "actual_state": "running"}] * 100
         node = slow.first
 
         def beat(statuses):
@@ -208,5 +212,14 @@ def test_measured_costs_make_a_heartbeat_pay_for_every_status():
         )
         known = [{"container_id": each.id, "actual_state": "running"} for each in containers]
         assert beat(known) > 100 * 0.00024 - 0.005  # up to 5 ms are let through and charged later
-        # Warren skips what it does not know. A busy machine may delay one heartbeat, but not each.
-        assert min(beat(states) for _time in range(20)) < 100 * 0.00024
+
+
+def test_a_heartbeat_pays_nothing_for_a_container_that_warren_does_not_know():
+    manager = mock.AsyncMock(store=Store(), defects=mock.Mock(triggers=lambda *_: False), leaks=mock.Mock())
+    manager.costs.batches = False
+    service = Service(manager)
+    service._get_or_refuse, service._commit = mock.Mock(), mock.AsyncMock()
+    statuses = [{"container_id": "unknown", "actual_state": "running"}] * 100
+    asyncio.run(service.heartbeat(message("HeartbeatRequest")(node_id="worker-1", container_statuses=statuses)))
+    commits = (service._commit.await_count, manager.commit.await_count, manager.costs.wait_for_disk.await_count)
+    assert commits == (1, 0, 0)  # only that of the node

@@ -22,9 +22,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.cluster import Ans
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import NoLeader, NotFound, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.engine import loop
+from ansible_collections.warren.load.plugins.module_utils.engine import loop, status
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.tests.support.lookups import look_up
+from ansible_collections.warren.load.tests.support.virtual_clock import VirtualClock
 
 RUN_ID = "20261123-120102-4f1a"
 OTHER_RUN_ID = "20261122-101010-00aa"
@@ -143,7 +144,7 @@ class DoubleCluster:
         if method == "DeleteService":
             self.services.pop(request.id, None)
         elif method == "UpdateService":
-            self.services[request.id].updated_at.GetCurrentTime()
+            self.services[request.id].updated_at.FromNanoseconds(int(time.time() * 1e9))
         elif request.container_id not in self.containers:
             raise NotFound(f"container not found: {request.container_id}")
         else:
@@ -217,3 +218,12 @@ def run_phase(tmp_path: Path, cluster: DoubleCluster) -> t.Callable[..., Ran]:
         return loop.run(main)
 
     return run
+
+
+@pytest.fixture
+def virtual_clock(monkeypatch):
+    """With it, a phase does not wait for the wall clock, and a stall of this machine cannot delay it."""
+    clock = VirtualClock().install(monkeypatch)
+    monkeypatch.setattr(status.Lease.__init__, "__defaults__", (clock.monotonic, None))
+    monkeypatch.setattr(status.Status.__init__, "__defaults__", (clock.time,))
+    return clock

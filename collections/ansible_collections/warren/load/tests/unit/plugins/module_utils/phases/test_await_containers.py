@@ -17,6 +17,8 @@ from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import 
 
 from .conftest import OTHER_RUN_ID, RUN_ID
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 OPTIONS = await_containers.Options(RUN_ID, interval=0.01)
 
 
@@ -54,11 +56,11 @@ def test_it_waits_until_all_run_and_measures_by_the_servers_stamps(run_phase, cl
     assert scheduler["ticks"] == len(scheduler["rows"]) > 1
     assert sum(row["containers"] for row in scheduler["rows"]) == 4
     assert scheduler["rows"][0]["nodes"] == {"worker-1": scheduler["rows"][0]["containers"]}
-    assert scheduler["duration"]["value"] == pytest.approx(2.5, abs=0.2)
+    assert scheduler["duration"]["value"] == pytest.approx(2.5, abs=0.01)
     assert scheduler["rate"]["value"] == pytest.approx(60 * 4 / scheduler["duration"]["value"], rel=1e-5)
     assert measured["missing"] == []
     # Seen not to run one look before, so known to within that.
-    assert 0.01 <= measured["create_to_running_resolution"]["value"] < 1.0
+    assert 0.01 <= measured["create_to_running_resolution"]["value"] < 0.02
     assert measured["create_to_running_resolution"]["n"] == 4
     assert measured["poll_bytes"] > 0
     assert measured["poll_cpu_estimate"] == pytest.approx(3 * 4 * await_containers.DECODE_SECONDS)

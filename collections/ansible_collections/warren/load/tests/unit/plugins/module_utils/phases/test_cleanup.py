@@ -19,6 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases import cleanup,
 
 from .conftest import OTHER_RUN_ID, RUN_ID, DoubleClient
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 OPTIONS = cleanup.Options(RUN_ID, interval=0.01)
 
 

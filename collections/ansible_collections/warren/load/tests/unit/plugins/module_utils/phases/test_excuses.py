@@ -19,6 +19,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases.invariants impo
 from ansible_collections.warren.load.plugins.module_utils.phases.placement import Spread
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import Changes
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 NODES = [f"worker-{number}" for number in range(1, 5)]
 REPLICATED, GLOBAL = ["a", "b", "c", "d"], "g"
 

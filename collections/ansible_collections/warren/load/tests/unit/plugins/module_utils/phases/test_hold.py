@@ -25,6 +25,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
 
 from .conftest import OTHER_RUN_ID, RUN_ID
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 
 @pytest.fixture(autouse=True)
 def _no_wait_for_late_records(monkeypatch):

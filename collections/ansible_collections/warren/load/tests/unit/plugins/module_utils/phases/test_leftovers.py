@@ -16,6 +16,8 @@ from .conftest import RUN_ID
 from .test_cleanup import OPTIONS, fill
 from .test_hold import churned, options
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 
 @pytest.fixture(autouse=True)
 def _quick(monkeypatch):

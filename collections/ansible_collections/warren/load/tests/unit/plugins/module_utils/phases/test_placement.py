@@ -24,6 +24,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
 
 from .conftest import RUN_ID
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 IMAGE = "registry.k8s.io/pause:3.9"
 KINDS = json.dumps([{"image": IMAGE, "replicas": 1, "mode": "global"}, {"image": IMAGE, "replicas": 2}])
 

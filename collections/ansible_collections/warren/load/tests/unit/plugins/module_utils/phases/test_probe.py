@@ -32,6 +32,8 @@ from ansible_collections.warren.load.tests.unit.plugins.module_utils.api.conftes
 
 from .conftest import RUN_ID
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 
 class Trio:
     """Three scripted managers, of which ``leader`` acknowledges writes, and ``silent`` ones answer nothing."""

@@ -41,6 +41,8 @@ from ansible_collections.warren.load.plugins.module_utils.phases.probe_results i
 
 from .conftest import OTHER_RUN_ID, RUN_ID
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 PROBING = {"probe_image": "image", "clock_factor": 200.0}
 
 

@@ -27,6 +27,8 @@ from ansible_collections.warren.load.tests.confusion.worlds import rows
 
 from .conftest import RUN_ID, DoubleLeanClient
 
+pytestmark = pytest.mark.usefixtures("virtual_clock")
+
 AWAIT = await_containers.Options(RUN_ID, interval=0.01)
 
 

@@ -175,11 +175,9 @@ def test_what_is_no_whole_profile_is_one_sentence(listener, folder, answer, word
 def test_what_is_too_large_or_too_late_is_left(listener):
     with pytest.raises(download.CaptureError, match="more than 0 MB"):
         download.get(listener.page.replace("/metrics", path("heap")), 5.0, max_bytes=1000)
-    listener.slow = 2.0
-    began = time.monotonic()
-    with pytest.raises(download.CaptureError, match="no answer came within 0 s"):
-        download.get(listener.page.replace("/metrics", path("profile")), 0.2)
-    assert time.monotonic() - began < 1.5
+    silent = socket.create_server(("127.0.0.1", 0))  # it never answers, so only the timeout ends the request
+    with silent, pytest.raises(download.CaptureError, match="no answer came within 0 s"):
+        download.get(f"http://127.0.0.1:{silent.getsockname()[1]}{path('profile')}", 0.2)
 
 
 def test_a_process_that_does_not_answer_is_asked_once(monkeypatch, listener, folder):
