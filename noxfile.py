@@ -163,15 +163,14 @@ for file in sorted(ROOT.glob("molecule/*/molecule.yml"), reverse=True):
     molecule(file.parent.name)
 
 
-@nox.session(name="second-leg", python=False)
+@nox.session(name="second-leg", python=False, tags=["rest"], allow_parallel=False)
 def second_leg(session: nox.Session) -> None:
-    """Unit tests and one molecule scenario on the oldest Python at hand, and thus with an older ansible-core."""
+    """Unit tests and one load test on the oldest Python at hand, and thus with an older ansible-core."""
     python = "scripts/second-leg"
     if subprocess.call([python, "-c", ""]) == NOT_AT_HAND:
         session.skip("there is no older Python at hand")
-    # The first leg may run the same scenario at this time.
-    apart = {"MOLECULE_PORT_BASE": "22200", "JUNIT_NAME": session.name}
-    session.run(python, "-m", "nox", "-s", "unit", "molecule-load-small", "--", *session.posargs, env=apart)
+    sessions = ["unit", "molecule-load-small"]
+    session.run(python, "-m", "nox", "-s", *sessions, "--", *session.posargs, env={"JUNIT_NAME": session.name})
 
 
 def on_other_python(version: str, part: str, *selection: str) -> None:
@@ -181,7 +180,7 @@ def on_other_python(version: str, part: str, *selection: str) -> None:
     and pylint infers types from the source of the standard library.
     """
 
-    # Not in parallel: runs of ansible-test share tests/output, and those of galaxy-importer the tarball.
+    # Not in parallel: runs of ansible-test share tests/output.
     @nox.session(name=f"{part}-{version}", python=False, tags=["rest", "other-pythons"], allow_parallel=False)
     def session_on_python(session: nox.Session) -> None:
         python = ["scripts/with-python", version]
@@ -195,8 +194,8 @@ for other in SUPPORTED_PYTHONS:
         continue
     if other in (SUPPORTED_PYTHONS[0], SUPPORTED_PYTHONS[-1]):
         on_other_python(other, "sanity", "-s", "sanity")
-        # ansible-lint checks only the collection there, which saves half of its syntax checks.
-        on_other_python(other, "lint", "-t", "lint", "--parallel", "2", "--allow-parallel", "--", COLLECTION)
+        # Of the linters, only ansible-lint depends on the version. Checking just the collection halves its time.
+        on_other_python(other, "lint", "-s", "ansible-lint", "--", COLLECTION)
     else:
         on_other_python(other, "sanity", "-s", "sanity", "--", "--test", "pylint")
 

@@ -120,7 +120,7 @@ def test_the_two_targets_of_ci_run_every_part_once() -> None:
     known = run_sessions.known_sessions()
     first, rest = (run_sessions.chosen([name], known) for name in ("test", "rest"))
     parts = ["lint", "sanity", "unit", "contract", "integration", "survival", "molecule", "other-pythons"]
-    assert sorted(first + rest) == sorted(run_sessions.chosen(parts, known))
+    assert sorted(first + rest) == sorted(run_sessions.chosen([*parts, "second-leg"], known))
     assert (first[0], first[-2:]) == ("ruff", ["unit", "journey"])
 
 
