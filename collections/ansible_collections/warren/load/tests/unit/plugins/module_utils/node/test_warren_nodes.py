@@ -47,8 +47,18 @@ os._exit(0)
 
 
 @pytest.fixture
-def start(tmp_path):
-    """Return a function that runs a shell command in a folder with `node` and `other`, and returns the node's pid."""
+def start(tmp_path, monkeypatch):
+    """Return a function that runs a shell command in a folder with `node` and `other`, and returns the node's pid.
+
+    Only those commands are in the process table, because other tests start nodes at the same time.
+    """
+    sessions, all_arguments = set(), process_table.all_arguments
+
+    def is_own(pid):
+        with contextlib.suppress(OSError):
+            return os.getsid(pid) in sessions
+
+    monkeypatch.setattr(process_table, "all_arguments", lambda: {p: a for p, a in all_arguments().items() if is_own(p)})
     for name, signature in (("node", b" ".join(warren_nodes.SIGNATURE)), ("other", b"")):
         (tmp_path / name).write_bytes(Path(sys.executable).read_bytes() + signature)
         (tmp_path / name).chmod(0o755)
@@ -62,6 +72,7 @@ def start(tmp_path):
             child = stack.enter_context(
                 subprocess.Popen(argv, cwd=tmp_path, env=environment, stdout=subprocess.PIPE, start_new_session=True)
             )
+            sessions.add(child.pid)
             stack.callback(os.killpg, child.pid, signal.SIGKILL)
             return int(child.stdout.readline())
 
