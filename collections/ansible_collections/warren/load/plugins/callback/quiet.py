@@ -99,7 +99,7 @@ STEP_ACTIONS = tuple(f"warren.load.{name}" for name in (*PHASE_OF_MODULE, "_run"
 # No "still running" line is printed for these actions, because progress is already displayed while they run.
 ACTIONS_WITH_PROGRESS = (
     *STEP_ACTIONS,
-    *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "lima_vms", "fault", "fault_target")),
+    *(f"warren.load.{name}" for name in ("_phase", "_share", "_series", "_round", "lima_vms", "fault", "fault_target")),
 )
 JOIN_ACTION = "warren.load._join"
 # These stages of a load test print no progress lines, so a "still running" line is printed for them.

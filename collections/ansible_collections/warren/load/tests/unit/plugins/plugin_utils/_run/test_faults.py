@@ -141,7 +141,8 @@ def test_the_refusal_of_an_earlier_runs_fault_does_not_count(run):
 def test_nothing_waits_for_a_recovery_from_a_fault_that_stays(inject, kind, stays):
     tasks = inject({f"fault {state}": UNREACHABLE for state in ("undone", "queried")}, kind=kind)
     assert ("/work/fault-stays" in tasks.host.written) == stays
-    assert tasks("start_step", load_step={"key": "audit_writes"}).get("skipped", False) == stays
+    tasks("start_step", load_step={"key": "audit_writes"})
+    assert ("audit_writes" in tasks.run().state.records) != stays
 
 
 @pytest.mark.parametrize(("phase", "reason"), [("hold", "a fault was not undone"), ("cleanup", None)])
