@@ -198,7 +198,8 @@ def test_the_cleanup_gives_up_on_deletes_that_do_nothing(tmp_path, discard):
     assert failed(results) == {"writes-applied", "no-leftover"}
     assert results["judgement"]["summary"].startswith("fail: Writes without effect")
     assert "Leftover" not in results["judgement"]["summary"]
-    assert results["measurements"]["cleanup"]["writes"] <= (SERVICES + 1) * DELETE_ATTEMPTS  # and the run's claim
+    calls = {row["method"]: row["calls"] for row in results["measurements"]["rpcs"]["rows"]}
+    assert results["measurements"]["cleanup"]["writes"] == calls["CreateService"] * DELETE_ATTEMPTS  # probes too
 
 
 def test_a_scheduler_without_a_timer_has_no_ticks(tmp_path):
