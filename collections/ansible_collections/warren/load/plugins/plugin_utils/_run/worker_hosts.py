@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import re
 import zlib
 from collections.abc import Mapping
 from pathlib import Path
@@ -51,14 +52,20 @@ def note_running_worker(run: Run, report: Result) -> None:
         given = {name: run.variables.get(f"worker_{name}") for name in ("cpu", "memory")}
         wanted = {name: value for name, value in given.items() if value is not None}
         wanted |= {"role": "worker", "memory_profile_rate": settings["memory_profile_rate"]}
-        has_runtime = report.get("containerd_running") and (
+        fits = report.get("containerd_running") and (
             not registry(run) or labels.get(REGISTRY, {}).get("archive") == archive_stamp(run)
         )
     else:
-        wanted, has_runtime = {"role": "hollow-worker", "flags": " ".join(settings["_flags"]["hollow"])}, True
+        wanted = {"role": "hollow-worker"}
+        fits = _behavior(str(worker.get("flags"))) == _behavior(" ".join(settings["_flags"]["hollow"]))
     # A worker that a killed run left behind is started, so that this run takes it over and stops it.
-    if has_runtime and _has_labels(worker, wanted | {"run": ""}):
+    if fits and _has_labels(worker, wanted | {"run": ""}):
         run.state.running_workers[run.host] = worker
+
+
+def _behavior(flags: str) -> str:
+    """Return a hollow worker's flags without the protocol, which is detected later. Its heartbeats prove that."""
+    return re.sub(r"--dialect \S+| --plaintext", "", flags)
 
 
 def _has_labels(labels: Mapping[str, object], wanted: Mapping[str, object]) -> bool:

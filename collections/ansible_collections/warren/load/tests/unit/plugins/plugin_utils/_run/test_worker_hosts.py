@@ -63,6 +63,17 @@ def test_only_a_worker_that_a_start_would_not_change_is_left_alone(tasks, labels
     assert worker_hosts.to_start(tasks.run(groups=groups)) == WORKERS
 
 
+@pytest.mark.parametrize(("heartbeats", "running"), [("full", True), ("changes", False)])
+def test_a_hollow_worker_is_recognized_before_the_dialect_is_known(run, heartbeats, running):
+    wanted = ["--dialect", "auto", "--heartbeats", "full"]
+    cluster = {"worker_kind": "hollow", "_flags": {"hollow": wanted}}
+    tasks = Tasks(run("steps: [{phase: create}]", {"cluster": cluster}))
+    labels = {"role": "hollow-worker", "run": "", "flags": f"--dialect tasks --heartbeats {heartbeats} --plaintext"}
+    current = tasks.run(inventory_hostname="worker-1")
+    worker_hosts.note_running_worker(current, {"processes": [{"name": "worker-1", "labels": labels}]})
+    assert ("worker-1" in current.state.running_workers) == running
+
+
 def test_workers_that_may_be_missing_are_named_and_not_watched(tasks):
     tasks, groups = tasks
     lose(tasks, "worker-3", unreached=True)
