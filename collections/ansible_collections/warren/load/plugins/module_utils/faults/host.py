@@ -17,7 +17,6 @@ import time
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, warren_nodes
 
-from . import traffic
 from .kind import FaultError, FaultRequest, Kind, Miss, Plan, Remnant
 from .process import no_process, target_plan, target_process
 
@@ -282,7 +281,7 @@ def _control_group(pid: int) -> str | None:
 
 def _unrelated_pids(group: str, pid: int) -> list[int]:
     """Return the pids in the cgroup other than ``pid`` and its descendants."""
-    family = traffic.family(pid)
+    family = process_table.with_descendants([pid])
     listed = process_table.read_text(os.path.join(group, "cgroup.procs")).split()
     return [int(each) for each in listed if int(each) not in family]
 

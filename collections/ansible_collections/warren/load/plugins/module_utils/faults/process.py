@@ -104,7 +104,8 @@ class _SignalFault(Kind):
 
     def prepare(self, ask: FaultRequest) -> Plan:
         record = target_process(ask)
-        serving = next((pid for pid in traffic.family(record.pid) if traffic.sockets(pid, ask)), record.pid)
+        family = process_table.with_descendants([record.pid])
+        serving = next((pid for pid in family if traffic.sockets(pid, ask)), record.pid)
         wrapped = 0 if serving == record.pid else serving
         return {"name": ask.name, "pid": record.pid, "start_time": record.start_time, "wrapped": wrapped}
 

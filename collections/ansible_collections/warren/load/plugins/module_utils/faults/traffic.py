@@ -17,14 +17,6 @@ TCP = "6"  # ip knows the name only from /etc/protocols, which a minimal host la
 TIMEOUT = 10  # timeout in seconds for ip
 
 
-def family(pid: int) -> list[int]:
-    """Return a process and its descendants, parents first."""
-    children, found = process_table.children(), [pid]
-    for one in found:
-        found += children.get(one, [])
-    return found
-
-
 def sockets(pid: int, ask: FaultRequest) -> list[process_table.Socket]:
     """Return the sockets that a process has on Warren's ports."""
     ports = {addresses.parse(one).port for one in ask.addresses}
@@ -39,8 +31,8 @@ def flows(ask: FaultRequest) -> list[tuple[str, str]]:
     """
     record = identity.running_record(ask.pid_file) if ask.pid_file else None
     ports = {addresses.parse(one).port for one in ask.addresses}
-    found = {}
-    for one in (one for pid in (family(record.pid) if record else ()) for one in sockets(pid, ask)):
+    family, found = process_table.with_descendants([record.pid]) if record else [], {}
+    for one in (one for pid in family for one in sockets(pid, ask)):
         local, remote = addresses.parse(one.local), addresses.parse(one.remote)
         if not one.listening:
             known = [end.port if end.port in ports else 0 for end in (local, remote)]

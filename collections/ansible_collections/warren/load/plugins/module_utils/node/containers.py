@@ -42,7 +42,7 @@ def measure_containers() -> ContainerUsage | None:
     processes = process_table.read_process_table()
     children = process_table.children(processes)
     found = _shims(processes)
-    inside = [_with_descendants(children.get(shim, []), children) for shim in found]
+    inside = [process_table.with_descendants(children.get(shim, []), children) for shim in found]
     return ContainerUsage(
         count=sum(bool(pids) for pids in inside),
         memory=sum(process_memory(pid) for pids in inside for pid in pids),
@@ -79,7 +79,7 @@ def running_by_container(address: str) -> dict[str, bool]:
 
 def kill(pids: list[int]) -> None:
     """Kill the shims and all their descendants, because a container's processes would outlive their shim."""
-    for pid in reversed(_with_descendants(pids, process_table.children())):
+    for pid in reversed(process_table.with_descendants(pids)):
         with contextlib.suppress(OSError):
             os.kill(pid, signal.SIGKILL)
 
@@ -109,14 +109,3 @@ def process_memory(pid: int) -> int:
         return int(found.group(1)) * 1024
     usage = process_table.usage(pid)
     return usage.rss if usage is not None else 0
-
-
-def _with_descendants(pids: list[int], children: dict[int, list[int]]) -> list[int]:
-    """Return the given pids and all their descendants."""
-    found: list[int] = []
-    waiting = list(pids)
-    while waiting:
-        pid = waiting.pop()
-        found.append(pid)
-        waiting += children.get(pid, [])
-    return found

@@ -234,6 +234,18 @@ def children(processes: dict[int, tuple[str, int]] | None = None) -> dict[int, l
     return found
 
 
+def with_descendants(roots: list[int], tree: dict[int, list[int]] | None = None) -> list[int]:
+    """Return the given pids and all their descendants, parents first. ``tree`` defaults to children()."""
+    tree = children() if tree is None else tree
+    found: list[int] = []
+    waiting = list(roots)
+    while waiting:
+        pid = waiting.pop()
+        found.append(pid)
+        waiting += tree.get(pid, [])
+    return found
+
+
 def pids() -> list[int]:
     """Return all pids that are visible to the current user, sorted."""
     if has_proc():

@@ -63,7 +63,7 @@ def alone(monkeypatch: pytest.MonkeyPatch) -> None:
 
     def table() -> dict[int, tuple[str, int]]:
         found = everybody()
-        return {pid: found[pid] for pid in containers._with_descendants([os.getpid()], process_table.children(found))}
+        return {pid: found[pid] for pid in process_table.with_descendants([os.getpid()], process_table.children(found))}
 
     monkeypatch.setattr(process_table, "read_process_table", table)
 
