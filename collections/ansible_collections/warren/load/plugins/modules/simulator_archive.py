@@ -13,8 +13,8 @@ description:
   - Packs the simulated managers, the hollow workers and the code that they need from this collection into one Python
     archive. To see its options, run C(python warren-simulator.pyz --help).
   - The same sources always give the same bytes, so a second run changes nothing.
-  - The Python that runs the archive needs grpcio, protobuf and cryptography. The role P(warren.load.generator#role)
-    provides such a Python.
+  - The Python that runs the archive needs grpcio, hpack, protobuf and cryptography. The role
+    P(warren.load.generator#role) provides such a Python.
 extends_documentation_fragment:
   - warren.load.attributes
 attributes:

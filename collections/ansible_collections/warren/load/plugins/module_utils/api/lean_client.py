@@ -26,6 +26,7 @@ from .http2 import HPACK_IMPORT_ERROR, MESSAGE, Connection, request
 from .tls_layer import TlsLayer
 
 if t.TYPE_CHECKING:
+    import ssl
     from collections.abc import Callable
 
     from .dialect import Dialect
@@ -72,6 +73,12 @@ def _header_block(fields: dict[str, str]) -> bytes:
     )
 
 
+@functools.lru_cache(maxsize=8)
+def _shared_tls_context(resolved: Resolved) -> ssl.SSLContext:
+    """Return one context for all clients with the same settings. A fleet of hollow workers has a client for each."""
+    return tls_context(resolved)
+
+
 def _timeout_header(seconds: float) -> bytes:
     return _header_block({"grpc-timeout": f"{min(max(1, math.ceil(seconds * 1000)), TIMEOUT_MAX)}m"})
 
@@ -94,7 +101,8 @@ class LeanClient:
         self.waiting: deque[Call] = deque()
         self.closed: Counter[str] = Counter()
         self._resolved = resolved
-        self._context = tls_context(resolved) if resolved.tls else None
+        self._connect_timeout = CONNECT_TIMEOUT
+        self._context = _shared_tls_context(resolved) if resolved.tls else None
         self._connection: Connection | None = None  # the connection that takes new calls
         self._connections: list[Connection] = []  # all connections that may have calls in flight
         self._opening: asyncio.Task[None] | None = None
@@ -107,6 +115,10 @@ class LeanClient:
         return self
 
     async def __aexit__(self, *_exc: object) -> None:
+        await self.close()
+
+    async def close(self) -> None:
+        """Stop reconnecting, close the connections, and fail the calls in flight."""
         if self._opening:
             self._opening.cancel()
         if self._check_timer:
@@ -131,7 +143,7 @@ class LeanClient:
         )
         socket = None
         try:
-            async with asyncio_compat.timeout(CONNECT_TIMEOUT):
+            async with asyncio_compat.timeout(self._connect_timeout):
                 socket, _protocol = await connection.loop.create_connection(lambda: protocol, host, port)
                 await connection.answered.wait()  # wait for the server's SETTINGS, which limit what we may send
             if connection.why:

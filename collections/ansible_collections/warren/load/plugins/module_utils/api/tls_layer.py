@@ -15,6 +15,7 @@ import ssl
 import typing as t
 
 RECORD = 16384  # maximum plaintext bytes in one TLS record (RFC 8446, 5.1)
+MAX_BUFFER = 16 * RECORD  # maximum bytes to read from the socket at once
 
 
 class TlsLayer(asyncio.BufferedProtocol):
@@ -29,7 +30,7 @@ class TlsLayer(asyncio.BufferedProtocol):
         self._inner = inner
         self._incoming, self._outgoing = ssl.MemoryBIO(), ssl.MemoryBIO()
         self._tls = context.wrap_bio(self._incoming, self._outgoing, server_hostname=name)
-        self._buffer = memoryview(bytearray(16 * RECORD))
+        self._buffer = memoryview(bytearray(RECORD // 4))  # grows, so that idle connections stay small
         self._handshake_done = False
         self._error: ssl.SSLError | None = None
 
@@ -49,6 +50,8 @@ class TlsLayer(asyncio.BufferedProtocol):
     def buffer_updated(self, nbytes: int) -> None:
         """Advance the handshake, then decrypt all complete TLS records and pass them to the inner protocol."""
         self._incoming.write(self._buffer[:nbytes])
+        if nbytes == len(self._buffer) < MAX_BUFFER:
+            self._buffer = memoryview(bytearray(2 * nbytes))
         records: list[bytes] = []
         ended = False
         try:

@@ -87,7 +87,7 @@ def _run_command(words: tuple[str, ...], rest: list[str]) -> int:
     except ImportError as error:
         print(
             f"Error: this Python ({sys.executable}) lacks the library {error.name} that `{' '.join(words)}` needs: "
-            "install grpcio, protobuf and cryptography there",
+            "install grpcio, hpack, protobuf and cryptography there",
             file=sys.stderr,
         )
         return 1

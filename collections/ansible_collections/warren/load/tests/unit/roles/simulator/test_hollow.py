@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import itertools
 import json
 import random
@@ -18,6 +19,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils import hollow_log
+from ansible_collections.warren.load.plugins.module_utils.api.call import Request
+from ansible_collections.warren.load.plugins.module_utils.api.channel import PLAINTEXT
+from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES, PURGE_MARK
@@ -593,3 +597,15 @@ def test_the_log_says_which_containers_stopped_and_which_run_on(tmp_path):
     stops = hollow_log.read_stops(stats, {"told", "omitted", "never", "earlier"})
     assert {name: at is not None for name, at in stops.items()} == {"told": True, "omitted": False}
     assert hollow_log.read_stops(str(tmp_path / "elsewhere/stats.json"), {"told"}) == {}
+
+
+def test_a_connection_keeps_no_old_heartbeats():
+    async def scenario():
+        async with Manager() as manager, connection.Connection(manager.address, PLAINTEXT, Dialect.TASKS) as own:
+            for number in range(20):
+                request = message("HeartbeatRequest")(node_id=f"kept-{number}")
+                await own.call("Heartbeat", request.SerializeToString(), 30)
+            gc.collect()
+            return sum(isinstance(one, Request) and b"kept-" in one.message for one in gc.get_objects())
+
+    assert asyncio.run(scenario()) <= 1
