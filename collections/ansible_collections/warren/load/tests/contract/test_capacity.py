@@ -4,6 +4,7 @@
 
 """Capacity searches on running managers."""
 
+import asyncio
 import json
 import subprocess
 
@@ -11,7 +12,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import claim_name, new_run_id, node_prefix
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, latency
 from ansible_collections.warren.load.tests.support.phases import run_phase
 from ansible_collections.warren.load.tests.support.searches import CLOCK_FACTOR, hollow_command, search
 from ansible_collections.warren.load.tests.support.worlds import World, python_environment, simulator
@@ -35,10 +36,22 @@ def tried(found):
     return [(row["size"], row["recovery"], [one["cause"] for one in row["failures"]][:1]) for row in found["sizes"]]
 
 
-def test_a_failed_size_is_followed_by_a_recovery(tmp_path):
-    # A size fails after two missed heartbeats. One worker misses them 1.5 s apart, and reports once a second.
-    options = {"dimension": "replicas", "services": 20, "start": 7, "seconds": 5.0}
-    found, _nodes = limited(tmp_path, "--defect", "heartbeat-limit=175", **options)
+def test_a_failed_size_is_followed_by_a_recovery(tmp_path, monkeypatch):
+    """A size fails after two missed heartbeats, so each measurement lasts until the only worker has sent a third."""
+    measure = latency.run
+
+    async def until_the_third_heartbeat(*arguments):
+        third = fleet.stats()["heartbeats"]["sent"] + 3
+        measured = await measure(*arguments)
+        while fleet.stats()["heartbeats"]["sent"] < third:  # noqa: ASYNC110 - it polls a file
+            await asyncio.sleep(0.1)
+        return measured
+
+    monkeypatch.setattr(latency, "run", until_the_third_heartbeat)
+    program = simulator(Dialect.TASKS, CLOCK_FACTOR, "--defect", "heartbeat-limit=175")
+    with World(program, 1) as world, world.fleet(1) as fleet:
+        fleet.wait_registered()
+        found = search(world, fleet, tmp_path, changes=UNTIMED, dimension="replicas", services=20, start=7, seconds=1.0)
     expected = [(7, False, []), (10, False, ["heartbeats"]), (7, True, []), (8, False, []), (9, False, ["heartbeats"])]
     assert tried(found) == expected
     assert found["evidence"][0].startswith("the heartbeat of worker-1 took longer than its deadline")

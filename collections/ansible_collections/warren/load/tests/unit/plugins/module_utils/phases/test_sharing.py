@@ -53,9 +53,10 @@ class Host:
 
 
 @pytest.fixture
-def share(cluster, tmp_path, monkeypatch):
+def share(virtual_clock, cluster, tmp_path, monkeypatch):
     """Runs a phase with three generators. ``third(relay, folder)`` replaces the end of the third one."""
     monkeypatch.setattr(relay, "START_LEAD_TIME", 0.5)
+    monkeypatch.setattr(relay.measure_clock, "__defaults__", (virtual_clock.time,))
     lanes = Lanes(tmp_path / "lanes", "main")
 
     async def engine(phase, options, folder, step, own_relay):
