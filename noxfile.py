@@ -10,11 +10,11 @@ from __future__ import annotations
 import os
 import subprocess
 import sys
+import time
 from collections.abc import Sequence
 from pathlib import Path
 
 import nox
-import nox.command
 
 nox.needs_version = ">=2026.10"  # runs sessions side by side
 PYTHON = f"{sys.version_info.major}.{sys.version_info.minor}"
@@ -271,20 +271,17 @@ def kills(session: nox.Session) -> None:
 
 @nox.session(python=False)
 def benchmark(session: nox.Session) -> None:
-    """Prints the figures of tests/benchmark, or with `-- NAME...` of some."""
-    names = session.posargs or [file.stem for file in sorted((ROOT / TESTS / "benchmark").glob("bench_*.py"))]
-    failed = []
-    for name in names:
-        module = f"ansible_collections.warren.load.tests.benchmark.{name}"
-        try:
-            session.run(
-                "python",
-                "-m",
-                module,
-                env={"PYTHONPATH": os.path.abspath("collections")},
-                success_codes=(0, NOT_AT_HAND),
-            )
-        except nox.command.CommandFailed:
-            failed.append(name)
+    """Runs the benchmarks of tests/benchmark, or with `-- NAME [ARGUMENT...]` one of them."""
+    every = [[file.stem] for file in sorted((ROOT / TESTS / "benchmark").glob("bench_*.py"))]
+    lines, failed = [], []
+    for name, *arguments in [session.posargs] if session.posargs else every:
+        command = [sys.executable, "-m", f"ansible_collections.warren.load.tests.benchmark.{name}", *arguments]
+        session.log(name)
+        started = time.monotonic()
+        code = subprocess.call(command, env=os.environ | {"PYTHONPATH": str(ROOT / "collections")})
+        outcome = {0: "holds", NOT_AT_HAND: "skipped"}.get(code, "FAILED")
+        lines.append(f"{name:<24} {time.monotonic() - started:6.0f} s  {outcome}")
+        failed += [name] if outcome == "FAILED" else []
+    print("", *lines, sep="\n", flush=True)
     if failed:
-        session.error(f"These benchmarks failed or missed a goal: {', '.join(failed)}")
+        session.error(f"These benchmarks failed or exceeded a limit: {', '.join(failed)}")

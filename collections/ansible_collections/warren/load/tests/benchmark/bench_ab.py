@@ -14,9 +14,8 @@ are swapped at random. Together, the sizes may make at most 1 % of comparisons r
 One after the other: the runs in aa-runs.csv are split at random. At most 5 % of the splits may have a false change.
 With one measurement 10 % higher, the goal is `slower` in 90 %. Where that is missed, FLOORS guards today's figure.
 
-`nox -s benchmark -- bench_ab`; exit code 1 if a figure is missed. To use your own runs, run ab.yml with one program on
-both sides, and give its runs.csv in AA_RUNS. `bench_ab.py SUMMARY.JSON...` prints an aa-rounds.csv, and with
-`--large` first, an aa-large-rounds.csv.
+To use your own runs, run ab.yml with one program on both sides, and give its runs.csv in AA_RUNS. Given paths of
+summary.json files, this prints an aa-rounds.csv, and with `--large` first, an aa-large-rounds.csv.
 """
 
 from __future__ import annotations

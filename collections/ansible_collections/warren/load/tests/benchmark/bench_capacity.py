@@ -6,7 +6,7 @@
 
 Each seed draws one of eight limits, and its size. Figures to hold: the limit within 10 % and the cause right in 90 % of
 the seeds, and a slow generator is never blamed on the server.
-`python tests/benchmark/bench_capacity.py [--seeds N] [--slow N] [--first SEED]`; exit code 1 if a figure is missed.
+The default is a sample. After a change to the search, give `--seeds 20 --slow 5`.
 """
 
 from __future__ import annotations
@@ -17,8 +17,6 @@ import sys
 import tempfile
 import typing as t
 from pathlib import Path
-
-sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.tests.support.searches import CLOCK_FACTOR, FAST_SCHEDULER, search
@@ -75,8 +73,8 @@ def slow_generator(seed: int) -> bool:
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
-    parser.add_argument("--seeds", type=int, default=20)
-    parser.add_argument("--slow", type=int, default=5)
+    parser.add_argument("--seeds", type=int, default=3)
+    parser.add_argument("--slow", type=int, default=1)
     parser.add_argument("--first", type=int, default=1)
     arguments = parser.parse_args()
     right = sum(hidden_limit(arguments.first + seed) for seed in range(arguments.seeds))

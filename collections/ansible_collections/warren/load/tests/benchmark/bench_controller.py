@@ -2,19 +2,15 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What it costs the controller to wait for a phase and show its progress: at most 2 % of a core.
+"""What it costs the controller to wait for a phase and show its progress. Needs Linux.
 
-A run on a private sandbox plans few calls over a long time, so that nearly all of the phase latency is waiting. Counted
-is the CPU of ansible-playbook, of its worker process and of the commands with which that looks at the generator, over
-the phase. The engine is not: it would be on another host.
-
-`python -m ansible_collections.warren.load.tests.benchmark.bench_controller [--seconds N]`; exit code 1 if the figure is
-missed. Linux only.
+A run plans few calls over a long time, so that nearly all of the phase latency is waiting. Counted is the CPU of
+ansible-playbook, of its worker process and of the commands with which that polls the generator. The engine is not: it
+would be on another host.
 """
 
 from __future__ import annotations
 
-import argparse
 import os
 import subprocess
 import sys
@@ -22,11 +18,14 @@ import tempfile
 import time
 from pathlib import Path
 
-from ansible_collections.warren.load.tests.benchmark.goals import holds
-from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, machine, playbook
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
+from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, playbook
+from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare
 
-LIMIT = 2.0  # % of a core
+CPU = "controller CPU while it waits (% of a core)"
+LIMITS = {CPU: 1.3}
 RATE = 5.0  # calls a second
+SECONDS = 40.0
 MARGIN = 5.0  # seconds left out at both ends of the phase
 
 
@@ -44,16 +43,12 @@ def family(pid: int) -> dict[int, float]:
     return found
 
 
-def main() -> int:
-    """Print the figure; 1 if it is missed."""
-    parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
-    parser.add_argument("--seconds", type=float, default=40.0)
-    seconds = parser.parse_args().seconds
-    calls = round((seconds + 2 * MARGIN) * RATE)
-    print(machine())
+def measure() -> Figures:
+    calls = round((SECONDS + 2 * MARGIN) * RATE)
     with tempfile.TemporaryDirectory(prefix="warren-load-bench-") as folder:
         settings = {"services": 5, "warren_load_latency_rate": RATE, "warren_load_latency_calls": calls}
         command, environment = playbook(Path(folder), "load-small", **settings)
+        environment["PYTHONUNBUFFERED"] = "1"
         with subprocess.Popen(command, cwd=ROOT, env=environment, stdout=subprocess.PIPE, text=True) as run:
             assert run.stdout
             for line in run.stdout:
@@ -61,17 +56,16 @@ def main() -> int:
                     break
             time.sleep(MARGIN)
             before, begun = family(run.pid), time.monotonic()
-            time.sleep(seconds)
+            time.sleep(SECONDS)
             after, took = family(run.pid), time.monotonic() - begun
             rest = run.stdout.read()
     if run.returncode not in (0, 2) or "latency " not in rest:
         sys.exit(f"the run ended with {run.returncode}, or the phase ended too early:\n{rest[-2000:]}")
-    shares = {pid: 100 * (after[pid] - before[pid]) / took for pid in before.keys() & after.keys()}
-    own, total = shares.pop(run.pid), sum(shares.values())
-    print(f"ansible-playbook itself while it waits: {own:.2f} % of a core")
-    print(f"its worker and what that starts, to look at the generator: {total:.2f} % of a core")
-    return int(not holds("controller CPU for progress", own + total, "% of a core", LIMIT, 2.3))
+    return {CPU: 100 * sum(after[pid] - before[pid] for pid in before.keys() & after.keys()) / took}
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    if sys.platform != "linux":
+        print("skipped: it reads /proc")
+        sys.exit(NOT_AT_HAND)
+    sys.exit(compare(measure, LIMITS))

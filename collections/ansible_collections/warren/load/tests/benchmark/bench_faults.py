@@ -4,13 +4,11 @@
 
 """How soon a fault is undone once the controller is killed, and how finely the outage of a lost leader is known.
 
-    WARREN_BINARY=PATH python -m ansible_collections.warren.load.tests.benchmark.bench_faults
-
 Figures to hold: undone within 30 s, 20 of 20 times; a write outage known to 100 ms. Each of the 20 is an
 ansible-playbook of its own, which pauses a process for long and renews that in a loop, as a fault run does. It alone is
 killed with SIGKILL at any moment; what Ansible forked is left, as by a machine that is out of memory. The probes have
-their default rate, on three managers that are written to, the leader of which is killed; without WARREN_BINARY they are
-the simulator's. Exit code 1 if a figure is missed. Linux.
+their default rate, on three managers that are written to, the leader of which is killed. They are simulated unless
+WARREN_BINARY names a Warren before v1.1. Needs Linux.
 """
 
 from __future__ import annotations
@@ -172,7 +170,8 @@ def probed(addresses: list[str]) -> dict[str, t.Any]:
 def resolved() -> bool:
     """Print how finely an outage is known, and what that costs; whether that is fine enough."""
     binary = os.environ.get("WARREN_BINARY")
-    with World(real(binary) if binary else simulator(Dialect.TASKS, 1.0), managers=3) as world:
+    has_managers = binary and real(binary).dialect is Dialect.TASKS
+    with World(real(binary) if has_managers else simulator(Dialect.TASKS, 1.0), managers=3) as world:
         leader = world.api.leader()
         addresses = [f"{node.name}={node.api_address}={node.raft_address}" for node in world.nodes.values()]
         over = threading.Event()

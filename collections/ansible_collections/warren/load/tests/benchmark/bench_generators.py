@@ -19,14 +19,11 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
-
-from ansible_collections.warren.load.tests.benchmark.bench_netns_hosts import play
-from ansible_collections.warren.load.tests.benchmark.playbooks import machine
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
+from ansible_collections.warren.load.tests.benchmark.playbooks import COUNTS, machine, play_on_hosts
 from ansible_collections.warren.load.tests.support.joined_samples import ROUNDING, own_samples, percentiles
 
 GENERATORS, CALLS, RATE = 3, 9000, 300
-COUNTS = Path(__file__).resolve().parents[1] / "integration/counts.yml"  # objectives that a busy machine cannot miss
 
 
 def compare(run: Path) -> bool:
@@ -54,26 +51,25 @@ def main() -> int:
     """Create the hosts, run the load test, and remove them."""
     if sys.platform != "linux" or os.geteuid():
         print("skipped: network namespaces need root and Linux")
-        return 77
+        return NOT_AT_HAND
     print(machine())
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        os.environ["XDG_STATE_HOME"] = str(folder / "state")
         try:
-            play(folder, "playbooks/hosts-up.yml", managers=1, workers=2, generators=GENERATORS)
-            seconds = play(
+            play_on_hosts(folder, "hosts-up", managers=1, workers=2, generators=GENERATORS)
+            seconds = play_on_hosts(
                 folder,
-                "playbooks/load-small.yml",
+                "load-small",
                 warren_load_binary=os.environ.get("WARREN_BINARY") or "simulator",
                 warren_load_latency_calls=CALLS,
                 warren_load_latency_rate=RATE,
-                warren_load_objectives_file=str(COUNTS),
+                warren_load_objectives_file=COUNTS,
                 warren_load_results_dir=str(folder / "results"),
             )
             print(f"load-small.yml took {seconds:.0f} s")
             return 0 if compare(folder / "results/latest") else 1
         finally:
-            play(folder, "playbooks/hosts-down.yml")
+            play_on_hosts(folder, "hosts-down")
 
 
 if __name__ == "__main__":

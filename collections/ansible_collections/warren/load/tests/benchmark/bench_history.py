@@ -2,39 +2,29 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""How often a history finds a step, how often it invents one, and how long history.yml takes for 1000 runs.
+"""How often a history finds a step, and how often it invents one.
 
 A simulated history has 40 runs and 12 independent measurements. Without correlation, a step of 10 % in the middle half
 of one of them should be found in 90 % of the histories. That goal is missed, so the benchmark fails only below 87 %,
 three standard errors under today's figure. With outliers, the gate is red on at most 1 % of unchanged nights, or on
 2 % if neighboring runs have a correlation of 0.3. At most 5 % of the flat histories have a change point in any
-measurement, whatever the noise and with that correlation too. The playbook takes at most 10 s.
-
-`python -m ansible_collections.warren.load.tests.benchmark.bench_history`; exit code 1 if one figure is missed.
+measurement, whatever the noise and with that correlation too.
 """
 
 from __future__ import annotations
 
 import argparse
 import dataclasses
-import json
 import math
-import os
 import random
-import statistics
 import sys
-import tempfile
 from collections.abc import Callable
-from pathlib import Path
 
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import CATALOG
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.records import Record, record
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import Runs
 from ansible_collections.warren.load.plugins.plugin_utils.history.groups import group_runs
 from ansible_collections.warren.load.plugins.plugin_utils.history.newest import judge_newest_runs
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
-from ansible_collections.warren.load.tests.benchmark import playbooks
-from ansible_collections.warren.load.tests.benchmark.goals import holds
 from ansible_collections.warren.load.tests.support import stored_runs
 
 Noise = Callable[[random.Random], float]
@@ -96,35 +86,14 @@ def caught(pick: random.Random, rise: float, trials: int, correlation: float) ->
     return 100 * sum(not judge_newest_runs(Runs(one), group_runs(one)).green for one in histories) / trials
 
 
-def write_runs(home: Path, count: int, source: Path | None) -> int:
-    """Store runs with noise, a new program every 100 runs, and a step in all measures every 300. Returns their size."""
-    pick = random.Random(1)
-    for number in range(count):
-        document = stored_runs.run(number, version=f"v1.{number // 100}.0")
-        if source:
-            real = json.loads(source.read_bytes())
-            real["run"] |= {name: document["run"][name] for name in ("id", "started")}
-            real["environment"]["program"] = document["environment"]["program"]
-            document = real
-        for path in (path for paths in CATALOG.values() for path in paths):
-            if isinstance(entry := lookup(document["measurements"], path), dict) and entry.get("value"):
-                entry["value"] *= NORMAL(pick) * 1.2 ** (number // 300)
-        document["findings"] *= 1 if source else 16  # as large as a run of this version
-        stored_runs.store(home, document)
-    return (home / document["run"]["id"] / "results.json").stat().st_size
-
-
 def main() -> int:
     """Print the figures."""
     parser = argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None)
-    parser.add_argument("--trials", type=int, default=1000, help="histories for each rate; 0 only times the playbook")
-    parser.add_argument("--run", type=Path, help="the results.json to make the 1000 runs of")
+    parser.add_argument("--trials", type=int, default=1000, help="histories for each rate")
     parser.add_argument("--seed", type=int, default=8001, help="the method was tuned on seeds below 100")
-    parser.add_argument("--rates-only", action="store_true", help="do not time the playbook")
     options = parser.parse_args()
-    print(playbooks.machine())
     missed, pick, trials = False, random.Random(options.seed), options.trials
-    for correlation in (0, 0.3) if trials else ():
+    for correlation in (0, 0.3):
         print(f"correlation {correlation}:")
         rate = found(pick, range(10, 31), trials, correlation)
         print(f"  step after 10 to 30 of 40 runs: found in {rate:.1f} %" + " (goal 90 %)" * (not correlation))
@@ -137,16 +106,6 @@ def main() -> int:
         for rise in (1.2, 1.5):
             rate = caught(random.Random(options.seed), rise, math.ceil(trials / 5), correlation)
             print(f"  three runs {rise} times as slow, {OUTLIERS}: gate {rate:.0f} %")
-    if options.rates_only:
-        return int(missed)
-    with tempfile.TemporaryDirectory() as name:
-        size = write_runs(Path(name, "results"), 1000, options.run)
-        timed = [playbooks.run(Path(name), "history") for _each in range(3)]
-        seconds, page = statistics.median(one[0] for one in timed), Path(name, "results/history/history.html")
-        print(next(line.strip() for line in timed[0][1].splitlines() if "History: 1000 runs" in line))
-        cpu = (os.times().children_user + os.times().children_system) / len(timed)
-        missed |= not holds(f"history.yml, runs of {size / 1e3:.0f} kB, {cpu:.1f} s of CPU", seconds, "s", 10, 14.6)
-        print(f"history.html: {page.stat().st_size / 1e6:.1f} MB")
     return int(missed)
 
 

@@ -2,18 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What report.html costs: the time to make it, its size, and the time until Chromium has drawn every chart.
+"""What the reports of a large run cost: 100 workers, 1000 services of 3 containers, 300 000 calls, 10 minutes.
 
-A large run (100 workers, 1000 services of 3 containers, 3000 calls, 10 minutes) is made in 3 s and has at most 3 MB.
-With 300 000 calls it is made in 10 s and drawn in 3 s. The samples are synthetic, with noise so that they compress no
-better than real ones.
-
-`python -m ansible_collections.warren.load.tests.benchmark.bench_html`; exit code 1 if one figure is missed.
+The samples are synthetic, with noise so that they compress no better than real ones. Also measures history.yml on 300
+runs. Needs Chromium.
 """
 
 from __future__ import annotations
 
-import argparse
 import datetime
 import gzip
 import json
@@ -26,17 +22,62 @@ import time
 from pathlib import Path
 from typing import Any
 
+import yaml
 from playwright.sync_api import sync_playwright
 
+from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
+from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
-from ansible_collections.warren.load.plugins.plugin_utils.report.html import page
+from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets
-from ansible_collections.warren.load.tests.benchmark.bench_report import REPLICAS, SERVICES, run_options
-from ansible_collections.warren.load.tests.benchmark.goals import holds
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
+from ansible_collections.warren.load.tests.benchmark.playbooks import children_cpu, run
+from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare
+from ansible_collections.warren.load.tests.support import stored_runs
 
+MADE, SIZE, DRAWN = "CPU of all reports (s)", "size of report.html (MB)", "time until it is drawn (s)"
+HISTORY = "CPU of history.yml (s)"
+LIMITS = {MADE: 1.1, SIZE: 1.05, DRAWN: 1.3, HISTORY: 1.25}
+COLLECTION = Path(__file__).parents[2]
+FIXTURE = COLLECTION / "tests/unit/plugins/plugin_utils/fixtures/measurements-large-failed.json"
+MARKS = ["simulator", "hollow", "shared-host"]
+SERVICES, REPLICAS, CALLS, RUNS = 1000, 3, 300_000, 300
 ZERO, SECONDS, WORKERS = 1_800_000_000, 600, 100
 NODES = [f"manager-{n}" for n in range(1, 4)] + [f"worker-{n}" for n in range(1, WORKERS + 1)]
 CHARTS = ("containers", "latency", "latency-heat", "cpu", "host-cpu", "memory", "goroutines", "distribution")
+
+
+def run_options() -> dict[str, Any]:
+    """A large run in which everything went wrong, with series and log lines as long as they get."""
+    measured = json.loads(FIXTURE.read_text(encoding="utf-8"))
+    measured["await"]["ticks"] = [
+        {"t": second * 1.0, "created": second, "assigned": second, "running": second} for second in range(600)
+    ]
+    said = "rpc error: code = Unavailable desc = no leader; " * 30
+    measured["resources"]["workers"] = [
+        {"name": f"worker-{node}", "rss": 100.0, "log": {"error": 10, "first_error": said}} for node in range(10)
+    ]
+    measured["create"]["causes"] = {f"{said}{number}": number for number in range(1, 50)}
+    measured["latency"]["errors"] = {f"{number} {said}": number for number in range(1, 50)}
+    rows = load_rows(yaml.safe_load((COLLECTION / "roles/load/files/objectives.yml").read_text(encoding="utf-8")))
+    audit = {"generator": {"valid": False, "reasons": [said, "the generator was too busy"]}}
+    host = {"os": "Debian", "kernel": "6.1", "cpu_model": "a CPU", "cores": 2, "memory": 4096}
+    return {
+        "run": {"id": "20261123-120102-4f1a", "scale": "large", "services": SERVICES, "replicas": REPLICAS},
+        "measurements": measured,
+        "audit": audit,
+        "judgement": judge(measured, audit, rows, scale="large", marks=MARKS),
+        "environment": {
+            "program": {"name": "warren", "sha256": "ab" * 32, "version": "v1.6.0", "simulator": False},
+            "hosts": [{"name": node, **host} for node in NODES],
+            "managers": [{"name": node} for node in NODES[:3]],
+            "controller": {"ansible_core": "2.19", "python": "3.11", "collection": "0.1.0"},
+        },
+        "marks": MARKS,
+        "phases": [{"name": "await", "status": "failed", "duration": 300.0, "error": said}],
+        "plan": {"notes": [said]},
+        "findings": [f"{said} {number}" for number in range(100)],
+    }
 
 
 def write(path: Path, header: str, rows: list[str]) -> None:
@@ -94,8 +135,6 @@ def large_run(folder: Path, calls: int) -> dict[str, Any]:
     write_nodes(folder / "samples", pick)
     write_load(folder / "samples", pick, calls)
     options = run_options()
-    options["environment"]["hosts"] = [options["environment"]["hosts"][0] | {"name": node} for node in NODES]
-    options["environment"]["managers"] = [{"name": node} for node in NODES[:3]]
     options["measurements"]["await"]["placement"] = {node: pick.randint(15, 45) for node in NODES[3:]}
     document = assemble(options, Secrets())
     started = datetime.datetime.fromtimestamp(ZERO, datetime.UTC).isoformat()
@@ -122,23 +161,24 @@ def draw_time(path: Path) -> float:
     return float(statistics.median(times))
 
 
-def main() -> int:
-    """Print the figures."""
-    argparse.ArgumentParser(description=__doc__.splitlines()[0] if __doc__ else None).parse_args()
-    missed = False
+def measure() -> Figures:
     with tempfile.TemporaryDirectory() as name:
-        for calls, seconds, today in ((3000, 3, 5.11), (300_000, 10, 6.97)):
-            folder = Path(name) / str(calls)
-            document = large_run(folder, calls)
-            started = time.perf_counter()
-            size = (folder / "report.html").write_bytes(page.render(document, folder))
-            made = time.perf_counter() - started
-            print(f"report.html of {len(NODES)} nodes, {SERVICES * REPLICAS} containers and {calls} calls")
-            missed |= not holds("  made in", made, "s", seconds, today)
-            missed |= not holds("  size", size / 1e6, "MB", 3)
-            missed |= not holds("  drawn in", draw_time(folder / "report.html"), "s", 3, 6.25)
-    return int(missed)
+        folder = Path(name, "run")
+        document = large_run(folder, CALLS)
+        started = time.process_time()
+        files = reports.files(document, folder)
+        made = time.process_time() - started
+        size = (folder / "report.html").write_bytes(files["report.html"])
+        for number in range(RUNS):
+            stored_runs.store(Path(name, "results"), stored_runs.run(number, version=f"v1.{number // 100}.0"))
+        before = children_cpu()
+        run(Path(name), "history")
+        history = children_cpu() - before
+        return {MADE: made, SIZE: size / 1e6, DRAWN: draw_time(folder / "report.html"), HISTORY: history}
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    if not shutil.which("chromium"):
+        print("skipped: chromium is not on PATH")
+        sys.exit(NOT_AT_HAND)
+    sys.exit(compare(measure, LIMITS))

@@ -7,8 +7,6 @@
 The heaps are simulated, by the rules of Go's own sampling: a program whose caches keep their size while what they hold
 is replaced, and the same with 100 kB more in one function at the end. Where Go is installed, a real program does so,
 and of another it is measured what its profiles cost it.
-
-`python -m ansible_collections.warren.load.tests.benchmark.bench_pprof [--runs N]`; exit code 1 if one is missed.
 """
 
 from __future__ import annotations
@@ -37,8 +35,7 @@ from ansible_collections.warren.load.plugins.module_utils.pprof.sampling import 
     leaks,
     smallest_detectable_leak,
 )
-from ansible_collections.warren.load.tests.benchmark import goals
-from ansible_collections.warren.load.tests.benchmark.playbooks import machine
+from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare, is_side
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made, record
 
 if t.TYPE_CHECKING:
@@ -46,8 +43,8 @@ if t.TYPE_CHECKING:
 
     from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Profile
 
-DECODING = 0.060  # s of CPU
-PAUSE = 0.1  # s between two rounds
+DECODING = "CPU to decode a heap profile of 3000 samples (ms)"
+LIMITS = {DECODING: 1.2}
 PROFILED = 2.0  # s of a profile of CPU
 SERVED = """package main
 
@@ -92,18 +89,14 @@ def told(what: str, figure: str, holds: bool) -> bool:
     return not holds
 
 
-def decoding(rounds: int) -> bool:
-    """Of 3000 samples of 20 locations. The best time: others on the machine only make it longer, for a while each."""
+def decoding() -> Figures:
     data = made.encoded(made.large(random.Random(1)))
     times = []
-    for _round in range(rounds):
+    for _round in range(40):
         begun = time.process_time()
-        samples = len(parse(data).samples)
+        parse(data)
         times.append(time.process_time() - begun)
-        time.sleep(PAUSE)
-    best, median = min(times), statistics.median(times)
-    what = f"decode a heap profile of {samples} samples, {len(data) / 1024:.0f} KB (median {median * 1e3:.0f} ms), best"
-    return not goals.holds(what, best * 1e3, "ms of CPU", DECODING * 1e3, 155)
+    return {DECODING: 1e3 * statistics.median(times)}
 
 
 def alarms(runs: int, period: int, seed: int) -> bool:
@@ -245,9 +238,10 @@ def main() -> int:
     parser.add_argument("--runs", type=int, default=1000)
     parser.add_argument("--rounds", type=int, default=40)
     arguments = parser.parse_args()
-    print(machine())
+    missed = [compare(decoding, LIMITS) == 1]
+    if is_side():
+        return 0
     costs(arguments.rounds)
-    missed = [decoding(arguments.rounds)]
     for period in (COARSE, FINE):
         missed.append(alarms(arguments.runs, period, 1))
         missed.append(covered(arguments.runs // 4, period, 2))

@@ -1,15 +1,15 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Run load-medium.yml with real workers and nginx containers, then with hollow workers, in network namespaces.
+"""Run a load test with real workers and nginx containers, then with hollow workers, in network namespaces.
 
 Figure to hold: while the API calls are timed, the manager's CPU time, allocations and Raft writes differ by at most
-15 %. Needs root, Linux, WARREN_BINARY (v1.1 or later), and Debian's containerd, runc and nginx, else it is skipped
-(exit code 77); exit code 1 if the figure is missed. An argument names a folder in which to keep the results.
+15 %. Needs root, Linux, WARREN_BINARY (v1.1 or later), and Debian's containerd, runc and nginx.
 """
 
 from __future__ import annotations
 
+import argparse
 import csv
 import gzip
 import json
@@ -19,10 +19,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-sys.path.insert(0, str(Path(__file__).resolve().parents[5]))  # the folder that holds ansible_collections
-
-from ansible_collections.warren.load.tests.benchmark.bench_netns_hosts import play
-from ansible_collections.warren.load.tests.benchmark.playbooks import machine
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
+from ansible_collections.warren.load.tests.benchmark.playbooks import machine, play_on_hosts
 from ansible_collections.warren.load.tests.support import nginx_image
 
 TOLERANCE = 15.0  # percent
@@ -61,40 +59,43 @@ def print_run(run: Path) -> None:
             print(f"  {row['label']}: {row['value']:g} {row['unit']} ({row['verdict']})")
 
 
-def load_test(folder: Path, results: Path, **settings: str) -> dict[str, float]:
-    """Run load-medium.yml on fresh hosts, and return the manager's rates. A red verdict is a result too."""
+def load_test(folder: Path, scale: str, results: Path, **settings: str) -> dict[str, float]:
+    """Run a load test on fresh hosts, and return the manager's rates. A red verdict is a result too."""
     try:
-        play(folder, "playbooks/hosts-up.yml", managers=1, workers=5)
-        seconds = play(
+        play_on_hosts(folder, "hosts-up", managers=1, workers=5)
+        seconds = play_on_hosts(
             folder,
-            "playbooks/load-medium.yml",
+            f"load-{scale}",
             exit_codes=(0, 2),
             warren_load_binary=os.environ["WARREN_BINARY"],
             warren_load_results_dir=str(results),
             **settings,
         )
     finally:
-        play(folder, "playbooks/hosts-down.yml")
+        play_on_hosts(folder, "hosts-down")
     print(f"\n{settings['warren_load_worker_kind']} workers, {seconds:.0f} s")
     print_run(results / "latest")
     return manager_rates(results / "latest")
 
 
 def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
+    parser.add_argument("--scale", choices=("small", "medium"), default="small")
+    parser.add_argument("--keep", type=Path, metavar="FOLDER", help="where to keep the results")
+    options = parser.parse_args()
     missing = [tool for tool in ("containerd", "runc", "nginx") if not shutil.which(tool)]
     if sys.platform != "linux" or os.geteuid() or missing or not os.environ.get("WARREN_BINARY"):
         print("skipped: this needs root, Linux, WARREN_BINARY, containerd, runc and nginx")
-        return 77
+        return NOT_AT_HAND
     print(machine())
     with tempfile.TemporaryDirectory() as name:
         folder = Path(name)
-        results = Path(sys.argv[1]).resolve() if sys.argv[1:] else folder
-        os.environ["XDG_STATE_HOME"] = str(folder / "state")
+        results = options.keep.resolve() if options.keep else folder
         archive = str(nginx_image.write(folder / "nginx.tar"))
         # Pull first, so that both managers are of similar age: an older one can allocate more per Raft commit.
         image = {"warren_load_image_archive": archive, "warren_load_image_pull": "before"}
-        real = load_test(folder, results / "real", warren_load_worker_kind="real", **image)
-        hollow = load_test(folder, results / "hollow", warren_load_worker_kind="hollow")
+        real = load_test(folder, options.scale, results / "real", warren_load_worker_kind="real", **image)
+        hollow = load_test(folder, options.scale, results / "hollow", warren_load_worker_kind="hollow")
     print()
     differences = {label: 100 * (hollow[label] / real[label] - 1) for label in COUNTERS}
     for label, difference in differences.items():

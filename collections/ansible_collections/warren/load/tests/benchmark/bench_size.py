@@ -2,26 +2,16 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What 1000 hollow nodes and 100 000 containers cost, and how that grows from a tenth of the containers.
+"""What a large load costs our own processes: by default 300 hollow nodes and 10 000 containers. Needs Linux.
 
-It runs load-custom.yml on the sandbox twice, with services of 10 containers. The simulator has one manager, ideal costs
-and the repair `placement`. The sandbox is wiped at the end, so the cleanup does not purge container records.
-The verdicts are about the simulator and do not count. Figures to hold:
-
-- all containers run, nothing is left, and the playbook ends within 30 min;
-- the hollow workers take at most 1 GB, and so do Ansible and the load generator together;
-- at ten times the containers, each of our parts takes at most twelve times the CPU and the memory.
-
-`python -m ansible_collections.warren.load.tests.benchmark.bench_size [--nodes N] [--containers N]`. Needs Linux, else
-it is skipped (exit code 77); exit code 1 if a figure is missed.
+It runs load-custom.yml in the sandbox, with services of 10 containers. The simulator has one manager, ideal costs and
+the repair `placement`. The verdict is about the simulator and does not count, but all containers must run, and nothing
+may be left. With more nodes or containers, the two sides run one after the other, because each needs two cores.
 """
 
 from __future__ import annotations
 
 import argparse
-import dataclasses
-import os
-import resource
 import subprocess
 import sys
 import tempfile
@@ -30,27 +20,27 @@ from collections import Counter
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
-from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, machine, measured, playbook, processes
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
+from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, children_cpu, measured, playbook, processes
+from ansible_collections.warren.load.tests.benchmark.releases import RELEASE, Figures, compare
 
-SECONDS, MEGABYTES, GROWTH = 1800.0, 1000.0, 12.0
-REPLICAS = 10
+NODES, CONTAINERS, REPLICAS = 300, 10_000, 10
 MARK = "WARREN_LOAD_BENCHMARK"  # in the environment of all that a playbook starts
 INTERVAL = 0.5  # seconds between two samples
 ANSIBLE, GENERATOR, HOLLOW, SIMULATOR = "Ansible", "load generator", "hollow workers", "simulator"
-CONTROLLER = "Ansible and load generator"
 # By a word of the command line. Modules that Ansible waits for count as Ansible.
 PARTS = {"hollow-workers": HOLLOW, "--bind-addr": SIMULATOR, "sampler.pyz": GENERATOR} | {
     f"AnsiballZ_{phase}": GENERATOR for phase in ("create", "await_containers", "latency", "cleanup")
 }
-
-
-@dataclasses.dataclass
-class Cost:
-    """Of one run: CPU seconds and peak MB by part. Pages that processes share count for each of them."""
-
-    cpu: dict[str, float] = dataclasses.field(default_factory=dict)
-    memory: Counter[str] = dataclasses.field(default_factory=Counter)
-    held: bool = False
+LIMITS = {
+    f"{ANSIBLE}: CPU (s)": 0.9,
+    f"{GENERATOR}: CPU (s)": 0.95,
+    f"{HOLLOW}: CPU (s)": 0.65,
+    f"{SIMULATOR}: CPU (s)": 1.0,
+    f"{GENERATOR}: memory (MB)": 1.1,
+    f"{HOLLOW}: memory (MB)": 0.8,
+    f"{SIMULATOR}: memory (MB)": 1.1,
+}
 
 
 def own_processes(state: Path) -> list[tuple[str, process_table.Usage]]:
@@ -67,14 +57,8 @@ def own_processes(state: Path) -> list[tuple[str, process_table.Usage]]:
     return found
 
 
-def children_cpu() -> float:
-    """CPU seconds of the processes that were waited for. Ansible's forks are too short-lived to be sampled."""
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
-
-
-def measure(state: Path, nodes: int, containers: int) -> Cost:
-    """Run the load test, and print how it went."""
+def measure(state: Path, nodes: int, containers: int) -> Figures:
+    """Run the load test, and return each part's CPU time and peak memory. Shared pages count for each process."""
     command, environment = playbook(
         state,
         "load-custom",
@@ -87,7 +71,7 @@ def measure(state: Path, nodes: int, containers: int) -> Cost:
         warren_load_latency_calls=250,
         warren_load_latency_rate=25,
     )
-    cost, latest = Cost(), {}
+    memory, latest = Counter[str](), {}
     began, before, log = time.monotonic(), children_cpu(), state.with_suffix(".log")
     environment |= {MARK: str(state)}
     with log.open("w") as out, subprocess.Popen(command, cwd=ROOT, env=environment, stdout=out, stderr=out) as play:
@@ -96,59 +80,42 @@ def measure(state: Path, nodes: int, containers: int) -> Cost:
             for part, usage in own_processes(state):
                 latest[part, usage.pid, usage.start] = usage.cpu or 0.0
                 now[part] += usage.rss >> 20
-            now[CONTROLLER] = now[ANSIBLE] + now[GENERATOR]
-            cost.memory |= now
+            memory |= now
             time.sleep(INTERVAL)
     wall = time.monotonic() - began
-    cost.cpu.update({part: sum(cpu for key, cpu in latest.items() if key[0] == part) for part in set(PARTS.values())})
-    cost.cpu.update({ANSIBLE: children_cpu() - before})
+    cpu = {part: sum(used for key, used in latest.items() if key[0] == part) for part in set(PARTS.values())}
+    cpu[ANSIBLE] = children_cpu() - before
     if "\nVerdict: " not in log.read_text():
         sys.exit(f"load-custom gave no verdict:\n{log.read_text()[-4000:]}")
     found = measured(state)
     waited, cleanup = found["await"], found["cleanup"]
     left = cleanup["services_left"] + cleanup["containers_left"] + len(processes(state))
-    cost.held = wall <= SECONDS and not left and (waited["running"], waited["nodes_ready"]) == (containers, nodes)
     print(
-        f"{waited['nodes_ready']} of {nodes} nodes ready, {waited['running']} of {containers} containers running: "
-        f"{wall:.0f} s (at most {SECONDS:.0f}), of which create {found['create']['duration']:.0f} s, "
-        f"await {waited['duration']:.0f} s and cleanup {cleanup['duration']:.0f} s; left {left}; "
-        f"{found['hollow']['missed_deadlines']} deadlines missed: {word(cost.held)}",
-        flush=True,
+        f"{ROOT.name}: {waited['nodes_ready']} nodes ready and {waited['running']} containers running, {wall:.0f} s, "
+        f"{found['hollow']['missed_deadlines']} deadlines missed, {left} left"
     )
-    return cost
-
-
-def word(held: bool) -> str:
-    """The end of a figure's line."""
-    return "holds" if held else "MISSED"
+    if left or (waited["running"], waited["nodes_ready"]) != (containers, nodes):
+        sys.exit(f"Not all containers ran, or something is left:\n{log.read_text()[-4000:]}")
+    figures = {f"{part}: CPU (s)": used for part, used in cpu.items()}
+    return figures | {f"{part}: memory (MB)": peak for part, peak in memory.items()}
 
 
 def main() -> int:
-    """Measure both sizes, and compare them."""
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
-    parser.add_argument("--nodes", type=int, default=1000)
-    parser.add_argument("--containers", type=int, default=100_000, help="of the larger run; a multiple of 100")
-    arguments = parser.parse_args()
+    parser.add_argument("--nodes", type=int, default=NODES)
+    parser.add_argument("--containers", type=int, default=CONTAINERS, help="a multiple of 10")
+    parser.add_argument("--release", default=RELEASE, help="the commit to compare with; the limits fit the default")
+    options = parser.parse_args()
     if sys.platform != "linux":
         print("skipped: it reads /proc")
-        return 77
-    print(f"{machine()}, {len(os.sched_getaffinity(0))} cores allowed", flush=True)
+        return NOT_AT_HAND
     with tempfile.TemporaryDirectory(prefix="warren-load-bench-") as folder:
-        small = measure(Path(folder, "small"), arguments.nodes, arguments.containers // 10)
-        large = measure(Path(folder, "large"), arguments.nodes, arguments.containers)
-    held = [small.held, large.held]
-    for part in (ANSIBLE, GENERATOR, HOLLOW, SIMULATOR):
-        cpu, memory = large.cpu[part] / small.cpu[part], large.memory[part] / small.memory[part]
-        held.append(max(cpu, memory) <= GROWTH)
-        print(
-            f"{part}: CPU {small.cpu[part]:.0f} to {large.cpu[part]:.0f} s ({cpu:.1f} times), memory "
-            f"{small.memory[part]} to {large.memory[part]} MB ({memory:.1f} times), "
-            f"at most {GROWTH:.0f} times: {word(held[-1])}"
+        return compare(
+            lambda: measure(Path(folder, "state"), options.nodes, options.containers),
+            LIMITS,
+            release=options.release,
+            together=options.nodes <= NODES and options.containers <= CONTAINERS,
         )
-    for part in (CONTROLLER, HOLLOW):
-        held.append(large.memory[part] <= MEGABYTES)
-        print(f"{part}: {large.memory[part]} MB (at most {MEGABYTES:.0f}): {word(held[-1])}")
-    return 0 if all(held) else 1
 
 
 if __name__ == "__main__":

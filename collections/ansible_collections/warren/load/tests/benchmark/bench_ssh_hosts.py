@@ -2,16 +2,9 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What clusters cost on hosts that an ordinary user logs in to by SSH, with sudo.
+"""How many modules each playbook starts on a host that an ordinary user logs in to by SSH, with sudo.
 
-Figures to hold, with the Warren that ``WARREN_BINARY`` names (one that joins managers) and hollow workers:
-
-- starts: module starts on a host from the end of hosts-up to a load-ready cluster, at most half of what they were;
-- thirteen: cluster-up of 3 managers and 10 workers within 90 s;
-- hundred: cluster-up of 3 managers and 100 workers within 6 min; load-massive, cleanup and cluster-down are timed, too.
-
-Name some of them to measure only those. Without that program, root and Linux it is skipped (exit code 77); exit code 1
-if a figure is missed.
+Each start costs a round trip and an upload, on every one of 100 hosts. Needs root, Linux, sshd and WARREN_BINARY.
 """
 
 from __future__ import annotations
@@ -19,123 +12,54 @@ from __future__ import annotations
 import contextlib
 import io
 import os
-import re
 import sys
 import tempfile
-import time
-import typing as t
 from collections import Counter
 from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.tests.benchmark.playbooks import machine
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, holds
+from ansible_collections.warren.load.tests.benchmark.playbooks import SHORT_RUN
 from ansible_collections.warren.load.tests.support import executions, ssh_hosts
 
-BINARY = os.environ.get("WARREN_BINARY", "")
-SETTINGS: dict[str, t.Any] = {"warren_load_binary": BINARY, "warren_load_worker_kind": "hollow"}
-# Module starts on a host at commit 7b957c4, with the libraries of hollow workers installed by hand.
-BEFORE = {"manager-1": 6, "manager-2": 5, "worker-1": 7}
+HOSTS = {"manager-1": "managers", "worker-1": "workers"}
+# In the order in which they run: the most module starts on each of HOSTS.
+LIMITS = {"cluster-up": (3, 4), "load-small": (8, 3), "cluster-down": (2, 1)}
 
 
-def names(managers: int, workers: int) -> dict[str, str]:
-    """So many hosts, with their groups."""
-    return {
-        **{f"manager-{number}": "managers" for number in range(1, managers + 1)},
-        **{f"worker-{number}": "workers" for number in range(1, workers + 1)},
-    }
-
-
-def play(hosts: ssh_hosts.SshHosts, name: str, **settings: t.Any) -> tuple[float, str]:
-    """Run a playbook; seconds and output. What fails ends the benchmark."""
-    began = time.monotonic()
+def count(hosts: ssh_hosts.SshHosts, playbook: str) -> bool:
+    """Run a playbook, print its module starts on each host, and return whether they hold."""
+    log = hosts.folder / f"{playbook}.log"
+    hosts.environment = executions.environment(log) | {"ANSIBLE_FORKS": "1"}
+    settings = {"warren_load_binary": os.environ["WARREN_BINARY"], "warren_load_worker_kind": "hollow"}
     said = io.StringIO()
     try:
         with contextlib.redirect_stdout(said):
-            hosts.play(name, **SETTINGS, **settings)
+            hosts.play(playbook, **settings, **(SHORT_RUN if playbook == "load-small" else {}))
     except AssertionError:
-        sys.exit(f"{name} failed:\n{said.getvalue()[-4000:]}")
-    return time.monotonic() - began, said.getvalue()
-
-
-def told(what: str, value: float, limit: float, unit: str = " s", good: bool = True) -> bool:
-    """Print a figure; whether it holds."""
-    good = good and value <= limit
-    print(f"{what}: {value:.4g}{unit} (at most {limit:g}{unit}): {'holds' if good else 'MISSED'}", flush=True)
-    return good
-
-
-def ready(hosts: ssh_hosts.SshHosts) -> int:
-    """How many nodes are ready."""
-    found = re.search(r"^Nodes: +(\d+) ready\b", play(hosts, "cluster-status")[1], re.MULTILINE)
-    return int(found.group(1)) if found else 0
-
-
-def starts(folder: Path) -> list[bool]:
-    """Count them on the hosts of a small cluster, by module."""
-    with ssh_hosts.made(folder, names(3, 2)) as hosts:
-        noted = folder / "executions"
-        hosts.environment = executions.environment(noted) | {"ANSIBLE_FORKS": "1"}
-        play(hosts, "cluster-up")
-        name_of = {host.address: host.name for host in hosts.there().hosts.values()}
-        lines = [(name_of.get(host, host), module) for host, module in executions.read(noted)]
+        sys.exit(f"{playbook} failed:\n{said.getvalue()[-4000:]}")
     held = []
-    for name, before in BEFORE.items():
-        modules = Counter(module.rpartition(".")[2] for host, module in lines if host == name)
-        listed = ", ".join(f"{module} {count}" for module, count in modules.most_common())
-        held.append(told(f"module starts on {name}, {before} before", modules.total(), before / 2, ""))
-        print(f"  {listed}")
-    return held
-
-
-def thirteen(folder: Path) -> list[bool]:
-    """3 managers and 10 workers."""
-    with ssh_hosts.made(folder, names(3, 10)) as hosts:
-        seconds = play(hosts, "cluster-up")[0]
-        return [told("cluster-up, 3 + 10 hosts", seconds, 90, good=ready(hosts) == 10)]
-
-
-def hundred(folder: Path) -> list[bool]:
-    """3 managers and 100 workers, under load."""
-    ssh_hosts.TIME_LIMIT = 3600.0
-    with ssh_hosts.made(folder, names(3, 100)) as hosts:
-        seconds = play(hosts, "cluster-up")[0]
-        held = [told("cluster-up, 3 + 100 hosts", seconds, 360, good=ready(hosts) == 100)]
-        began = time.monotonic()
-        with contextlib.redirect_stdout(io.StringIO()):  # any verdict will do: all hosts share one machine
-            results = {"warren_load_results_dir": str(folder / "results")}
-            said = hosts.ansible("ansible-playbook", "playbooks/load-massive.yml", **SETTINGS, **results).stdout
-        if "\nVerdict: " not in said:
-            sys.exit(f"load-massive gave no verdict:\n{said[-4000:]}")
-        print(f"  load-massive: {time.monotonic() - began:.0f} s", flush=True)
-        report = (folder / "results/latest/report.txt").read_text(encoding="utf-8")
-        for line in re.findall(
-            r"^ *((?:Total Duration:|Containers Running:|Cleanup:|✗|Verdict:) .*)", report, re.MULTILINE
-        ):
-            print(f"    {line}", flush=True)
-        for name in ("cleanup", "cluster-down"):
-            print(f"  {name}: {play(hosts, name, confirm=True)[0]:.0f} s", flush=True)
-        return held
-
-
-FIGURES = {"starts": starts, "thirteen": thirteen, "hundred": hundred}
+    for name, limit in zip(HOSTS, LIMITS[playbook], strict=True):
+        address = hosts.there().hosts[name].address
+        modules = Counter(module for host, module in executions.read(log) if host == address)
+        if not modules:
+            sys.exit(f"Ansible's log names no module on {name}.")
+        held.append(holds(f"{playbook} on {name} ({', '.join(modules.elements())})", modules.total(), limit))
+    return all(held)
 
 
 def main() -> int:
-    """Measure what was asked for, else all."""
-    if not BINARY:
-        print("skipped: set WARREN_BINARY to a Warren before v1.1")
-        return 77
-    print(f"{machine()}, {Path(BINARY).name}", flush=True)
-    held: list[bool] = []
-    for name in sys.argv[1:] or FIGURES:
-        with tempfile.TemporaryDirectory(prefix="warren-load-bench-") as folder:
-            try:
-                held += FIGURES[name](Path(folder))
-            except pytest.skip.Exception as reason:
-                print(f"skipped: {reason}")
-                return 77
-    return 0 if all(held) else 1
+    if not os.environ.get("WARREN_BINARY"):
+        print("skipped: WARREN_BINARY does not name a real Warren")
+        return NOT_AT_HAND
+    try:
+        with tempfile.TemporaryDirectory(prefix="wl-bench-") as folder, ssh_hosts.made(Path(folder), HOSTS) as hosts:
+            held = [count(hosts, playbook) for playbook in LIMITS]
+    except pytest.skip.Exception as reason:
+        print(f"skipped: {reason}")
+        return NOT_AT_HAND
+    return int(not all(held))
 
 
 if __name__ == "__main__":

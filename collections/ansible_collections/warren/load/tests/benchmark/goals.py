@@ -2,20 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Judge a figure against its goal.
-
-Times depend on the machine. A time that misses its goal is printed as a miss, and fails only if it is also worse than
-the slowest figure of the Intel Xeon of docs/figures.md. That is a shared VM, whose speed varies by a factor of two.
-"""
+"""Judges a figure against its limit. A figure is a count, or a ratio of two values from one run, and never a time."""
 
 from __future__ import annotations
 
-MARGIN = 1.5  # for the noise of a single measurement
+NOT_AT_HAND = 77  # the exit code of a benchmark that cannot run here
 
 
-def holds(what: str, value: float, unit: str, goal: float, today: float = 0.0, *, correct: bool = True) -> bool:
-    """Print a figure, and return whether it passes. ``today`` is the Xeon's slowest figure."""
-    ceiling = max(goal, MARGIN * today)
-    word = "holds" if value <= goal else f"misses the goal, fails above {ceiling:.3g}" if value <= ceiling else "MISSED"
-    print(f"{what}: {value:.3g} {unit} (goal {goal:g}): {word if correct else 'MISSED'}", flush=True)
-    return correct and value <= ceiling
+def holds(what: str, value: float, limit: float) -> bool:
+    """Print a figure, and return whether it is within its limit."""
+    print(f"{what}: {value:.3g} (at most {limit:g}): {'holds' if value <= limit else 'MISSED'}", flush=True)
+    return value <= limit

@@ -2,13 +2,14 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What the benchmarks of whole playbooks share: a private sandbox, and a line about the machine."""
+"""What the benchmarks of whole playbooks share: a sandbox, namespace hosts, and a line about the machine."""
 
 from __future__ import annotations
 
 import json
 import os
 import platform
+import resource
 import subprocess
 import sys
 import time
@@ -18,7 +19,13 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.node import process_table
 
 ROOT = Path(__file__).resolve().parents[6]
-PORT_BASE = 29500
+SIDE_VARIABLE = "WARREN_LOAD_BENCHMARK_SIDE"  # 0 or 1; two sides that run at once need their own ports and addresses
+SIDE = int(os.environ.get(SIDE_VARIABLE, "0"))
+PORT_BASE = 29500 + 200 * SIDE
+NETNS_RANGE = f"10.{250 - SIDE}.0.0/16"
+# For benchmarks that need a whole run but not its timings: few timed calls, and objectives that no busy machine misses.
+COUNTS = str(Path(__file__).resolve().parents[1] / "integration/counts.yml")
+SHORT_RUN = {"warren_load_objectives_file": COUNTS, "warren_load_latency_calls": 100, "warren_load_latency_seconds": 2}
 
 
 def machine() -> str:
@@ -42,7 +49,6 @@ def playbook(state: Path, name: str, **settings: t.Any) -> tuple[list[str], dict
     return command, {
         **os.environ,
         "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}",
-        "PYTHONUNBUFFERED": "1",
     }
 
 
@@ -64,10 +70,27 @@ def measured(state: Path) -> dict[str, t.Any]:
     return t.cast("dict[str, t.Any]", results["measurements"])
 
 
-def timed_seconds(state: Path) -> float:
-    """How long the newest run timed calls. That is a setting, and no cost of the tool."""
-    latency = measured(state)["latency"]
-    return float(latency["ended"] - latency["started"])
+def play_on_hosts(folder: Path, name: str, exit_codes: tuple[int, ...] = (0,), **settings: object) -> float:
+    """Run a playbook on namespace hosts below ``folder``; its wall time in s. Another exit code ends the benchmark."""
+    words = ["ansible-playbook", "-i", "inventories/netns", f"playbooks/{name}.yml"]
+    words += ["-e", json.dumps({"warren_load_netns_range": NETNS_RANGE, "confirm": True, **settings})]
+    environment = os.environ | {
+        "WARREN_LOAD_NETNS_DIRECTORY": str(folder / "there"),
+        "WARREN_LOAD_NETNS_NAME": f"b{os.getpid()}",
+        "XDG_STATE_HOME": str(folder / "state"),
+        "PATH": f"{Path(sys.executable).parent}{os.pathsep}{os.environ['PATH']}",
+    }
+    began = time.monotonic()
+    done = subprocess.run(words, cwd=ROOT, env=environment, capture_output=True, text=True, check=False)
+    if done.returncode not in exit_codes:
+        sys.exit(f"{name} ended with {done.returncode}:\n{done.stdout[-3000:]}{done.stderr[-1000:]}")
+    return time.monotonic() - began
+
+
+def children_cpu() -> float:
+    """CPU seconds of the processes that have ended and were waited for."""
+    used = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return used.ru_utime + used.ru_stime
 
 
 def processes(state: Path) -> list[str]:

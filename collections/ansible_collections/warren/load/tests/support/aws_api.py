@@ -56,6 +56,7 @@ class Aws:
         self.drained: dict[str, float] = {}  # seconds for which other clients use up an action's bucket
         self.launches: list[int] = []
         self.volumes: list[tuple[str | None, str | None]] = []  # the type and the IOPS that each launch asked for
+        self.requests: Counter[str] = Counter()  # by action, the refused ones included
         self.throttled: Counter[str] = Counter()
         self.lock = threading.Lock()
         self._buckets: dict[str, tuple[float, float]] = {}
@@ -92,6 +93,7 @@ class Aws:
 
     def refusal(self, asked: dict[str, str], region: str = REGION) -> Reply | None:
         action = asked["Action"]
+        self.requests[action] += 1
         if not self._take_token(action):
             self.throttled[action] += 1
             return error(503, "RequestLimitExceeded", "Request limit exceeded.")

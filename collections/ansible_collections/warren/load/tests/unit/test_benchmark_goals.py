@@ -5,17 +5,17 @@
 import pytest
 
 from ansible_collections.warren.load.tests.benchmark.goals import holds
+from ansible_collections.warren.load.tests.benchmark.releases import judge
 
 
-@pytest.mark.parametrize(
-    ("value", "today", "passes", "said"),
-    [(1, 0, True, "holds"), (1.1, 0, False, "MISSED"), (3, 2, True, "misses the goal"), (3.1, 2, False, "MISSED")],
-)
-def test_a_known_miss_is_printed_and_fails_only_if_it_gets_worse(capsys, value, today, passes, said):
-    assert holds("a time", value, "s", 1, today) == passes
-    assert f"(goal 1): {said}" in capsys.readouterr().out
+@pytest.mark.parametrize(("value", "passes", "said"), [(16, True, "holds"), (17, False, "MISSED")])
+def test_a_figure_fails_above_its_limit(capsys, value, passes, said):
+    assert holds("modules", value, 16) == passes
+    assert capsys.readouterr().out == f"modules: {value} (at most 16): {said}\n"
 
 
-def test_a_good_time_for_a_wrong_result_fails(capsys):
-    assert not holds("a time", 1, "s", 1, 2, correct=False)
-    assert "MISSED" in capsys.readouterr().out
+@pytest.mark.parametrize("machine", [1, 3])
+@pytest.mark.parametrize(("cost", "passes"), [(1, True), (2, False)])
+def test_twice_the_cost_fails_on_a_machine_of_any_speed(machine, cost, passes):
+    pair = [{"CPU": machine, "memory": 5}, {"CPU": machine * cost, "memory": 5}]
+    assert judge([pair], {"CPU": 1.2, "memory": 1.2}, "90b2eb0e") == passes

@@ -1,0 +1,97 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Measures this checkout beside a release, because only a ratio from one run is independent of the machine.
+
+Each side is a copy of the product with today's tests, in which the benchmark runs again as a child process. The sides
+run at the same time, so that the machine's noise hits both alike. Needs git's history.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import statistics
+import subprocess
+import sys
+import tempfile
+import typing as t
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND, holds
+from ansible_collections.warren.load.tests.benchmark.playbooks import ROOT, SIDE_VARIABLE, machine
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Mapping
+
+RELEASE = "90b2eb0e"  # the limits of the benchmarks are ratios to this commit
+PARTS = ("ansible.cfg", "collections", "inventories", "playbooks", "plugins")
+TESTS = "collections/ansible_collections/warren/load/tests"
+OUTPUT_VARIABLE = "WARREN_LOAD_BENCHMARK_OUTPUT"  # the file to which a side writes its figures
+
+Figures = dict[str, float]
+
+
+def is_side() -> bool:
+    """Return whether this process measures one side."""
+    return OUTPUT_VARIABLE in os.environ
+
+
+def compare(
+    measure: Callable[[], Figures],
+    limits: Mapping[str, float],
+    *,
+    rounds: int = 1,
+    release: str = RELEASE,
+    together: bool = True,
+) -> int:
+    """Run ``measure`` on both sides, and hold each figure's median ratio against its limit. Return the exit code."""
+    if is_side():
+        Path(os.environ[OUTPUT_VARIABLE]).write_text(json.dumps(measure()), encoding="utf-8")
+        return 0
+    archive = subprocess.run(["git", "archive", release, *PARTS], cwd=ROOT, capture_output=True, check=False)
+    if archive.returncode:
+        print(f"skipped: needs commit {release} in git's history")
+        return NOT_AT_HAND
+    print(machine(), flush=True)
+    with tempfile.TemporaryDirectory(prefix="wl-bench-") as folder, ThreadPoolExecutor(2 if together else 1) as pool:
+        sides = _copy_sides(Path(folder), archive.stdout)
+        pairs = [tuple(pool.map(_measure_side, sides, range(2))) for _round in range(rounds)]
+    return int(not judge(pairs, limits, release))
+
+
+def judge(pairs: t.Sequence[t.Sequence[Figures]], limits: Mapping[str, float], release: str) -> bool:
+    """Print each figure of the (release, checkout) pairs, and return whether all ratios are within their limits."""
+    held = []
+    for name, limit in limits.items():
+        before, after = (statistics.median(pair[side][name] for pair in pairs) for side in range(2))
+        ratio = statistics.median(new[name] / old[name] for old, new in pairs)
+        held.append(holds(f"{name}, {after:.3g} against {before:.3g} at {release}", ratio, limit))
+    return all(held)
+
+
+def _copy_sides(folder: Path, archive: bytes) -> tuple[Path, Path]:
+    release, checkout = folder / "release", folder / "checkout"
+    release.mkdir()
+    subprocess.run(["tar", "-x", f"--exclude={TESTS}"], cwd=release, input=archive, check=True)
+    no_bytecode = shutil.ignore_patterns("__pycache__", "output")
+    shutil.copytree(ROOT / TESTS, release / TESTS, symlinks=True, ignore=no_bytecode)
+    for part in PARTS[1:]:
+        shutil.copytree(ROOT / part, checkout / part, symlinks=True, ignore=no_bytecode)
+    shutil.copy(ROOT / PARTS[0], checkout)
+    return release, checkout
+
+
+def _measure_side(tree: Path, side: int) -> Figures:
+    output = tree / "figures.json"
+    # Unbuffered, Python reads a pipelined module byte by byte. Without bytecode, every start compiles Ansible again.
+    unset = ("PYTHONUNBUFFERED", "PYTHONDONTWRITEBYTECODE", "ANSIBLE_CONFIG")
+    environment = {name: value for name, value in os.environ.items() if name not in unset}
+    environment |= {"PYTHONPATH": str(tree / "collections"), OUTPUT_VARIABLE: str(output), SIDE_VARIABLE: str(side)}
+    command = [sys.executable, "-m", sys.modules["__main__"].__spec__.name, *sys.argv[1:]]
+    if subprocess.run(command, cwd=tree, env=environment, check=False).returncode:
+        sys.exit(f"The benchmark failed in the {tree.name}.")
+    return json.loads(output.read_text(encoding="utf-8"))
