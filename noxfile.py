@@ -48,7 +48,10 @@ LONG_INTEGRATION = {
         ),
         *("odd_hosts", "own_cluster", "ssh_hosts", "stock_hosts", "systemd_cluster", "upgrade"),
     ),
-    "manual": ("ab", "examples", "github_action", "installed", "macos_controller", "released_role", "workflows"),
+    "manual": (
+        *("ab", "ci_guide", "examples", "github_action", "installed"),
+        *("macos_controller", "released_role", "workflows"),
+    ),
 }
 NOT_AT_HAND = 77  # exit code of scripts/second-leg, scripts/with-python and a benchmark that cannot run here
 SUPPORTED_PYTHONS = ("3.11", "3.12", "3.13", "3.14")  # as in scripts/find-python and .ci/run

@@ -14,11 +14,13 @@ import sys
 import time
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.node import process_table
 from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare
 from ansible_collections.warren.load.tests.support.worlds import World, real, simulator
 
 CPU, MEMORY = "CPU per call (µs)", "memory (MB)"
-LIMITS = {CPU: 0.72, MEMORY: 1.0}
+MANAGER = "calls per CPU second of the manager"  # it rises if the workers have become kinder to the manager
+LIMITS = {CPU: 0.72, MEMORY: 1.0, MANAGER: 1.15}
 WORKERS = 100
 SETTLE, SECONDS = 6.0, 20.0  # after SETTLE, every timer has fired at least once
 
@@ -29,13 +31,16 @@ def measure() -> Figures:
     with World(program, 1) as world, world.fleet(WORKERS) as fleet:
         fleet.wait_registered()
         time.sleep(SETTLE)
-        before = fleet.stats()
+        manager = world.first.process.pid
+        before, began = fleet.stats(), process_table.usage(manager).cpu
         time.sleep(SECONDS)
-        after = fleet.stats()
+        after, used = fleet.stats(), process_table.usage(manager).cpu - began
     if after["errors"]:
         sys.exit(f"Calls failed: {after['errors']}")
     calls = sum(after[kind]["sent"] - before[kind]["sent"] for kind in ("heartbeats", "polls"))
-    return {CPU: 1e6 * (after["cpu_seconds"] - before["cpu_seconds"]) / calls, MEMORY: after["rss_bytes"] / 1e6}
+    per_second = calls / (after["time"] - before["time"])  # the stats file can be a second old
+    own = after["cpu_seconds"] - before["cpu_seconds"]
+    return {CPU: 1e6 * own / calls, MEMORY: after["rss_bytes"] / 1e6, MANAGER: per_second * SECONDS / used}
 
 
 if __name__ == "__main__":

@@ -6,12 +6,13 @@
 
 It runs load-custom.yml in the sandbox, with services of 10 containers. The simulator has one manager, ideal costs and
 the repair `placement`. The verdict is about the simulator and does not count, but all containers must run, and nothing
-may be left. With more nodes or containers, the two sides run one after the other, because each needs two cores.
+may be left. With any option, the figures are only printed, and the two sides run one after the other.
 """
 
 from __future__ import annotations
 
 import argparse
+import math
 import subprocess
 import sys
 import tempfile
@@ -104,17 +105,18 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__.partition("\n")[0])
     parser.add_argument("--nodes", type=int, default=NODES)
     parser.add_argument("--containers", type=int, default=CONTAINERS, help="a multiple of 10")
-    parser.add_argument("--release", default=RELEASE, help="the commit to compare with; the limits fit the default")
+    parser.add_argument("--release", default=RELEASE, help="the commit to compare with")
     options = parser.parse_args()
     if sys.platform != "linux":
         print("skipped: it reads /proc")
         return NOT_AT_HAND
+    is_default = options == parser.parse_args([])
     with tempfile.TemporaryDirectory(prefix="warren-load-bench-") as folder:
         return compare(
             lambda: measure(Path(folder, "state"), options.nodes, options.containers),
-            LIMITS,
+            LIMITS if is_default else dict.fromkeys(LIMITS, math.inf),
             release=options.release,
-            together=options.nodes <= NODES and options.containers <= CONTAINERS,
+            together=is_default,
         )
 
 

@@ -6,10 +6,13 @@
 
 from __future__ import annotations
 
+import math
+
 NOT_AT_HAND = 77  # the exit code of a benchmark that cannot run here
 
 
 def holds(what: str, value: float, limit: float) -> bool:
     """Print a figure, and return whether it is within its limit."""
-    print(f"{what}: {value:.3g} (at most {limit:g}): {'holds' if value <= limit else 'MISSED'}", flush=True)
+    outcome = f" (at most {limit:g}): {'holds' if value <= limit else 'MISSED'}" if math.isfinite(limit) else ""
+    print(f"{what}: {value:.3g}{outcome}", flush=True)
     return value <= limit

@@ -149,7 +149,7 @@ HOURS = 2 * 3600.0  # s for a playbook: an emulated VM takes minutes to boot
 @pytest.mark.long
 @pytest.mark.skipif(not LIMA_IMAGE, reason="LIMA_IMAGE names no image for VMs of a real limactl")
 def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
-    """The manual's lines on real VMs with real workers, and nothing is left."""
+    """The commands of docs/guide-developers.md on real VMs, with a tiny load and two rounds. Nothing is left."""
     machine = {
         "lima_hosts_image": [{"location": str(Path(LIMA_IMAGE).resolve()), "arch": os.uname().machine}],
         "lima_hosts_emulation": True,
@@ -157,15 +157,19 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
         "warren_load_image_archive": os.environ.get("LIMA_IMAGES", ""),
         "warren_load_results_dir": str(tmp_path / "results"),
     }
-    binary = {"~/warren/bin/warren-linux-{arch}": os.environ["WARREN_BINARY"]}
-    hosts_up, cluster_up, load, _list, hosts_down = documented.commands(documented.DOCS / "hosts.md#lima-vms", "-i ")
+    guide, paths = documented.DOCS / "guide-developers.md", {"~/": f"{tmp_path}/"}
+    hosts_up, load, compare, cleanup, hosts_down = documented.commands(guide, "-i inventories/lima")
+    (tmp_path / "warren/bin").mkdir(parents=True)
+    arch = "amd64" if os.uname().machine == "x86_64" else "arm64"
+    shutil.copy(os.environ["WARREN_BINARY"], tmp_path / f"warren/bin/warren-linux-{arch}")  # in place of its build
+    subprocess.run(documented.adapted(documented.command(guide, "cp -R"), paths), check=True)
 
     with tempfile.TemporaryDirectory(prefix="l", dir="/tmp") as home:
 
         def play(argv: list[str], **sizes: object) -> subprocess.CompletedProcess[str]:
             began = time.monotonic()
             done = subprocess.run(
-                [*documented.adapted(argv, binary, **sizes), f"-e{json.dumps(machine)}"],
+                [*documented.adapted(argv, paths, **sizes), f"-e{json.dumps(machine)}"],
                 cwd=documented.REPOSITORY,
                 env=os.environ | {"LIMA_HOME": home},
                 stdin=subprocess.DEVNULL,
@@ -180,14 +184,16 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
 
         try:
             assert play(hosts_up).returncode == 0
-            started = play(cluster_up)
-            assert started.returncode == 0
-            assert "Install containerd and runc with apt" in started.stdout
-            play(load, services=10, replicas=2)
+            assert "Install containerd and runc with apt" in play(load, services=10, replicas=2).stdout
             results = json.loads((tmp_path / "results/latest/results.json").read_text(encoding="utf-8"))
             verdicts = {row["id"]: row["verdict"] for row in results["judgement"]["objectives"]}
             assert results["judgement"]["verdict"] in ("pass", "invalid")  # emulated VMs are too slow to be timed
             assert verdicts["containers-running"] == verdicts["containers-died"] == "pass"
+            play(compare, runs=2)
+            summary = json.loads((tmp_path / "results/latest-ab/summary.json").read_text(encoding="utf-8"))
+            assert [len(summary["runs"][side]) for side in ("base", "new")] == [2, 2]
+            assert summary["verdict"] in ("not enough runs", "no change", "invalid")
+            assert play(cleanup).returncode == 0
         finally:
             assert play(hosts_down, confirm="yes").returncode == 0
         assert Limactl(str(LIMACTL), home).instances() == ([], [])

@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Runs the commands of docs/clouds.md for AWS through to a verdict, with the real Warren and the shipped inventory.
+"""Runs the manual's commands for AWS through to a verdict, with the real Warren and the shipped inventory.
 
 The API is moto, and the instances are SSH hosts in network namespaces. Every command differs from the guide in this:
 
@@ -53,7 +53,7 @@ pytestmark = [
 
 def recipe(section: str) -> dict[str, list[str]]:
     """The commands of one of the guide's sections, in order, by playbook."""
-    commands = documented.commands(documented.DOCS / f"clouds.md#{section}", "ansible-playbook -i")
+    commands = documented.commands(documented.cloud_recipe(section), "ansible-playbook -i")
     return {Path(command[3]).stem: command for command in commands}
 
 

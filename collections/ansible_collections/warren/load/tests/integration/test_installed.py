@@ -100,7 +100,7 @@ def test_the_load_playbooks_are_at_the_root_of_the_checkout(tmp_path):
 def test_a_missing_inventory_is_refused_and_reported(home, tmp_path):
     (tmp_path / "results").mkdir()
     (tmp_path / "results/junit.xml").write_text("<testsuites/>")
-    argv = adapted(command(DOCS / "hosts.md", "inventories/lima", "load-small"), {"playbooks/load-small.yml": LOAD[1]})
+    argv = adapted(command(DOCS / "guide-developers.md", "load-small"), {"playbooks/load-small.yml": LOAD[1]})
     output = run(argv, tmp_path, home, rc=2, ANSIBLE_SHOW_CUSTOM_STATS="1")
     (error,) = errors(tmp_path / "results/junit.xml")
     assert error.startswith(f"Inventory {tmp_path}/inventories/lima does not exist")

@@ -5,6 +5,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import re
 import shutil
@@ -12,8 +13,9 @@ import signal
 from pathlib import Path
 
 import pytest
+import yaml
 
-from ansible_collections.warren.load.tests.support import container_worlds
+from ansible_collections.warren.load.tests.support import container_worlds, documented
 from ansible_collections.warren.load.tests.support.plays import ROOT, Place, eventually
 from ansible_collections.warren.load.tests.support.ssh_hosts import made
 from ansible_collections.warren.load.tests.support.worlds import COLLECTION
@@ -138,3 +140,36 @@ def test_nothing_of_theirs_is_harmed(tmp_path):
             check_only_theirs_is_left()
         finally:
             place.kill_all()
+
+
+def test_the_guide_reaches_a_verdict(tmp_path):
+    """The inventory and the commands of docs/guide-ops.md, with the test's addresses, login and image."""
+    guide = documented.DOCS / "guide-ops.md#your-own-cluster"
+    with made(tmp_path, {"manager-1": "managers", "worker-1": "workers"}) as hosts:
+        team = Team(hosts)
+        team.start()
+        theirs = team.containers()
+        manager, worker = (hosts.there().hosts[name].address for name in ("manager-1", "worker-1"))
+        text = documented.block(guide, "yaml").replace("10.0.0.1", manager).replace("10.0.1.[1:3]", worker)
+        inventory = yaml.safe_load(text)
+        login = json.loads((hosts.inventory / "hosts.json").read_text())["managers"]["hosts"]["manager-1"]
+        inventory["all"]["vars"] |= {name: login[name] for name in login.keys() - {"ansible_host", "ansible_become"}}
+        hosts.inventory = tmp_path / "ours.yml"
+        hosts.inventory.write_text(yaml.safe_dump(inventory))
+        settings = {
+            "warren_load_image": container_worlds.IMAGE,
+            "warren_load_results_dir": str(tmp_path / "results"),
+            "warren_load_objectives_file": str(Path(__file__).with_name("counts.yml")),
+            "services": 5,
+            "warren_load_latency_calls": 100,
+            "warren_load_latency_seconds": 2,
+        }
+        status, plan, load, cleanup = (
+            hosts.ansible(program, *words, **settings)
+            for program, _i, _inventory, *words in documented.commands(guide, "-i inventories/ours")
+        )
+        assert [done.returncode for done in (status, plan, load, cleanup)] == [0] * 4
+        assert "1 ready" in status.stdout
+        assert "Verdict: ✓ PASS" in load.stdout
+        assert "Worker memory" in load.stdout
+        assert (team.listed("service"), team.containers()) == (["shop"], theirs)

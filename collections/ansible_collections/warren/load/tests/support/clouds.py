@@ -137,8 +137,8 @@ class Cloud:
         )
 
     def follow(self, guide: str, *containing: str, rpc: str = "ListContainers", **variables: t.Any) -> Ran:
-        """Run a command of docs/clouds.md#GUIDE on this inventory, and confirm its question."""
-        command = documented.command(documented.DOCS / f"clouds.md#{guide}", "ansible-playbook", *containing)
+        """Run a command of the manual's recipe GUIDE on this inventory, and confirm its question."""
+        command = documented.command(documented.cloud_recipe(guide), "ansible-playbook", *containing)
         inventory = command[command.index("-i") + 1]
         paths = {inventory: self.inventory, "/builds/warren": fake_warren(self.folder / "warren", rpc)}
         return self.run(documented.adapted(command, paths), confirm="yes", **variables)

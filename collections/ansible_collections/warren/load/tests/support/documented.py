@@ -35,6 +35,17 @@ def command(page: Path, *containing: str) -> list[str]:
     return commands(page, *containing)[0]
 
 
+def cloud_recipe(anchor: str) -> Path:
+    """The section with the commands for one cloud, or for 100 nodes."""
+    return DOCS / f"{'guide-ops' if anchor == '100-nodes' else 'clouds'}.md#{anchor}"
+
+
+def block(page: Path, language: str) -> str:
+    """The text of the page's only fenced block in that language."""
+    (text,) = re.findall(rf"```{language}\n(.*?)```", _text(page), re.DOTALL)
+    return text
+
+
 def adapted(argv: Sequence[str], replace: Mapping[str, object] | None = None, **sizes: object) -> list[str]:
     """The command with paths and addresses replaced, and `-e name=value` appended for each size (the last -e wins).
 

@@ -17,10 +17,12 @@ from typing import Any
 import pytest
 import yaml
 
+from ansible_collections.warren.load.tests.support.documented import block
 from ansible_collections.warren.load.tests.support.github_job import ACTION
 
 COLLECTION = Path(__file__).resolve().parents[2]
 ROOT = COLLECTION.parents[3]
+GUIDE = COLLECTION / "docs/guide-ci.md"
 WORKFLOWS = sorted((COLLECTION / "docs/workflows").glob("*.yml"))
 LOAD_TESTS = [path for path in WORKFLOWS if path.name != "release.yml"]
 USES = f"OWNER/REPOSITORY/{ACTION}@COMMIT"
@@ -52,8 +54,8 @@ def actionlint(folder: Path, workflows: dict[str, str]) -> subprocess.CompletedP
 
 def test_actionlint_accepts_the_examples(tmp_path: Path) -> None:
     workflows = {path.name: path.read_text(encoding="utf-8") for path in WORKFLOWS}
-    blocks = re.findall(r"```yaml\n(.*?)```", (COLLECTION / "docs/ci.md").read_text(encoding="utf-8"), re.DOTALL)
-    job = {"runs-on": "ubuntu-24.04", "steps": yaml.safe_load("".join(blocks))}
+    steps = [*yaml.safe_load(block(GUIDE, "yaml")), {"shell": "bash", "run": block(GUIDE, "bash")}]
+    job = {"runs-on": "ubuntu-24.04", "steps": steps}
     workflows["docs.yml"] = yaml.safe_dump({"on": "push", "jobs": {"docs": job}})
     done = actionlint(tmp_path, workflows)
     assert done.returncode == 0, done.stdout + done.stderr
@@ -121,8 +123,7 @@ def test_the_documented_step_repeats_an_invalid_run_alone(
     tmp_path: Path, verdicts: list[str], runs: int, code: int
 ) -> None:
     """With a double of ansible-playbook that ends with one verdict after another."""
-    text = (COLLECTION / "docs/ci.md").read_text(encoding="utf-8")
-    (step,) = yaml.safe_load(re.findall(r"```yaml\n(- name: Load test.*?)```", text, re.DOTALL)[0])
+    script = 'make() { :; }; sudo() { "$@"; }\n' + block(GUIDE, "bash")
     double = tmp_path / ".venv/bin/ansible-playbook"
     double.parent.mkdir(parents=True)
     double.write_text(
@@ -131,9 +132,7 @@ def test_the_documented_step_repeats_an_invalid_run_alone(
     )
     double.chmod(0o755)
     (tmp_path / "verdicts").write_text("\n".join([*verdicts, ""]))
-    done = subprocess.run(
-        ["bash", "-eo", "pipefail", "-c", step["run"]], cwd=tmp_path, capture_output=True, check=False
-    )
+    done = subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=tmp_path, capture_output=True, check=False)
     assert (tmp_path / "verdicts").read_text().split() == verdicts[runs:]
     assert bool(done.returncode) == bool(code)
 

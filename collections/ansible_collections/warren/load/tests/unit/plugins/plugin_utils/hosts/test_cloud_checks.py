@@ -371,7 +371,7 @@ def test_every_boot_schedules_the_same_shutdown(booted, minutes, tmp_path):
 def test_the_commands_of_the_guides_are_valid_for_warren_1_6(guide, provider, workers, tmp_path):
     paths = {"/builds/warren": fake_warren(tmp_path / "warren"), GLOBAL_EXAMPLE: EXAMPLE}
     counts, loads = {"manager": 1, "worker": workers, "generator": 1}, 0  # what gcloud creates
-    for command in documented.commands(documented.DOCS / f"clouds.md#{guide}", "ansible-playbook -i"):
+    for command in documented.commands(documented.cloud_recipe(guide), "ansible-playbook -i"):
         words = documented.adapted(command, paths)
         playbook = Path(words[3]).stem
         assert (documented.REPOSITORY / words[3]).is_file()
