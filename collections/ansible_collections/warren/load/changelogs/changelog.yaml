@@ -122,16 +122,15 @@ releases:
         - Comparisons now also fail for slower creates, updates, deletes, reads or
           heartbeats, and for more CPU on real workers. The history gate stays red
           until you ``accept`` the level.
-        - Runs now fail if Warren stops or moves a container that no fault hit, or
-          one of a service that your task did not change. With several managers,
-          ``leader-loss.yml`` therefore fails ``containers-stable`` too.
-        - Runs now fail if they passed only with kinder hollow workers. Like real
-          ones, these now reject a reply above 4 MiB, forget a stopped container
-          after 2 s, and back off between attempts to reconnect. If you have
-          repaired the worker, add ``reply-size``, ``stop-reports`` or ``reconnect``
-          to ``warren_load_repairs``.
         - Runs now fail for wrong replies that were too rare to be seen. Each read
           RPC is checked 30 times, and the state of nodes against their heartbeats.
+        - Runs now fail if Warren stops or moves a container that no fault hit, or
+          one of a service that your task did not change. With several managers, ``leader-loss.yml``
+          therefore fails ``containers-stable`` too.
+        - Runs now fail if they passed only with kinder hollow workers. Like real
+          ones, these now reject a reply above 4 MiB, forget a stopped container after
+          2 s, and back off between attempts to reconnect. If you have repaired the
+          worker, add ``reply-size``, ``stop-reports`` or ``reconnect`` to ``warren_load_repairs``.
       bugfixes:
         - A full disk, or the exit of hollow workers, makes a run ``invalid``, and
           is no crash of Warren. Calls that sleep in Warren fail a run even on a busy
@@ -148,8 +147,8 @@ releases:
         - The GitHub action cleans up after a cancelled comparison, reports a full
           disk, and starts on self-hosted runners.
       major_changes:
-        - 'A kind of service can have ``failing: true``. The objective ``failed-records`` fails
-          if its records leak.'
+        - 'A kind of service can have ``failing: true``. The objective ``failed-records``
+          fails if its records leak.'
         - 'A kind of service can have ``mode: global``, which puts a container on
           each node. ``capacity.yml`` then finds how many nodes a manager holds.'
         - One ``faults`` step is enough. It can stand after ``await`` or beside ``latency``
@@ -179,3 +178,73 @@ releases:
     fragments:
       - 0.4.0.yml
     release_date: '2026-12-29'
+  0.5.0:
+    changes:
+      breaking_changes:
+        - Also refused are real workers in a sandbox without root or containerd, a
+          ``packet_loss`` that would miss Warren, a ``cut`` that would reorder the
+          host's routing rules, and, now also with ``--check``, a load that does not
+          fit the workers' memory.
+        - Default comparisons now fail for code that is slow only in a large cluster.
+        - Runs and ``cluster-up.yml`` are now refused if the running cluster has another
+          build than ``warren_load_binary``, or other start settings. Before, they
+          tested the old build. Add ``-e wipe=true`` to replace the cluster.
+        - Runs are now ``invalid`` if a fault ended early or did not reach Warren,
+          or if a replica of your own service landed on a hollow worker.
+        - Runs now end with ``error`` if a fault cannot be undone. ``cleanup.yml``
+          and ``cluster-down.yml`` then fail too, until the host is repaired.
+        - Runs now fail if Warren loses a worker, even one without containers (``workers-kept``),
+          or if a container that it retired still runs 30 s later (``containers-stopped``).
+          With both real and hollow workers, the objectives of the real ones are now
+          judged, and can fail.
+      bugfixes:
+        - A ``cut`` no longer leaves a host without networking, or deletes its routing
+          rules. ``cleanup.yml`` repairs a host that 0.4.0 left that way.
+        - A login greeting no longer damages samples or profiles. A run whose output
+          is closed, as with ``| head``, still finishes and cleans up.
+        - A step of the generator's clock, or a record that a heartbeat restores,
+          no longer counts as a wrong reply. A full disk no longer counts against
+          a build in a comparison.
+        - Image archives may be compressed, and may hold only some platforms of an
+          image, as ``docker save`` writes them.
+        - Managers and workers that you started by hand are found under any name,
+          with flags in any order, and behind a wrapper.
+        - On macOS, downloading Warren and stopping a process that has just exited
+          no longer fail.
+        - With global services, a capacity search judges containers and nodes, and
+          no longer demands 500 services.
+      major_changes:
+        - In the sandbox, ``warren_load_worker_kind=real`` runs Warren's own workers,
+          with no registry and no image archive.
+        - Real workers join at the pace that the manager can take. A worker that is
+          unreachable or cannot join counts towards ``warren_load_missing_workers``.
+        - With ``warren_load_allow_foreign``, hollow workers never report your services'
+          containers as running, a run removes the nodes that it added, and Ctrl-C
+          is followed by ``cleanup.yml``. To resume such a run later, end it with
+          SIGTERM instead.
+        - '``ab.yml`` also compares the builds with 1000 services, 100 nodes and 1000
+          containers. Give ``runs`` to leave those out. Its rounds run on the first
+          generator, such as one Lima VM, so the controller needs neither Linux nor
+          root.'
+      minor_changes:
+        - By default, a cleanup ends when Warren has made no progress for two minutes,
+          whatever the size of the load.
+        - Hollow workers, and starts of modules on the controller, take about half
+          the CPU time. If you run the simulator's archive in your own Python, install
+          hpack there.
+        - On AWS, ``warren_load_manager_disk_type=io2`` gives the managers a faster
+          disk. The GitHub action has the input ``worker-kind``.
+        - On Lima and at Hetzner, ``hosts-up.yml`` sizes the workers for the load
+          that you give it. New VMs and cloud hosts run no automatic updates.
+        - The plan and the summary name the tested build. The summary says what each
+          fault did, and when a value rests on few samples.
+      release_summary: Runs test the build that you asked for, harm no service of
+        yours, and work on 100 real workers. There is a guide each for developers,
+        CI and ops teams. To upgrade, let running tests finish, install this version,
+        and run ``cleanup.yml`` if a run was interrupted. The default comparison now
+        takes about 10 minutes instead of 5, so raise the timeouts of your jobs. The
+        measuring method is still 4, so your stored baselines stay valid. ``docs/compatibility.md``
+        has the details.
+    fragments:
+      - 0.5.0.yml
+    release_date: '2026-12-31'
