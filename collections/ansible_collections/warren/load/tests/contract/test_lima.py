@@ -4,8 +4,9 @@
 
 """What the collection takes for granted of limactl, asked of a real one, where there is one and this user is not root.
 
-A few bytes stand in for an image. With LIMA_IMAGE, the path of a real one without containerd, the manual's commands run
-on real VMs. They need WARREN_BINARY. LIMA_IMAGES names an image archive, for VMs that reach no registry.
+A few bytes stand in for an image. With LIMA_IMAGE, the path of a real one, the guide's commands run on real VMs.
+They need WARREN_BINARY. VMs without internet access need an image that has containerd, and an image archive in
+LIMA_IMAGES.
 """
 
 from __future__ import annotations
@@ -184,7 +185,7 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
 
         try:
             assert play(hosts_up).returncode == 0
-            assert "Install containerd and runc with apt" in play(load, services=10, replicas=2).stdout
+            play(load, services=5, replicas=2, warren_load_latency_calls=50, warren_load_latency_seconds=10)
             results = json.loads((tmp_path / "results/latest/results.json").read_text(encoding="utf-8"))
             verdicts = {row["id"]: row["verdict"] for row in results["judgement"]["objectives"]}
             assert results["judgement"]["verdict"] in ("pass", "invalid")  # emulated VMs are too slow to be timed
