@@ -159,7 +159,7 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
         "warren_load_results_dir": str(tmp_path / "results"),
     }
     guide, paths = documented.DOCS / "guide-developers.md", {"~/": f"{tmp_path}/"}
-    hosts_up, load, compare, cleanup, hosts_down = documented.commands(guide, "-i inventories/lima")
+    hosts_up, load, compare, _after_an_interruption, hosts_down = documented.commands(guide, "-i inventories/lima")
     (tmp_path / "warren/bin").mkdir(parents=True)
     arch = "amd64" if os.uname().machine == "x86_64" else "arm64"
     shutil.copy(os.environ["WARREN_BINARY"], tmp_path / f"warren/bin/warren-linux-{arch}")  # in place of its build
@@ -190,11 +190,10 @@ def test_from_nothing_to_a_verdict(tmp_path: Path) -> None:
             verdicts = {row["id"]: row["verdict"] for row in results["judgement"]["objectives"]}
             assert results["judgement"]["verdict"] in ("pass", "invalid")  # emulated VMs are too slow to be timed
             assert verdicts["containers-running"] == verdicts["containers-died"] == "pass"
-            play(compare, runs=2)
+            play(compare, runs=2, services=5)
             summary = json.loads((tmp_path / "results/latest-ab/summary.json").read_text(encoding="utf-8"))
             assert [len(summary["runs"][side]) for side in ("base", "new")] == [2, 2]
             assert summary["verdict"] in ("not enough runs", "no change", "invalid")
-            assert play(cleanup).returncode == 0
         finally:
             assert play(hosts_down, confirm="yes").returncode == 0
         assert Limactl(str(LIMACTL), home).instances() == ([], [])
