@@ -258,8 +258,10 @@ class CallbackModule(Default):
 
     def _report(self, word: str, host: str, task: Any, details: Sequence[str] = ()) -> None:
         """Print a change or a failure, or, if the play has many hosts, keep it until the task has ended on all."""
+        # The play loses each host that fails, so only the task's first report can tell.
+        many = bool(self._groups) or self._count_play_hosts() > MAX_LISTED_HOSTS
         self._groups.add(word, host, task, details)
-        if self._count_play_hosts() <= MAX_LISTED_HOSTS:
+        if not many:
             self._print_groups()
 
     def _print_groups(self) -> None:

@@ -202,3 +202,8 @@ def test_the_output_does_not_grow_with_the_hosts(tmp_path: Path) -> None:
         "node-11, node-12 : ok=1 changed=1",
         "node-[1:10] : ok=1 changed=1 unreachable=0",
     ]
+
+
+def test_the_last_hosts_to_fail_share_the_line_of_the_others(tmp_path: Path) -> None:
+    lines = output(tmp_path / "all.yml", MANY.replace("<= 10", "<= 12").replace("== 10", "== 0"))
+    assert [line for line in lines if line.startswith("FAILED")] == ["FAILED    node-[1:12]: Break"]

@@ -37,6 +37,9 @@ class Groups:
     def __init__(self) -> None:
         self._groups: dict[tuple[str, str, str], Group] = {}
 
+    def __len__(self) -> int:
+        return len(self._groups)
+
     def add(self, word: str, host: str, task: t.Any, details: t.Sequence[str] = ()) -> None:
         name = re.escape(host.partition(" ")[0])
         reason = re.sub(rf"(?<![\w.-]){name}(?![\w-])", "", INCIDENTAL.sub("", " ".join(" ".join(details).split())))
