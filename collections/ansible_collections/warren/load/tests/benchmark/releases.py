@@ -13,7 +13,6 @@ from __future__ import annotations
 import json
 import os
 import shutil
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -44,11 +43,10 @@ def compare(
     measure: Callable[[], Figures],
     limits: Mapping[str, float],
     *,
-    rounds: int = 1,
     release: str = RELEASE,
     together: bool = True,
 ) -> int:
-    """Run ``measure`` on both sides, and hold each figure's median ratio against its limit. Return the exit code."""
+    """Run ``measure`` on both sides, and hold each figure's ratio against its limit. Return the exit code."""
     if is_side():
         Path(os.environ[OUTPUT_VARIABLE]).write_text(json.dumps(measure()), encoding="utf-8")
         return 0
@@ -59,17 +57,16 @@ def compare(
     print(machine(), flush=True)
     with tempfile.TemporaryDirectory(prefix="wl-bench-") as folder, ThreadPoolExecutor(2 if together else 1) as pool:
         sides = _copy_sides(Path(folder), archive.stdout)
-        pairs = [tuple(pool.map(_measure_side, sides, range(2))) for _round in range(rounds)]
-    return int(not judge(pairs, limits, release))
+        before, after = pool.map(_measure_side, sides, range(2))
+    return int(not judge(before, after, limits, release))
 
 
-def judge(pairs: t.Sequence[t.Sequence[Figures]], limits: Mapping[str, float], release: str) -> bool:
-    """Print each figure of the (release, checkout) pairs, and return whether all ratios are within their limits."""
-    held = []
-    for name, limit in limits.items():
-        before, after = (statistics.median(pair[side][name] for pair in pairs) for side in range(2))
-        ratio = statistics.median(new[name] / old[name] for old, new in pairs)
-        held.append(holds(f"{name}, {after:.3g} against {before:.3g} at {release}", ratio, limit))
+def judge(before: Figures, after: Figures, limits: Mapping[str, float], release: str) -> bool:
+    """Print each figure of the release and of the checkout, and return whether all ratios are within their limits."""
+    held = [
+        holds(f"{name}, {after[name]:.3g} against {before[name]:.3g} at {release}", after[name] / before[name], limit)
+        for name, limit in limits.items()
+    ]
     return all(held)
 
 

@@ -18,4 +18,4 @@ def test_a_figure_fails_above_its_limit(capsys, value, passes, said):
 @pytest.mark.parametrize(("cost", "passes"), [(1, True), (2, False)])
 def test_twice_the_cost_fails_on_a_machine_of_any_speed(machine, cost, passes):
     pair = [{"CPU": machine, "memory": 5}, {"CPU": machine * cost, "memory": 5}]
-    assert judge([pair], {"CPU": 1.2, "memory": 1.2}, "90b2eb0e") == passes
+    assert judge(*pair, {"CPU": 1.2, "memory": 1.2}, "90b2eb0e") == passes
