@@ -682,12 +682,24 @@ class World:
 
     def start(self) -> None:
         """Start the first manager, wait until it leads, and let the others join."""
-        self.first.start("cluster", "init", *self.program.init_flags).wait_for(READY)
+        self._init_cluster()
         self.tokens = {role.lower(): token for role, token in TOKEN.findall(self.first.process.stdout)}
         self.wait_for_leader()
         for node in self.nodes.values():
             if node is not self.first:
                 self._add(node)
+
+    def _init_cluster(self, tries: int = 3) -> None:
+        """Start the first manager. Retry if it crashes because it prints its tokens before it has elected itself."""
+        for number in range(1, tries + 1):
+            process = self.first.start("cluster", "init", *self.program.init_flags)
+            try:
+                process.wait_for(READY)
+                return
+            except WorldError:
+                if number == tries or process.running or not process.stdout.endswith("Worker Token:\n"):
+                    raise
+                self.first.wipe()
 
     def _add(self, node: Node, tries: int = 5) -> None:
         """Let a manager join; again where the leader lost its office meanwhile, as it does on a busy machine."""
