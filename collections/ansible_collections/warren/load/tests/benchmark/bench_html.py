@@ -37,7 +37,7 @@ from ansible_collections.warren.load.tests.support import stored_runs
 
 MADE, SIZE, DRAWN = "CPU of all reports (s)", "size of report.html (MB)", "time until it is drawn (s)"
 HISTORY = "CPU of history.yml (s)"
-LIMITS = {MADE: 1.1, SIZE: 1.05, DRAWN: 1.3, HISTORY: 1.25}
+LIMITS = {MADE: 1.1, SIZE: 1.05, DRAWN: 1.2, HISTORY: 1.1}
 COLLECTION = Path(__file__).parents[2]
 FIXTURE = COLLECTION / "tests/unit/plugins/plugin_utils/fixtures/measurements-large-failed.json"
 MARKS = ["simulator", "hollow", "shared-host"]
@@ -181,4 +181,4 @@ if __name__ == "__main__":
     if not shutil.which("chromium"):
         print("skipped: chromium is not on PATH")
         sys.exit(NOT_AT_HAND)
-    sys.exit(compare(measure, LIMITS))
+    sys.exit(compare(measure, LIMITS, one_core=True))

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.tests.benchmark.releases import Figures, co
 from ansible_collections.warren.load.tests.support.netns import usable
 
 HOSTS, CLUSTER = "CPU of hosts-up and hosts-down (s)", "CPU of cluster-up and cluster-down (s)"
-LIMITS = {HOSTS: 1.2, CLUSTER: 1.2}
+LIMITS = {HOSTS: 1.1, CLUSTER: 1.1}
 
 
 def measure() -> Figures:

@@ -44,7 +44,7 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Profile
 
 DECODING = "CPU to decode a heap profile of 3000 samples (ms)"
-LIMITS = {DECODING: 1.2}
+LIMITS = {DECODING: 1.1}
 PROFILED = 2.0  # s of a profile of CPU
 SERVED = """package main
 
@@ -238,7 +238,7 @@ def main() -> int:
     parser.add_argument("--runs", type=int, default=1000)
     parser.add_argument("--rounds", type=int, default=40)
     arguments = parser.parse_args()
-    missed = [compare(decoding, LIMITS) == 1]
+    missed = [compare(decoding, LIMITS, one_core=True) == 1]
     if is_side():
         return 0
     costs(arguments.rounds)

@@ -45,8 +45,13 @@ def compare(
     *,
     release: str = RELEASE,
     together: bool = True,
+    one_core: bool = False,
 ) -> int:
-    """Run ``measure`` on both sides, and hold each figure's ratio against its limit. Return the exit code."""
+    """Run ``measure`` on both sides, and hold each figure's ratio against its limit. Return the exit code.
+
+    Set ``one_core`` for single-threaded work. Each side would otherwise stay on a core of its own, and one core of a
+    shared VM can be 1.5 times as fast as the other for seconds.
+    """
     if is_side():
         Path(os.environ[OUTPUT_VARIABLE]).write_text(json.dumps(measure()), encoding="utf-8")
         return 0
@@ -55,7 +60,8 @@ def compare(
         print(f"skipped: needs commit {release} in git's history")
         return NOT_AT_HAND
     print(machine(), flush=True)
-    with tempfile.TemporaryDirectory(prefix="wl-bench-") as folder, ThreadPoolExecutor(2 if together else 1) as pool:
+    pool = ThreadPoolExecutor(2 if together else 1, initializer=_pin_to_one_core if one_core else None)
+    with tempfile.TemporaryDirectory(prefix="wl-bench-") as folder, pool:
         sides = _copy_sides(Path(folder), archive.stdout)
         before, after = pool.map(_measure_side, sides, range(2))
     return int(not judge(before, after, limits, release))
@@ -68,6 +74,12 @@ def judge(before: Figures, after: Figures, limits: Mapping[str, float], release:
         for name, limit in limits.items()
     ]
     return all(held)
+
+
+def _pin_to_one_core() -> None:
+    """Pin the calling thread, and so the processes that it starts."""
+    if sys.platform == "linux":
+        os.sched_setaffinity(0, {max(os.sched_getaffinity(0))})
 
 
 def _copy_sides(folder: Path, archive: bytes) -> tuple[Path, Path]:
