@@ -21,7 +21,7 @@ description:
   - The output does not grow with the number of hosts. Hosts on which a task changed something, or failed for the same
     reason, share a line. So do hosts with equal counts in a long recap.
   - Once enabled, the callback needs no further configuration. The callback hides skipped tasks and the warning about a
-    discovered Python interpreter.
+    discovered Python interpreter. A task that is retried gets one line, however often it is.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
 extends_documentation_fragment:
   - default_callback
@@ -368,6 +368,14 @@ class CallbackModule(Default):
         elif not result.task.ignore_unreachable:
             message = _indented(result.result.get("msg", ""))
             self._report("UNREACHABLE", self.host_label(result), result.task, [message])
+
+    def v2_runner_retry(self, result: Any) -> None:
+        text = self._format_task_line("retrying", self.host_label(result), result.task)
+        if self._display.verbosity:
+            super().v2_runner_retry(result)
+        elif text not in self._already_shown:
+            self._already_shown.add(text)
+            self._report("retrying", self.host_label(result), result.task)
 
     def v2_runner_item_on_failed(self, result: Any) -> None:
         self._collect_secrets(result)

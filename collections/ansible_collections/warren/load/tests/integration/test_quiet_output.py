@@ -33,6 +33,8 @@ PLAYBOOK = """
       block:
         - name: First
           ansible.builtin.fail: {msg: the same sentence}
+          retries: 3
+          delay: 0
       rescue:
         - name: Again
           ansible.builtin.fail: {msg: the same sentence}
@@ -183,6 +185,7 @@ def test_quiet_output(tmp_path: Path) -> None:
     assert all(int(line.partition(" ")[0]) >= 3 for line in signs)
     assert [line for line in lines if line not in signs] == [
         "changed   localhost: Slow",
+        "retrying  localhost: First",
         "FAILED    localhost: First",
         "  the same sentence",
         "FAILED    localhost: Again",
