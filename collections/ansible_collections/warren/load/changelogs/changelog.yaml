@@ -205,6 +205,8 @@ releases:
         - A step of the generator's clock, or a record that a heartbeat restores,
           no longer counts as a wrong reply. A full disk no longer counts against
           a build in a comparison.
+        - The first manager gets eight attempts to start instead of three, because
+          Warren v1.6.0 often crashes at start-up on a fast CPU.
         - Image archives may be compressed, and may hold only some platforms of an
           image, as ``docker save`` writes them.
         - Managers and workers that you started by hand are found under any name,

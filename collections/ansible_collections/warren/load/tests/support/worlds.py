@@ -689,7 +689,7 @@ class World:
             if node is not self.first:
                 self._add(node)
 
-    def _init_cluster(self, tries: int = 3) -> None:
+    def _init_cluster(self, tries: int = 8) -> None:
         """Start the first manager. Retry if it crashes because it prints its tokens before it has elected itself."""
         for number in range(1, tries + 1):
             process = self.first.start("cluster", "init", *self.program.init_flags)
@@ -697,7 +697,7 @@ class World:
                 process.wait_for(READY)
                 return
             except WorldError:
-                if number == tries or process.running or not process.stdout.endswith("Worker Token:\n"):
+                if number == tries or "Worker Token:" not in process.stdout or "nil pointer" not in process.stderr:
                     raise
                 self.first.wipe()
 

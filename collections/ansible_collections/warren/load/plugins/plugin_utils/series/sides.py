@@ -140,7 +140,7 @@ def _manager(default: Callable[[str], t.Any], settings: Settings) -> Start:
         "ready_pattern": "gRPC API listening on",
         "ready_ports": [settings["me"]["api_address"]],
         "ready_timeout": 60,
-        "retries": 2,
+        "retries": 7,
     }
 
 

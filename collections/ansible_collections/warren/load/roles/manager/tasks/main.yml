@@ -46,9 +46,10 @@
     ready_ports: ["{{ manager_cluster.me.api_address }}"]
     ready_timeout: 60
   register: manager_founded
-  # Retry, because Warren creates its join tokens without waiting to become leader, and occasionally exits as a result.
+  # Retry, because Warren creates its join tokens without waiting to become leader, and exits if it is not yet.
+  # The faster the CPU generates the CA's key, the more often that happens, and a comparison starts dozens of managers.
   until: manager_founded is not failed or manager_founded.returncode | default(none, true) is none
-  retries: 2
+  retries: 7
   delay: 0
   when: manager_founds
 

@@ -64,6 +64,19 @@ def test_a_manager_that_dies_breaks_the_round_off_and_only_its_side_gets_results
     assert "\nnew: " in (comparison.series.folder / "logs/round.log").read_text()
 
 
+def test_a_manager_that_loses_its_start_up_race_five_times_in_a_row_still_runs(tmp_path):
+    starts = tmp_path / "starts"
+
+    def answer(spec):
+        unlucky = 'echo >>"$0"; [ "$(wc -l <"$0")" -gt 5 ] || exit 2; exec "$@"'
+        spec["sides"][0]["manager"]["argv"][:0] = ["sh", "-c", unlucky, str(starts)]
+        return {"sides": on_loopback(spec, lambda phase, sides: None)}
+
+    documents = Comparison(tmp_path, answer, **QUICK).play()
+    assert starts.read_text() == "\n" * 6
+    assert [failed(one) for one in documents.values()] == [set(), set()]
+
+
 def test_a_manager_that_does_not_start_is_named(tmp_path):
     documents = compare(tmp_path, variables={"manager_program": ["sh", "-c", "echo panic: early; exit 3"]}).play()
     assert ["exit code 3 before it was ready. panic: early" in abort_reason(one) for one in documents.values()] == [
