@@ -93,6 +93,8 @@ class LeanClient:
     The ``closed`` attribute counts how often the server closed the connection, by reason.
     """
 
+    _protocol: type[Connection] = Connection
+
     def __init__(self, address: str, resolved: Resolved, dialect: Dialect) -> None:
         if HPACK_IMPORT_ERROR is not None:
             raise HPACK_IMPORT_ERROR
@@ -137,7 +139,7 @@ class LeanClient:
     async def open(self) -> None:
         """Connect to the manager. Raises Unreachable if nothing answers or the handshake fails."""
         host, port = split_address(self.address)
-        connection = Connection(self)
+        connection = self._protocol(self)
         protocol = (
             TlsLayer(connection, self._context, self._resolved.server_name or host) if self._context else connection
         )

@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""A hollow worker's own connection to its manager, which reconnects as grpc-go 1.76 does.
+"""A hollow worker's own connection to its manager, which reconnects and pings as grpc-go 1.76 does.
 
 grpc-go waits after every failed attempt (clientconn.go, resetTransportAndUnlock). The connection is a LeanClient,
 because a thousand channels of the gRPC library take about twice the CPU and memory.
@@ -14,20 +14,21 @@ import asyncio
 import random
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api import http2
 from ansible_collections.warren.load.plugins.module_utils.api.channel import Resolved
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable
-from ansible_collections.warren.load.plugins.module_utils.api.http2 import HPACK_IMPORT_ERROR
 from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 
-if HPACK_IMPORT_ERROR is not None:  # on import, so that the command line names the missing library
-    raise HPACK_IMPORT_ERROR
+if http2.HPACK_IMPORT_ERROR is not None:  # on import, so that the command line names the missing library
+    raise http2.HPACK_IMPORT_ERROR
 
 # grpc-go's backoff.DefaultConfig and minConnectTimeout, in simulated seconds.
 BASE_DELAY, MULTIPLIER, JITTER, MAX_DELAY = 1.0, 1.6, 0.2, 120.0
 CONNECT_TIMEOUT = 20.0
 MIN_CONNECT_TIMEOUT = 5.0  # in real seconds, because the network is not sped up like the timers
+BDP_PING = bytes((2, 4, 16, 16, 9, 14, 7, 7))
 
 
 def delays(rng: random.Random, longest: float = MAX_DELAY) -> t.Iterator[float]:
@@ -39,11 +40,38 @@ def delays(rng: random.Random, longest: float = MAX_DELAY) -> t.Iterator[float]:
         yield delay * rng.uniform(1 - JITTER, 1 + JITTER)
 
 
+class _PingingProtocol(http2.Connection):
+    """Answers received data with a window update and a ping, unless its last ping is still unanswered.
+
+    That is how grpc-go estimates the bandwidth-delay product (http2_client.go, handleData). Each ping costs the manager
+    a read and a write.
+    """
+
+    _pinging = False
+
+    def _acknowledge(self, received: int) -> None:
+        if self._pinging or not received:
+            super()._acknowledge(received)
+            return
+        increment, self._unacknowledged, self._pinging = self._unacknowledged + received, 0, True
+        self._write(
+            http2.frame(http2.WINDOW_UPDATE, 0, 0, increment.to_bytes(4, "big")),
+            http2.frame(http2.PING, 0, 0, BDP_PING),
+        )
+
+    def _ping(self, flags: int, stream: int, payload: bytes) -> None:
+        super()._ping(flags, stream, payload)
+        if flags & http2.ACK:
+            self._pinging = False
+
+
 class Connection(LeanClient):
     """One connection. After an attempt to connect has failed, calls fail at once until a later attempt succeeds.
 
     If ``eager`` is set, the wait between attempts does not grow. Must be created inside a running event loop.
     """
+
+    _protocol = _PingingProtocol
 
     def __init__(
         self, address: str, resolved: Resolved, dialect: Dialect, clock_factor: float = 1.0, *, eager: bool = False

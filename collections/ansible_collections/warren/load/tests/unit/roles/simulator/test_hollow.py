@@ -19,12 +19,14 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils import hollow_log
+from ansible_collections.warren.load.plugins.module_utils.api import http2
 from ansible_collections.warren.load.plugins.module_utils.api.call import Request
 from ansible_collections.warren.load.plugins.module_utils.api.channel import PLAINTEXT
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES, PURGE_MARK
+from ansible_collections.warren.load.tests.support import http2_server
 from warren_simulator import connection
 from warren_simulator import fleet as fleet_module
 from warren_simulator.fleet import Fleet, FleetOptions
@@ -609,3 +611,17 @@ def test_a_connection_keeps_no_old_heartbeats():
             return sum(isinstance(one, Request) and b"kept-" in one.message for one in gc.get_objects())
 
     assert asyncio.run(scenario()) <= 1
+
+
+def test_a_connection_pings_after_each_reply_as_grpc_go_does():
+    async def scenario():
+        server = http2_server.Http2Server(lambda peer, stream: peer.say(http2_server.reply(stream, b"abc")))
+        async with server.running(), connection.Connection(server.address, PLAINTEXT, Dialect.TASKS) as own:
+            for _call in range(4):
+                await own.call("Heartbeat", b"", 30)
+            return server.peers[0].heard
+
+    heard = [(kind, payload) for kind, _flags, _stream, payload in asyncio.run(scenario())]
+    between_calls = [(http2.WINDOW_UPDATE, (8).to_bytes(4)), (http2.PING, connection.BDP_PING)]
+    requests = [index for index, (kind, _payload) in enumerate(heard) if kind == http2.HEADERS]
+    assert [heard[index - 2 : index] for index in requests[1:]] == [between_calls] * 3
