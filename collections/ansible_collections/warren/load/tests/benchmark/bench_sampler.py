@@ -19,7 +19,7 @@ from ansible_collections.warren.load.tests.support.worlds import World, simulato
 
 CPU, MEMORY = "CPU (% of a core)", "memory (MB)"
 LIMITS = {CPU: 1.3, MEMORY: 1.1}
-SECONDS = 30.0
+SECONDS = 60.0  # its CPU time is counted in ticks of 10 ms, and is about 5 ms a second
 
 
 def measure() -> Figures:

@@ -34,8 +34,8 @@ PARTS = {"hollow-workers": HOLLOW, "--bind-addr": SIMULATOR, "sampler.pyz": GENE
     f"AnsiballZ_{phase}": GENERATOR for phase in ("create", "await_containers", "latency", "cleanup")
 }
 LIMITS = {
-    f"{ANSIBLE}: CPU (s)": 0.9,
-    f"{GENERATOR}: CPU (s)": 0.95,
+    f"{ANSIBLE}: CPU (s)": 0.85,
+    f"{GENERATOR}: CPU (s)": 0.9,
     f"{HOLLOW}: CPU (s)": 0.65,
     f"{SIMULATOR}: CPU (s)": 1.0,
     f"{GENERATOR}: memory (MB)": 1.1,
