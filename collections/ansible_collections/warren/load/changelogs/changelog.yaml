@@ -231,8 +231,8 @@ releases:
       minor_changes:
         - By default, a cleanup ends when Warren has made no progress for two minutes,
           whatever the size of the load.
-        - Hollow workers, and starts of modules on the controller, take about half
-          the CPU time. If you run the simulator's archive in your own Python, install
+        - Hollow workers take about 40 % less CPU time, and starts of modules on the
+          controller 60 % less. If you run the simulator's archive in your own Python, install
           hpack there.
         - On AWS, ``warren_load_manager_disk_type=io2`` gives the managers a faster
           disk. The GitHub action has the input ``worker-kind``.
