@@ -120,7 +120,7 @@ def test_a_leader_is_killed_and_comes_back(up: Sandbox) -> None:
     phases = {phase["name"]: phase["status"] for phase in found["run"]["phases"]}
     assert {phases[name] for name in ("create", "probe", "faults", "recovery", "audit_writes")} == {"ok"}
     said = " ".join((up.results / "latest/report.txt").read_text(encoding="utf-8").split())
-    assert f"{was}: kill, " in said
+    assert f"Fault: kill of {was}, " in said
     assert f"{was} runs again (rejoined under the old name, with an empty data directory)" in said
     assert f"After the loss of {was} all 2 workers went down" in said
     assert "New Leader: " in (up.results / "latest/report.md").read_text(encoding="utf-8")
@@ -198,7 +198,7 @@ def test_a_loss_that_nobody_notices_fails_the_run(sandbox: Sandbox) -> None:
     assert run.rc == 2
     loss = results(sandbox)["measurements"]["loss"]
     assert (loss["undetected"], loss["down"], loss["replaced"]) == (1, 0, 0)
-    assert red(sandbox) == ["recovery", "worker-undetected", "replicas-missing"]  # it is waited for in vain
+    assert red(sandbox) == ["worker-undetected", "replicas-missing", "recovery"]  # it is waited for in vain
     assert sandbox.processes() == {}
 
 
