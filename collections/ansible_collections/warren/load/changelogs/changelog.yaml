@@ -207,6 +207,7 @@ releases:
           a build in a comparison.
         - The first manager gets eight attempts to start instead of three, because
           Warren v1.6.0 often crashes at start-up on a fast CPU.
+        - Extra containers that ran before a fault no longer count as its replacements.
         - Image archives may be compressed, and may hold only some platforms of an
           image, as ``docker save`` writes them.
         - Managers and workers that you started by hand are found under any name,

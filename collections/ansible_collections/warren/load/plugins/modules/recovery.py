@@ -82,7 +82,8 @@ measurements:
       all of them run. Otherwise C(why) says why the phase ended.
     - C(touched) counts the services that had a container on a worker that went down. C(restored_at) is when all
       containers of those services ran again.
-    - C(replaced) counts the replacement containers, and C(last_replaced) is when the last one was seen.
+    - C(replaced) counts the replacement containers that appeared after the first fault, and C(last_replaced) is when
+      the last one was seen.
     - C(placed_on_lost) counts the containers that the scheduler placed on a worker after that worker was lost. That
       count excludes containers that were already present at the first poll after the fault.
     - C(bystanders) counts the running containers that stopped on workers that the fault did not hit, and

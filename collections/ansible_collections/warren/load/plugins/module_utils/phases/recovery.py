@@ -412,7 +412,8 @@ def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress)
     for name, replicas in slots(sizes, ()).items():
         # Sort records by when a poll first saw them, because their timestamps may come from different leaders' clocks.
         ordered = sorted(records[name], key=lambda one: (sightings.first_seen[one.id], nanoseconds(one.created_at)))
-        replacements += [sightings.first_seen[one.id] for one in ordered[replicas:]]
+        extra = (sightings.first_seen[one.id] for one in ordered[replicas:])
+        replacements += [seen for seen in extra if seen >= min(over.hit.values(), default=0.0)]
         # Only containers placed before their node came back were affected by the fault.
         affected = [one for one in ordered if sightings.first_seen[one.id] < down.get(one.node_id, 0.0)]
         if affected:

@@ -333,3 +333,16 @@ def test_records_that_an_earlier_fault_left_are_not_replacements(look, cluster):
     look.over(load=False, lost=[], silent=False)
     measured = look(steady=True).measurements
     assert (measured["records"], measured["replaced"], measured["bystanders"]) == (6, 0, 0)
+
+
+def test_extra_containers_that_ran_before_the_fault_are_not_replacements(look, cluster):
+    for service in cluster.services.values():
+        cluster.add_container(service, 0.0)
+
+    def story(looks):
+        if looks == 4:
+            look.hit("manager-1", time.time())
+            look.over(lost=[], silent=False)
+
+    measured = look(story).measurements
+    assert (measured["records"], measured["replaced"], measured["last_replaced"]) == (6, 0, None)
