@@ -33,6 +33,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.channel import Security
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Manager
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     HEARTBEAT,
     RECONCILER_TICK,
@@ -167,13 +168,15 @@ class Side:
 
     def spread_stops(self) -> dict[str, int]:
         """Stop containers evenly over 15 s, and return how many records each way of stopping them leaves."""
+        run_id = new_run_id()  # a hollow worker runs only the services of load tests
 
-        def create(name: str, replicas: int) -> str:
+        def create(number: int, replicas: int) -> str:
+            name = service_name(run_id, number)
             reply = self.api.write("CreateService", name=name, image=GOOD, mode="replicated", replicas=replicas)
             return str(reply.service.id)
 
-        updated = [create(f"update-{number}", 1) for number in range(UPDATES)]
-        scaled = create("scale", SCALE_DOWNS + 1)
+        updated = [create(number, 1) for number in range(1, UPDATES + 1)]
+        scaled = create(UPDATES + 1, SCALE_DOWNS + 1)
 
         def ours() -> dict[str, t.Any]:
             return {key: one for key, one in self.running().items() if one.service_id in (*updated, scaled)}
