@@ -408,12 +408,13 @@ def _measurements(sightings: RecoveryTracker, sizes: Sizes, over: FaultProgress)
         if one.id not in sightings.ended_before:
             records[slot_of(one, sizes)].append(one)
     touched, on_lost, replacements = set(), 0, []
+    began = min(over.hit.values(), default=0.0)
     # Only replicas can run elsewhere. The container of a global service waits for its node.
     for name, replicas in slots(sizes, ()).items():
         # Sort records by when a poll first saw them, because their timestamps may come from different leaders' clocks.
         ordered = sorted(records[name], key=lambda one: (sightings.first_seen[one.id], nanoseconds(one.created_at)))
         extra = (sightings.first_seen[one.id] for one in ordered[replicas:])
-        replacements += [seen for seen in extra if seen >= min(over.hit.values(), default=0.0)]
+        replacements += [seen for seen in extra if seen >= began]
         # Only containers placed before their node came back were affected by the fault.
         affected = [one for one in ordered if sightings.first_seen[one.id] < down.get(one.node_id, 0.0)]
         if affected:
