@@ -206,7 +206,7 @@ releases:
           no longer counts as a wrong reply. A full disk no longer counts against
           a build in a comparison.
         - The first manager gets eight attempts to start instead of three, because
-          Warren v1.6.0 often crashes at start-up on a fast CPU.
+          Warren v1.6.0 sometimes crashes at start-up.
         - Extra containers that ran before a fault no longer count as its replacements.
         - Image archives may be compressed, and may hold only some platforms of an
           image, as ``docker save`` writes them.

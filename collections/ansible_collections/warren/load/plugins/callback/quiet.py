@@ -21,7 +21,7 @@ description:
   - The output does not grow with the number of hosts. Hosts on which a task changed something, or failed for the same
     reason, share a line. So do hosts with equal counts in a long recap.
   - Once enabled, the callback needs no further configuration. The callback hides skipped tasks and the warning about a
-    discovered Python interpreter. A task that is retried gets one line, however often it is.
+    discovered Python interpreter. All retries of a task share one line.
   - With C(-v), or with E(ANSIBLE_STDOUT_CALLBACK=default), everything is shown as Ansible usually does.
 extends_documentation_fragment:
   - default_callback

@@ -5,7 +5,7 @@
 """A hollow worker's own connection to its manager, which reconnects and pings as grpc-go 1.76 does.
 
 grpc-go waits after every failed attempt (clientconn.go, resetTransportAndUnlock). The connection is a LeanClient,
-because a thousand channels of the gRPC library take about twice the CPU and memory.
+because a thousand channels of the gRPC library take much more CPU and memory.
 """
 
 from __future__ import annotations
