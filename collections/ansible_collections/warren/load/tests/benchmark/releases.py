@@ -60,8 +60,10 @@ def compare(
         print(f"skipped: needs commit {release} in git's history")
         return NOT_AT_HAND
     print(machine(), flush=True)
-    pool = ThreadPoolExecutor(2 if together else 1, initializer=_pin_to_one_core if one_core else None)
-    with tempfile.TemporaryDirectory(prefix="wl-bench-") as folder, pool:
+    with (
+        tempfile.TemporaryDirectory(prefix="wl-bench-") as folder,
+        ThreadPoolExecutor(2 if together else 1, initializer=_pin_to_one_core if one_core else None) as pool,
+    ):
         sides = _copy_sides(Path(folder), archive.stdout)
         before, after = pool.map(_measure_side, sides, range(2))
     return int(not judge(before, after, limits, release))
