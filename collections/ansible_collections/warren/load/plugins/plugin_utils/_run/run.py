@@ -195,7 +195,8 @@ class Run:
 
     @cached
     def _built_in_objectives(self) -> list[Result]:
-        return list(self.variables.loader.load_from_file(self.variables.get("load_built_in_objectives"), cache="none"))
+        """The rows are read-only: `unsafe` skips Ansible's deep copy, which costs more than parsing the file."""
+        return list(self.variables.loader.load_from_file(self.variables.get("load_built_in_objectives"), unsafe=True))
 
     @overridable("load_objectives")
     def objectives(self) -> list[Result]:

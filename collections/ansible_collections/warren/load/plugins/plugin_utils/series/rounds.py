@@ -85,7 +85,8 @@ class Rounds:
         shutil.rmtree(batch.series.folder / TRACES, ignore_errors=True)
         spec, started = self._spec(batch), _now().isoformat()
         sides = self._run(spec, log, on_output)
-        objectives = self._context[2].load_from_file(f"{COLLECTION}/roles/load/files/objectives.yml")
+        # The rows are only read, and `unsafe` skips their deep copy.
+        objectives = self._context[2].load_from_file(f"{COLLECTION}/roles/load/files/objectives.yml", unsafe=True)
         documents = {}
         for one in (one for one in spec["sides"] if one["name"] in sides):
             known = self._known(batch, one)
