@@ -16,9 +16,6 @@ import functools
 import math
 import random
 import typing as t
-from pathlib import Path
-
-import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.api.timers import SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.engine import generator_audit, write_audit
@@ -44,10 +41,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.process_figure
 from ansible_collections.warren.load.plugins.plugin_utils.settings.load_plan import latency_plan
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES
 from ansible_collections.warren.load.plugins.plugin_utils.settings.values import Public
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 from .concurrent_reads import reads
 
-OBJECTIVES = Path(__file__).parents[2] / "roles/load/files/objectives.yml"
 EPOCH = 1.8e9  # Unix time at the start of the window
 RUN_ID = "20260101-000000-0000"
 TIMED_OUT = "ListServices: the deadline of 10 s has passed (DEADLINE_EXCEEDED)"
@@ -97,7 +94,7 @@ class World:
 @functools.cache
 def rows() -> list[Row]:
     """The product's own objectives."""
-    return load_rows(yaml.safe_load(OBJECTIVES.read_text(encoding="utf-8")))
+    return load_rows(built_in_objectives())
 
 
 def run(world: World, scale: str, seed: int) -> tuple[dict[str, str], list[str]]:

@@ -12,13 +12,12 @@ import time
 import types
 from unittest import mock
 
-import yaml
-
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.phases import capacity
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.phases import run_phase
-from ansible_collections.warren.load.tests.support.worlds import COLLECTION, python_environment
+from ansible_collections.warren.load.tests.support.worlds import python_environment
 
 CLOCK_FACTOR = 10.0
 # The built-in limits of the scheduler, on a clock that is ten times as fast.
@@ -26,7 +25,7 @@ FAST_SCHEDULER = {"id": "scheduler-latency", "limits": {"target": 0.5, "acceptab
 
 
 def objectives(*changes):
-    rows = yaml.safe_load((COLLECTION / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+    rows = built_in_objectives()
     return json.loads(json.dumps(merge(rows, list(changes))))
 
 

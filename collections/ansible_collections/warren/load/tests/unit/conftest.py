@@ -2,11 +2,16 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""What holds for every unit test: none is timed."""
+"""Settings for all unit tests."""
 
 from __future__ import annotations
+
+import gc
 
 import hypothesis
 
 hypothesis.settings.register_profile("untimed", deadline=None)
 hypothesis.settings.load_profile("untimed")
+
+# Each worker keeps all tests and their imports in memory. At the default threshold, it scans them far too often.
+gc.set_threshold(50_000)

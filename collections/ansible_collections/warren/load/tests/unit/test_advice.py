@@ -9,10 +9,10 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import yaml
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 COLLECTION = Path(__file__).parents[2]
-ROWS = yaml.safe_load((COLLECTION / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+ROWS = built_in_objectives()
 ADVICE = "\n".join(line for row in ROWS for line in row.get("advice", ()))
 
 

@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._released import outco
 from ansible_collections.warren.load.plugins.plugin_utils.history.folder import read_runs
 from ansible_collections.warren.load.plugins.plugin_utils.report import junit
 from ansible_collections.warren.load.plugins.plugin_utils.results import document as results
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
@@ -34,7 +35,7 @@ from .reading import act, assert_shows_whole_run
 
 CASES = yaml.safe_load((RELEASED / "7f81323/junit-cases.yml").read_text())
 OBJECTIVES = ROOT / "collections/ansible_collections/warren/load/roles/load/files/objectives.yml"
-BUILT_IN = yaml.safe_load(OBJECTIVES.read_text())
+BUILT_IN = built_in_objectives()
 READ_AND_WRITE = {"latency": {"methods": [{"method": "ListNodes"}, {"method": "DeleteSecret", "write": True}]}}
 REWORDED = [{**row, "sentence": "Other words."} for row in BUILT_IN]
 

@@ -11,10 +11,10 @@ import json
 from pathlib import Path
 
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.runs import make_run
 
 HERE = Path(__file__).parent
@@ -67,7 +67,7 @@ def environment(marks):
 
 
 def options(name, scale, services, marks, **changes):
-    rows = yaml.load((COLLECTION / "roles/load/files/objectives.yml").read_text(), yaml.CSafeLoader)
+    rows = built_in_objectives()
     measured = measurements(name)
     audit = {"generator": {"valid": True, "reasons": [], "shares_host_with": []}}
     given = {

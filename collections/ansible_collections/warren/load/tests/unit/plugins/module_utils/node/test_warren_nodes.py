@@ -46,8 +46,18 @@ os._exit(0)
 """
 
 
+@pytest.fixture(scope="module")
+def programs(tmp_path_factory):
+    """Two copies of Python. Only `node` has Warren's signature."""
+    folder = tmp_path_factory.mktemp("programs")
+    for name, signature in (("node", b" ".join(warren_nodes.SIGNATURE)), ("other", b"")):
+        (folder / name).write_bytes(Path(sys.executable).read_bytes() + signature)
+        (folder / name).chmod(0o755)
+    return list(folder.iterdir())
+
+
 @pytest.fixture
-def start(tmp_path, monkeypatch):
+def start(tmp_path, monkeypatch, programs):
     """Return a function that runs a shell command in a folder with `node` and `other`, and returns the node's pid.
 
     Only those commands are in the process table, because other tests start nodes at the same time.
@@ -59,9 +69,8 @@ def start(tmp_path, monkeypatch):
             return os.getsid(pid) in sessions
 
     monkeypatch.setattr(process_table, "all_arguments", lambda: {p: a for p, a in all_arguments().items() if is_own(p)})
-    for name, signature in (("node", b" ".join(warren_nodes.SIGNATURE)), ("other", b"")):
-        (tmp_path / name).write_bytes(Path(sys.executable).read_bytes() + signature)
-        (tmp_path / name).chmod(0o755)
+    for program in programs:
+        (tmp_path / program.name).hardlink_to(program)
     (tmp_path / "sitecustomize.py").write_text(NODE)
     libraries = {"LD_LIBRARY_PATH": f"{sys.base_prefix}/lib", "PYTHONHOME": sys.base_prefix}
     with contextlib.ExitStack() as stack:

@@ -6,10 +6,8 @@ from __future__ import annotations
 
 import re
 import typing as t
-from pathlib import Path
 
 import pytest
-import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
@@ -25,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
     samples_needed,
 )
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 LATENCY = {
     "id": "p99",
@@ -570,9 +569,7 @@ def test_the_lowest_limit_of_a_size_follows_fail_at(fail_at, verdicts):
         assert size["verdict"] == verdict, created
 
 
-SHIPPED = load_rows(
-    yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
-)
+SHIPPED = load_rows(built_in_objectives())
 
 
 def a_run(services, replicas, nodes, **changes):
@@ -771,7 +768,7 @@ def test_a_number_that_no_limit_is_for_is_not_judged():
 
 
 def built_in(name, measurements, audit, scenario="load"):
-    rows = load_rows(yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text()))
+    rows = load_rows(built_in_objectives())
     found = judge(measurements, audit, rows, scale="small", scenario=scenario)["judgements"]
     return next(entry["verdict"] for entry in found if entry["id"] == name)
 

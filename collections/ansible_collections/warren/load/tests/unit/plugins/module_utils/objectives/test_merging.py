@@ -15,9 +15,10 @@ from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 ROLE = Path(__file__).parents[5] / "roles/load"
-BUILT_IN = yaml.safe_load((ROLE / "files/objectives.yml").read_text(encoding="utf-8"))
+BUILT_IN = built_in_objectives()
 OWN = {
     "id": "slow-creations",
     "sentence": "No creation takes long.",

@@ -5,7 +5,6 @@
 from __future__ import annotations
 
 import typing as t
-from pathlib import Path
 
 import pytest
 import yaml
@@ -17,8 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.measurement
 )
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError, load_rows
 from ansible_collections.warren.load.plugins.module_utils.units import UNITS
-
-SHIPPED = Path(__file__).parents[5] / "roles/load/files/objectives.yml"
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 
 def row(**changes):
@@ -133,7 +131,7 @@ def test_expressions_of_every_kind_are_understood(path):
 
 
 def test_the_shipped_rows_are_the_guide_s_table():
-    rows = {entry.id: entry for entry in load_rows(yaml.safe_load(SHIPPED.read_text()))}
+    rows = {entry.id: entry for entry in load_rows(built_in_objectives())}
     table = {
         "manager-memory": (256, 512, 512),
         "worker-memory": (128, 256, 256),

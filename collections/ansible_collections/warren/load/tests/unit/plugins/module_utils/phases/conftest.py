@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import itertools
 import time
 import typing as t
@@ -187,6 +188,12 @@ class DoubleCluster:
                 one.desired_state = "shutdown"
             elif one.node_id in nodes and one.desired_state == "shutdown" and one.actual_state == "complete":
                 del self.containers[one.id]
+
+
+@pytest.fixture(autouse=True)
+def _no_full_collections(monkeypatch):
+    """A phase collects garbage before it times calls. In pytest's large heap, that takes longer than most tests."""
+    monkeypatch.setattr(gc, "collect", lambda: 0)
 
 
 @pytest.fixture

@@ -5,10 +5,7 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
@@ -19,10 +16,11 @@ from ansible_collections.warren.load.plugins.module_utils.phases.convergence imp
     availability,
     time_to_converge,
 )
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 from .conftest import RUN_ID
 
-SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text()))
+SHIPPED = load_rows(built_in_objectives())
 STATES = {
     "": ("running", "running"),
     "+": ("running", "pending"),

@@ -8,10 +8,8 @@ import gzip
 import os
 import signal
 import time
-from pathlib import Path
 
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
@@ -19,10 +17,11 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.judging imp
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.phases import calling, latency, methods
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 from .conftest import RUN_ID, DoubleLeanClient
 
-OBJECTIVES = yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+OBJECTIVES = built_in_objectives()
 ROWS = load_rows(OBJECTIVES)
 
 

@@ -4,20 +4,18 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
 
 import pytest
-import yaml
 from hypothesis import given
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import SCENARIOS
-from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import RULES, find
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 
 def sentences(measurements=None, **rest):
@@ -108,7 +106,7 @@ def test_delete_is_blamed_only_for_records_that_outlasted_it(behind, removed, se
 
 def judged_as(scenario):
     """A judgement that lists the scenario's built-in objectives."""
-    rows = yaml.safe_load(Path(COLLECTION, "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+    rows = built_in_objectives()
     return {"judgement": {"objectives": [row for row in rows if scenario in row.get("scenarios", [scenario])]}}
 
 

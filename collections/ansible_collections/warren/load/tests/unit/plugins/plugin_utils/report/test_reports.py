@@ -24,18 +24,16 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.banner import r
 from ansible_collections.warren.load.plugins.plugin_utils.report.markdown import LIMIT as COMMENT
 from ansible_collections.warren.load.plugins.plugin_utils.report.reports import files, printed_lines, screen_lines
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import LIMIT, encode
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.support.results_rules import SCHEMA, strict_problems
 from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.conftest import (
-    COLLECTION,
     environment,
     measurements,
 )
 
-import yaml  # isort: skip
-
 # Documents are too large to be made smaller in reasonable time.
 PLAIN = (Phase.explicit, Phase.generate)
-ROWS = load_rows(yaml.safe_load((COLLECTION / "roles/load/files/objectives.yml").read_text()))
+ROWS = load_rows(built_in_objectives())
 VALIDATOR = jsonschema.Draft202012Validator(json.loads(SCHEMA.read_text()))
 RECORDED = [measurements("small"), measurements("large-failed")]
 

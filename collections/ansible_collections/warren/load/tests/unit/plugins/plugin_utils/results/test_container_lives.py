@@ -4,17 +4,15 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results.container_lives import container_metrics
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
-SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text()))
+SHIPPED = load_rows(built_in_objectives())
 AWAITED = {"await": {"expected": 3, "running": 3, "last_running": 20.0}}
 
 

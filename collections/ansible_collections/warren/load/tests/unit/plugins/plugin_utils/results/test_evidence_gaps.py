@@ -9,10 +9,8 @@ from __future__ import annotations
 import json
 import os
 import time
-from pathlib import Path
 
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, footprint, journald, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import (
@@ -29,11 +27,12 @@ from ansible_collections.warren.load.plugins.module_utils.unreadable import Tall
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
 from ansible_collections.warren.load.plugins.plugin_utils.results import container_lives, process_figures
 from ansible_collections.warren.load.plugins.plugin_utils.results.leaks import leaks
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 from .test_container_lives import AWAITED, host, living, run
 from .test_leaks import moment, process, rounds
 
-SHIPPED = load_rows(yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text()))
+SHIPPED = load_rows(built_in_objectives())
 PAGE = "# TYPE go_goroutines gauge\ngo_goroutines 57\nwarren_nodes_total 2\nwarren_rate NaN\n\n"
 GAP = {"source": "ctr events", "process": "", "count": 2, "example": "what is this"}
 linux = pytest.mark.skipif(not process_table.has_proc(), reason="needs /proc")

@@ -5,19 +5,17 @@
 
 from __future__ import annotations
 
-from pathlib import Path
-
 import pytest
-import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import metrics_page
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils.results.published_targets import published_target_metrics
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from warren_simulator.metrics import Histogram
 
-ROWS = yaml.safe_load((Path(__file__).parents[5] / "roles/load/files/objectives.yml").read_text(encoding="utf-8"))
+ROWS = built_in_objectives()
 RAFT, RECONCILE = "warren_raft_apply_duration_seconds", "warren_reconciliation_duration_seconds"
 
 

@@ -6,17 +6,14 @@
 
 from __future__ import annotations
 
-from pathlib import Path
 from typing import Any
-
-import yaml
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import number, summary
-from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._released.outcome import outcome
 from ansible_collections.warren.load.plugins.plugin_utils.results.rounds import merge_rounds
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 
 def created(first_sent: float, **more: Any) -> dict[str, Any]:
@@ -128,9 +125,7 @@ def test_of_one_round_all_stays_and_of_none_there_is_nothing() -> None:
 
 
 def test_a_bad_first_round_fails_the_run() -> None:
-    rows = load_rows(
-        yaml.safe_load((Path(COLLECTION, "roles/load") / "files/objectives.yml").read_text(encoding="utf-8"))
-    )
+    rows = load_rows(built_in_objectives())
 
     def verdicts(create: list[dict[str, Any]], wait: list[dict[str, Any]]) -> dict[str, str]:
         told = {"create": merge_rounds(create), "await": merge_rounds(wait)}

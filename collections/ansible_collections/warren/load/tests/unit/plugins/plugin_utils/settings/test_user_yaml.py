@@ -18,9 +18,10 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.paths import C
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import files
 from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, services_file
 from ansible_collections.warren.load.plugins.plugin_utils.settings.user_yaml import YamlError, line_of, parse, read
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 OBJECTIVES = Path(COLLECTION, "roles/load/files/objectives.yml")
-BUILT_IN = yaml.safe_load(OBJECTIVES.read_text(encoding="utf-8"))
+BUILT_IN = built_in_objectives()
 SECRETS = [("default", VaultSecret(b"made up for this test"))]
 
 
