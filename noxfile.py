@@ -106,7 +106,7 @@ def mypy(session: nox.Session) -> None:
 @nox.session(python=False, tags=["test", "check"])
 def unit(session: nox.Session) -> None:
     """Unit tests; with `-- --cov` their coverage."""
-    pytest(session, "-n3", "-q", "scripts", f"{TESTS}/unit")
+    pytest(session, "-n3", "--dist=worksteal", "-q", "scripts", f"{TESTS}/unit")
 
 
 @nox.session(python=False, tags=["test", "integration"], allow_parallel=False)
@@ -183,8 +183,8 @@ def on_other_python(version: str, part: str, *selection: str) -> None:
     and pylint infers types from the source of the standard library.
     """
 
-    # Not in parallel: runs of ansible-test share tests/output.
-    @nox.session(name=f"{part}-{version}", python=False, tags=["rest", "other-pythons"], allow_parallel=False)
+    # ansible-lint runs alone: it uses all cores, and shares its virtual environment with sanity on the same Python.
+    @nox.session(name=f"{part}-{version}", python=False, tags=["rest", "other-pythons"], allow_parallel=part != "lint")
     def session_on_python(session: nox.Session) -> None:
         python = ["scripts/with-python", version]
         if subprocess.call([*python, "-c", ""]) == NOT_AT_HAND:

@@ -11,6 +11,7 @@ import os
 import re
 import subprocess
 import sys
+import tempfile
 from pathlib import Path
 
 import packages
@@ -49,18 +50,25 @@ def get_pip_versions() -> list[str]:
     return sorted(set(re.findall(r"pip='(\d+(?:\.\d+)+)'", source.read_text(encoding="utf-8"))))
 
 
+def write_atomically(file: Path, text: str, mode: int = 0o644) -> None:
+    """Replace a file that another session may be reading."""
+    with tempfile.NamedTemporaryFile("w", encoding="utf-8", dir=file.parent, delete=False) as stream:
+        stream.write(text)
+    Path(stream.name).chmod(mode)
+    Path(stream.name).replace(file)
+
+
 def private_home(variables: dict[str, str]) -> None:
     """Makes the sessions' home, so that no test depends on what a person keeps in theirs."""
     cache = HOME / ".ansible/test/cache"
     cache.mkdir(parents=True, exist_ok=True)
-    (HOME / ".gitconfig").write_text(f"[safe]\n\tdirectory = {ROOT}\n", encoding="utf-8")
+    write_atomically(HOME / ".gitconfig", f"[safe]\n\tdirectory = {ROOT}\n")
     overrides = HOME / "overrides.txt"
-    overrides.write_text(OVERRIDES, encoding="utf-8")
+    write_atomically(overrides, OVERRIDES)
     text = GET_PIP.format(pip=PIP.format(python=sys.executable, overrides=str(overrides), variables=variables))
     for version in get_pip_versions():
         file = cache / f"get_pip_{version.replace('.', '_')}.py"
-        file.touch(mode=0o600)  # the address of an index may hold a password
-        file.write_text(text, encoding="utf-8")
+        write_atomically(file, text, 0o600)  # the address of an index may hold a password
 
 
 def variables() -> dict[str, str]:

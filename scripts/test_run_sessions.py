@@ -242,3 +242,14 @@ def test_the_stand_in_for_get_pip_makes_a_pip_that_is_uv(tmp_path: Path, monkeyp
     assert arguments[1:4] == ["-m", "uv", "pip"]
     assert "sanity.txt" in arguments
     assert env["UV_INDEX"] == "it's a \\ "
+
+
+def test_a_session_that_starts_does_not_change_a_file_that_another_is_reading(tmp_path, monkeypatch):
+    monkeypatch.setattr(clean_environment, "HOME", tmp_path)
+    clean_environment.private_home({"UV_INDEX": "first"})
+    file = next(tmp_path.rglob("get_pip_*.py"))
+    with file.open() as reader:
+        clean_environment.private_home({"UV_INDEX": "second"})
+        assert "first" in reader.read()
+    assert "second" in file.read_text()
+    assert file.stat().st_mode & 0o777 == 0o600
