@@ -1,7 +1,7 @@
 """The checks and tests of this repository.
 
 `make test` runs those with the tag `test` in the order of this file, and `make test-rest` those with the tag `rest`
-(scripts/run_sessions.py). Sessions that put load on a cluster run alone, because their clusters miss deadlines if they
+(scripts/run_sessions.py). Sessions whose tests keep every core busy run alone, because clusters miss deadlines if they
 wait long for a CPU. The others run side by side.
 """
 
@@ -29,6 +29,7 @@ TESTS = f"{COLLECTION}/tests"
 TIMEOUT, LONG_TIMEOUT = 600, 1800
 # These integration tests start first. One that started last would run on while the other cores are idle.
 SLOW_FILES = ("test_containers", "test_scenarios", "test_ssh_journey")
+UNIT = ("scripts", f"{TESTS}/unit")
 JOURNEY = f"{TESTS}/integration/test_standalone.py"
 # The parts of `make test-long`. Integration tests that no part names belong to long-runs.
 LONG_INTEGRATION = {
@@ -68,6 +69,12 @@ def pytest(session: nox.Session, *arguments: str, prefix: Sequence[str] = (), ti
     session.run(*prefix, "python", "-m", "pytest", *junit, *quiet, *hung, *arguments, *session.posargs)
 
 
+@nox.session(python=False, tags=["test", "integration"])
+def journey(session: nox.Session) -> None:
+    """The collection is built and installed, and runs load-small. That needs one core, so the linters get the other."""
+    pytest(session, JOURNEY, "-m=not long", "--basetemp=.cache/journey")
+
+
 @nox.session(python=False, tags=["test", "lint", "check"])
 def ruff(session: nox.Session) -> None:
     session.run("ruff", "check")
@@ -103,16 +110,16 @@ def mypy(session: nox.Session) -> None:
     session.run("mypy")
 
 
-@nox.session(python=False, tags=["test", "check"])
+@nox.session(python=False, tags=["test", "lint"])
+def collect(session: nox.Session) -> None:
+    """Imports the unit tests. In a fresh clone, each of their workers would otherwise compile them all."""
+    session.run("python", "-m", "pytest", "--collect-only", "-qq", *UNIT, silent=True)
+
+
+@nox.session(python=False, tags=["test", "check"], allow_parallel=False)
 def unit(session: nox.Session) -> None:
     """Unit tests; with `-- --cov` their coverage."""
-    pytest(session, "-n3", "--dist=worksteal", "-q", "scripts", f"{TESTS}/unit")
-
-
-@nox.session(python=False, tags=["test", "integration"], allow_parallel=False)
-def journey(session: nox.Session) -> None:
-    """The collection is built and installed, and runs load-small."""
-    pytest(session, JOURNEY, "-m=not long", "--basetemp=.cache/journey")
+    pytest(session, "-n3", "--dist=worksteal", "-q", *UNIT)
 
 
 @nox.session(python=False, tags=["rest"], allow_parallel=False)

@@ -121,7 +121,7 @@ def test_the_two_targets_of_ci_run_every_part_once() -> None:
     first, rest = (run_sessions.chosen([name], known) for name in ("test", "rest"))
     parts = ["lint", "sanity", "unit", "contract", "integration", "survival", "molecule", "other-pythons"]
     assert sorted(first + rest) == sorted(run_sessions.chosen([*parts, "second-leg"], known))
-    assert (first[0], first[-2:]) == ("ruff", ["unit", "journey"])
+    assert (first[0], first[-2:]) == ("journey", ["collect", "unit"])
 
 
 def test_ci_checks_every_supported_python() -> None:
