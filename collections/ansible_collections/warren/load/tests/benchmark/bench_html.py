@@ -22,7 +22,6 @@ import time
 from pathlib import Path
 from typing import Any
 
-import yaml
 from playwright.sync_api import sync_playwright
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
@@ -34,6 +33,7 @@ from ansible_collections.warren.load.tests.benchmark.goals import NOT_AT_HAND
 from ansible_collections.warren.load.tests.benchmark.playbooks import children_cpu, run
 from ansible_collections.warren.load.tests.benchmark.releases import Figures, compare
 from ansible_collections.warren.load.tests.support import stored_runs
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 
 MADE, SIZE, DRAWN = "CPU of all reports (s)", "size of report.html (MB)", "time until it is drawn (s)"
 HISTORY = "CPU of history.yml (s)"
@@ -59,7 +59,7 @@ def run_options() -> dict[str, Any]:
     ]
     measured["create"]["causes"] = {f"{said}{number}": number for number in range(1, 50)}
     measured["latency"]["errors"] = {f"{number} {said}": number for number in range(1, 50)}
-    rows = load_rows(yaml.safe_load((COLLECTION / "roles/load/files/objectives.yml").read_text(encoding="utf-8")))
+    rows = load_rows(built_in_objectives())
     audit = {"generator": {"valid": False, "reasons": [said, "the generator was too busy"]}}
     host = {"os": "Debian", "kernel": "6.1", "cpu_model": "a CPU", "cores": 2, "memory": 4096}
     return {

@@ -17,7 +17,6 @@ import tempfile
 import typing as t
 from pathlib import Path
 
-import yaml
 from hypothesis import strategies as st
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
@@ -42,13 +41,14 @@ from ansible_collections.warren.load.plugins.plugin_utils.profiles import profil
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results import storage as results
 from ansible_collections.warren.load.tests.support import image_archives
+from ansible_collections.warren.load.tests.support.objectives import built_in_objectives
 from ansible_collections.warren.load.tests.unit.fixtures.pprof import made
 from ansible_collections.warren.load.tests.unit.fixtures.pprof.record import HERE as PROFILES
-from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.conftest import COLLECTION, options
+from ansible_collections.warren.load.tests.unit.plugins.plugin_utils.conftest import options
 
 FIXTURES = PROFILES.parent
 ARCHIVES = image_archives.load()
-OBJECTIVES = yaml.safe_load((COLLECTION / "roles/load/files/objectives.yml").read_text())
+OBJECTIVES = built_in_objectives()
 OWN_OBJECTIVES = [
     {"id": "manager-memory", "limits": {"target": 100}, "scales": {"small": {"critical": 700}}},
     {**OBJECTIVES[2], "id": "mine", "scenarios": ["load"], "marks": ["hollow"], "advice": ["x"], "timed": True},

@@ -30,11 +30,10 @@ from ansible_collections.warren.load.tests.support.objectives import built_in_ob
 from ansible_collections.warren.load.tests.support.results_rules import results_problems
 from ansible_collections.warren.load.tests.support.stored_runs import UNPACKED
 
-from .interface import RELEASED, RELEASES, ROOT
+from .interface import RELEASED, RELEASES
 from .reading import act, assert_shows_whole_run
 
 CASES = yaml.safe_load((RELEASED / "7f81323/junit-cases.yml").read_text())
-OBJECTIVES = ROOT / "collections/ansible_collections/warren/load/roles/load/files/objectives.yml"
 BUILT_IN = built_in_objectives()
 READ_AND_WRITE = {"latency": {"methods": [{"method": "ListNodes"}, {"method": "DeleteSecret", "write": True}]}}
 REWORDED = [{**row, "sentence": "Other words."} for row in BUILT_IN]
