@@ -22,13 +22,19 @@
         rolespec_validate: false
 
 - name: Stop faults, samplers and profilers
-  hosts: >-
+  hosts: &all_hosts >-
     {{ (groups['managers'] | default([]) + groups['workers'] | default([]) + groups['hollow_workers'] | default([])
-        + (groups['generators'] | default([]))[:1]) | unique }}
+        + groups['generators'] | default([])) | unique }}
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
   tasks:
+    - name: Find out which hosts run containers
+      ansible.builtin.import_role:
+        name: warren.load.load
+        tasks_from: cleanup/find_nodes
+        rolespec_validate: false
+
     - name: Leave the hosts alone while a run is in progress
       ansible.builtin.meta: end_play
       when: hostvars[load_cluster.generator].cluster_claimed.in_use is defined
@@ -36,7 +42,7 @@
     # In the sandbox, the generator owns all samplers and faults.
     - name: Skip hosts that take no part in runs
       ansible.builtin.meta: end_host
-      when: inventory_hostname not in load_cluster.samplers | map(attribute='host')
+      when: inventory_hostname not in lookup('warren.load._run', 'sampler_hosts')
 
     # Undo faults first, because a paused process ignores SIGTERM and a disconnected host does not answer.
     - name: Undo the faults of earlier runs
@@ -108,7 +114,7 @@
 # Clean the hosts after the cluster, because Warren restarts containers while their services exist.
 # The generator takes part so that the playbook continues even if every worker is unreachable.
 - name: Clean the workers' hosts
-  hosts: &workers_and_generator "{{ (groups['workers'] | default([]) + (groups['generators'] | default([]))[:1]) | unique }}"
+  hosts: *all_hosts
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
@@ -138,7 +144,7 @@
         rolespec_validate: false
 
 - name: Finish cleaning the workers' hosts
-  hosts: *workers_and_generator
+  hosts: *all_hosts
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]
@@ -160,7 +166,7 @@
   when: not lookup('warren.load.cluster').sandbox
 
 - name: Report the state of the cluster
-  hosts: *workers_and_generator
+  hosts: *all_hosts
   strategy: ansible.builtin.linear
   gather_facts: false
   tags: [cleanup]

@@ -53,6 +53,12 @@ options:
       - With O(pull), this is the timeout of the pull.
     type: float
     default: 0
+  _sockets:
+    description: Private to the collection. The sockets of the containerds that the tested nodes use.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
 attributes:
   check_mode:
     description: In check mode it counts the containers but removes none.

@@ -35,6 +35,11 @@ options:
     description: Whether the archive contains only logs.
     type: bool
     default: false
+  _cluster:
+    description: Private to the collection. The managers' API addresses, to find workers that O(processes) lacks.
+    type: list
+    elements: str
+    version_added: 0.6.0
 attributes:
   check_mode:
     description: In check mode it inspects the host but writes no archive.
@@ -84,6 +89,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "path": {"type": "path", "required": True},
     "fetch_to": {"type": "path"},
     "only_logs": {"type": "bool", "default": False},
+    "_cluster": {"type": "list", "elements": "str"},
 }
 
 
@@ -91,7 +97,7 @@ def main() -> None:
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
     params = module.params
     try:
-        seen = evidence.inspect_host(params["processes"], params["path"])
+        seen = evidence.inspect_host(params["processes"], params["path"], params["_cluster"])
         result: dict[str, t.Any] = {"changed": False, "seen": seen}
         if params["fetch_to"] and not module.check_mode:
             descriptor, result["archive"] = tempfile.mkstemp(prefix="warren-load-", suffix=".tar.gz")

@@ -65,11 +65,16 @@ options:
         type: str
       api_addresses:
         description:
-          - Finds a Warren manager or worker however it was started, in place of O(processes[].match).
+          - Finds a Warren manager or worker however it was started. Your own O(processes[].match) takes precedence.
           - A manager listens on one of these addresses (C(host:port)), and a worker connects to one of them.
         type: list
         elements: str
         version_added: 0.5.0
+  _cluster:
+    description: Private to the collection. The managers' API addresses, to find workers that O(processes) lacks.
+    type: list
+    elements: str
+    version_added: 0.6.0
 attributes:
   action:
     description: Has an action plugin that compares the host's clock with the controller's.
@@ -92,6 +97,8 @@ host:
   description:
     - Facts about the host. Memory and disk are in MB (1 MB = 1 MiB).
     - C(machine) identifies the physical or virtual machine. Hosts on the same machine have the same value.
+    - C(process_space) is the same for hosts that also see the same processes, files and network.
+    - C(inotify) has the C(limit) on inotify instances and the number of running C(shims). It is null without cgroup v2.
     - C(clock_offset) is how many seconds the host's clock is ahead of the controller's. Its keys C(low) and C(high) are
       the bounds of that estimate.
   returned: always
@@ -115,6 +122,7 @@ processes:
   description: >-
     The processes that were found. C(disk_free) is the free space on the disk of each process's C(data_dir), in MB.
     C(labels) are those of its pid file. C(program.replaced) is set if the program's file has changed since the start.
+    C(node_id) is its name in Warren. C(containerd) is the socket through which it runs containers, or else empty.
   returned: always
   type: list
   elements: dict
@@ -157,13 +165,15 @@ import time
 from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
-from ansible_collections.warren.load.plugins.module_utils.node import containerd, host, identity, warren_nodes
-from ansible_collections.warren.load.plugins.module_utils.node.targets import Target, find
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, host, identity, runtimes, warren_nodes
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import ProcessFacts, ProgramFacts
+from ansible_collections.warren.load.plugins.module_utils.node.targets import Target, find_all
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "name": {"type": "str", "required": True},
     "kind": {"type": "str", "choices": ["generator", "manager", "worker"], "default": "generator"},
     "path": {"type": "path", "required": True},
+    "_cluster": {"type": "list", "elements": "str"},
     "processes": {
         "type": "list",
         "elements": "dict",
@@ -181,6 +191,24 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 }
 
 
+def _describe(target: Target, pid: int, program: ProgramFacts | None) -> ProcessFacts:
+    data_dir = warren_nodes.data_dir(pid)
+    record = identity.running_record(target.pid_file) if target.pid_file else None
+    return {
+        "name": target.name,
+        "kind": target.kind,
+        "pid": pid,
+        "open_files_limit": host.open_files_limit(pid),
+        "data_dir": data_dir,
+        "disk_free": host.disk_free(data_dir) if data_dir else None,
+        "program": program,
+        "labels": record.labels if record and (record.pid == pid or warren_nodes.behind(record.pid) == pid) else {},
+        "node_id": warren_nodes.command(pid).node_id,
+        "containerd": runtimes.socket_of(pid),
+        "api_addresses": target.api_addresses,
+    }
+
+
 def main() -> None:
     began = time.time()
     module = AnsibleModule(argument_spec=ARGUMENTS, supports_check_mode=True)
@@ -188,36 +216,26 @@ def main() -> None:
     facts, unavailable = host.gather_facts(params["path"], params["name"])
     processes, absent = [], {}
     try:
-        for raw in params["processes"]:
-            pid, why = find(Target(**raw))
+        for target, pid, why in find_all([Target(**raw) for raw in params["processes"]], params["_cluster"]):
             if pid is None:
-                absent[raw["name"]] = why
+                absent[target.name] = why
                 continue
             program, reason = host.identify_program(pid)
             if program is None:
-                unavailable.append(f"The program that {raw['name']} runs cannot be identified: {reason}.")
-            data_dir = warren_nodes.data_dir(pid)
-            record = identity.running_record(raw["pid_file"]) if raw["pid_file"] else None
-            processes.append(
-                {
-                    "name": raw["name"],
-                    "kind": raw["kind"],
-                    "pid": pid,
-                    "open_files_limit": host.open_files_limit(pid),
-                    "data_dir": data_dir,
-                    "disk_free": data_dir and host.disk_free(data_dir),
-                    "program": program,
-                    "labels": record.labels if record and record.pid == pid else {},
-                }
-            )
+                unavailable.append(f"The program that {target.name} runs cannot be identified: {reason}.")
+            processes.append(_describe(target, pid, program))
     except re.error as error:
         module.fail_json(msg=f"processes: match is not a regular expression: {error}.")
+    has_node = params["_cluster"] and any(one["kind"] != "other" for one in [*params["processes"], *processes])
+    sockets = runtimes.survey({one["pid"]: one["containerd"] for one in processes}) if has_node else None
+    own = next((one["containerd"] for one in processes if one["containerd"]), "")
     found = {
         "host": {"name": params["name"], "kind": params["kind"], **facts},
         "processes": processes,
         "absent": absent,
         "unavailable": unavailable,
-        "containerd_running": params["kind"] == "worker" and containerd.is_listening(),
+        "containerd_running": params["kind"] == "worker" and containerd.is_listening(own),
+        **({"_runtimes": sockets} if sockets else {}),
     }
     module.exit_json(changed=False, **untrusted.clean(found), clock=[began, time.time()])
 

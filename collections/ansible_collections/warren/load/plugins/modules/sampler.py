@@ -66,7 +66,7 @@ options:
         type: str
       api_addresses:
         description:
-          - Finds a Warren manager or worker however it was started, in place of O(processes[].match).
+          - Finds a Warren manager or worker however it was started. Your own O(processes[].match) takes precedence.
           - A manager listens on one of these addresses (C(host:port)), and a worker connects to one of them.
         type: list
         elements: str
@@ -133,6 +133,11 @@ options:
   steady_to:
     description: The Unix time at which the steady load ended.
     type: float
+  _sockets:
+    description: Private to the collection. The socket of containerd for each process that runs containers, by name.
+    type: dict
+    default: {}
+    version_added: 0.6.0
   _retired:
     description: Private to the collection. The containers for which to return when the hollow workers stopped them.
     type: list

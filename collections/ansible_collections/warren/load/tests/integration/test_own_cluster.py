@@ -32,6 +32,7 @@ SETTINGS = {
     "services": 3,
     "replicas": 1,
 }
+DNS_NAME = "boss.example"
 LASTING = {"warren_load_latency_calls": 1500}
 
 pytestmark = [
@@ -42,29 +43,52 @@ pytestmark = [
 
 
 class Team:
-    """The team's cluster: a manager, a real worker and the service `shop`."""
+    """The team's cluster: a manager, a real worker and the service `shop`. A hybrid team's nodes are alpha and beta."""
 
-    def __init__(self, hosts):
-        self._hosts = hosts
+    def __init__(self, hosts, *, hybrid=False):
+        self._hosts, self._hybrid = hosts, hybrid
+        self._with_containers = ["worker-1", *["manager-1"] * hybrid]
         self._manager = hosts.there().hosts["manager-1"].address
         for name in ("manager-1", "worker-1"):
             shutil.copy(WARREN, self._folder(name) / "warren")
         if "--manager-only" not in self._run("manager-1", "/run/host/warren cluster init --help"):
             pytest.skip("WARREN_BINARY is older than v1.6.0")
 
-    def start(self):
-        container_worlds.start_containerd(self._hosts, "worker-1")
-        container_worlds.write_image(self._folder("worker-1") / "image.tar")
-        shutil.copy(COLLECTION / "roles/containerd/files/image_registry.py", self._folder("worker-1"))
+    def _start_runtime(self, host):
+        container_worlds.start_containerd(self._hosts, host)
+        container_worlds.write_image(self._folder(host) / "image.tar")
+        shutil.copy(COLLECTION / "roles/containerd/files/image_registry.py", self._folder(host))
         registry = "PYTHONPATH=/run/host/program/warren-simulator setsid python3 /run/host/image_registry.py"
-        self._run(
-            "worker-1", f"{registry} --archive /run/host/image.tar --port 5000 >/run/host/registry 2>&1 </dev/null &"
+        self._run(host, f"{registry} --archive /run/host/image.tar --port 5000 >/run/host/registry 2>&1 </dev/null &")
+
+    @property
+    def with_names(self):
+        """The prefix of a command that can resolve the hybrid manager's DNS name."""
+        return (
+            "unshare",
+            "-m",
+            "sh",
+            "-c",
+            'mount --bind "$0" /etc/hosts && exec "$@"',
+            str(self._folder("worker-1") / "names"),
         )
-        addresses = f"--bind-addr {self._manager}:7946 --api-addr {self._manager}:8080"
-        log = self._start("manager-1", f"cluster init --manager-only --node-id manager-1 {addresses}", "Manager")
+
+    def start(self):
+        for host in self._with_containers:
+            self._start_runtime(host)
+        flags = f"--manager-only --bind-addr {self._manager}:7946 --api-addr {self._manager}:8080"
+        if self._hybrid:
+            for host in self._with_containers:
+                (self._folder(host) / "names").write_text(
+                    f"127.0.0.1 localhost\n{self._manager} {DNS_NAME} manager-alpha\n"
+                )
+                self._run(host, "mount --bind /run/host/names /etc/hosts")
+            # A hybrid v1.6.0 needs its default Raft address. Its certificate then has only this name for other hosts.
+            flags, self._manager = "--node-id alpha --api-addr 0.0.0.0:8080", "manager-alpha"
+        log = self._start("manager-1", f"cluster init {flags}", "Manager")
         tokens = dict(re.findall(r"(\w+) Token[^\n]*:\s+([0-9a-f]{64})", log))
         joins = f"--manager {self._manager}:8080 --token {tokens['Worker']}"
-        self._start("worker-1", f"worker start --node-id worker-1 {joins}", "Worker")
+        self._start("worker-1", f"worker start --node-id {'beta' if self._hybrid else 'worker-1'} {joins}", "Worker")
         self.cli(f"init --token {tokens['CLI']}")
         self.cli(f"service create shop --image {container_worlds.IMAGE} --replicas 2")
         eventually(lambda: len(self.containers()) == 2, 120, self.containers)
@@ -91,8 +115,12 @@ class Team:
 
     def containers(self):
         """The pid of each container that really runs."""
-        tasks = self._run("worker-1", f"{container_worlds.CTR} --namespace warren tasks list")
-        return dict(re.findall(r"(\S+) +(\d+) +RUNNING", tasks))
+        return dict(re.findall(r"(\S+) +(\d+) +RUNNING", self.ctr("tasks list")))
+
+    def ctr(self, words):
+        return "\n".join(
+            self._run(host, f"{container_worlds.CTR} --namespace warren {words}") for host in self._with_containers
+        )
 
 
 def test_nothing_of_theirs_is_harmed(tmp_path):
@@ -146,11 +174,11 @@ def test_the_guide_reaches_a_verdict(tmp_path):
     """The inventory and the commands of docs/guide-ops.md, with the test's addresses, login and image."""
     guide = documented.DOCS / "guide-ops.md#your-own-cluster"
     with made(tmp_path, {"manager-1": "managers", "worker-1": "workers"}) as hosts:
-        team = Team(hosts)
+        team = Team(hosts, hybrid=True)
         team.start()
         theirs = team.containers()
-        manager, worker = (hosts.there().hosts[name].address for name in ("manager-1", "worker-1"))
-        text = documented.block(guide, "yaml").replace("10.0.0.1", manager).replace("10.0.1.[1:3]", worker)
+        worker = hosts.there().hosts["worker-1"].address
+        text = documented.block(guide, "yaml").replace("10.0.0.1", DNS_NAME).replace("10.0.1.[1:3]", worker)
         inventory = yaml.safe_load(text)
         login = json.loads((hosts.inventory / "hosts.json").read_text())["managers"]["hosts"]["manager-1"]
         inventory["all"]["vars"] |= {name: login[name] for name in login.keys() - {"ansible_host", "ansible_become"}}
@@ -165,11 +193,28 @@ def test_the_guide_reaches_a_verdict(tmp_path):
             "warren_load_latency_seconds": 2,
         }
         status, plan, load, cleanup = (
-            hosts.ansible(program, *words, **settings)
+            hosts.ansible(program, *words, through=team.with_names, **settings)
             for program, _i, _inventory, *words in documented.commands(guide, "-i inventories/ours")
         )
         assert [done.returncode for done in (status, plan, load, cleanup)] == [0] * 4
-        assert "1 ready" in status.stdout
+        assert "2 ready" in status.stdout
+        assert re.search(r"alpha +hybrid .* MB +2 run, 0 stopped", status.stdout)
+        assert "for containers on alpha" in plan.stdout
         assert "Verdict: ✓ PASS" in load.stdout
         assert "Worker memory" in load.stdout
         assert (team.listed("service"), team.containers()) == (["shop"], theirs)
+
+        def judged():
+            results = json.loads((tmp_path / "results/latest/results.json").read_text())
+            return {row["id"] for row in results["judgement"]["objectives"] if row["verdict"] != "not judged"}
+
+        on_theirs = judged()
+        missing = {"warren_load_image": "127.0.0.1:5000/missing:1", "warren_load_allow_foreign": True}
+        said = " ".join(hosts.play("load-small", 2, through=team.with_names, **settings | missing).split())
+        assert re.search(r"0 of 15 containers started.{,200}failed to resolve reference.{,100}not found", said)
+        assert set(team.ctr("containers list --quiet").split()) == set(theirs)
+
+        hosts.inventory = ROOT / "inventories/sandbox"
+        del settings["warren_load_image"]
+        hosts.play("load-small", warren_load_binary=WARREN, warren_load_worker_kind="real", **settings)
+        assert on_theirs >= judged() >= {"worker-memory", "left-on-hosts"}

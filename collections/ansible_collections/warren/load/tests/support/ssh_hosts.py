@@ -202,11 +202,19 @@ class SshHosts(netns.Hosts):
         if not (self.inventory / "group_vars").exists():
             shutil.copytree(ROOT / "inventories/static/group_vars", self.inventory / "group_vars")
 
-    def ansible(self, program: str, *words: str, **variables: Any) -> subprocess.CompletedProcess[str]:
+    def ansible(
+        self, program: str, *words: str, through: tuple[str, ...] = (), **variables: Any
+    ) -> subprocess.CompletedProcess[str]:
         """Run `ansible`, `ansible-playbook` or the like on the inventory, with nobody there to answer questions."""
         environment = {name: value for name, value in os.environ.items() if not name.startswith("ANSIBLE_")}
         done = subprocess.run(
-            [f"{Path(sys.executable).parent}/{program}", f"-i{self.inventory}", f"-e{json.dumps(variables)}", *words],
+            [
+                *through,
+                f"{Path(sys.executable).parent}/{program}",
+                f"-i{self.inventory}",
+                f"-e{json.dumps(variables)}",
+                *words,
+            ],
             cwd=ROOT,
             env=environment
             | {"ANSIBLE_CONFIG": str(ROOT / "ansible.cfg"), "XDG_STATE_HOME": str(self.folder / "state")}

@@ -81,6 +81,7 @@ class Resolved:
     client_pem: tuple[bytes, bytes] | None = None  # the client's private key and certificate, in PEM format
     pin: str | None = None
     pinned_now: bool = False
+    certificate: bytes = b""  # the server's, in DER
 
 
 PLAINTEXT = Resolved(tls=False, how="plaintext")
@@ -341,7 +342,7 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
         )
     if security.ca_file:
         root = _read(security.ca_file, "CA file (warren_load_ca_file)")
-        resolved = Resolved(True, "ca file", security.server_name, root, client_pem, digest)
+        resolved = Resolved(True, "ca file", security.server_name, root, client_pem, digest, certificate=leaf)
         _verify_server(address, resolved, security.ca_file, timeout)
         return resolved
     if not security.first_use and not (security.pin_file and address in _read_pins(security.pin_file)):
@@ -350,7 +351,7 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
             "run: add the host to the group managers, or set warren_load_ca_file"
         )
     root = ssl.DER_cert_to_PEM_cert(leaf).encode()
-    resolved = Resolved(True, "pinned", security.server_name, root, client_pem, digest)
+    resolved = Resolved(True, "pinned", security.server_name, root, client_pem, digest, certificate=leaf)
     _verify_server(address, resolved, None, timeout)
     pinned_now = _check_or_save_pin(address, digest, security.pin_file) if security.pin_file else True
     return dataclasses.replace(resolved, pinned_now=pinned_now)

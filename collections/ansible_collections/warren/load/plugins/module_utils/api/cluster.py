@@ -12,7 +12,8 @@ import math
 import time
 import typing as t
 
-from .channel import GRPC_IMPORT_ERROR, Resolved, Security, resolve, split_address
+from . import members
+from .channel import GRPC_IMPORT_ERROR, PLAINTEXT, Resolved, Security, resolve, split_address
 from .client import CALL_TIMEOUT, Client, detect_dialect
 from .dialect import Dialect
 from .errors import (
@@ -43,7 +44,7 @@ ENQUEUE_SLACK = 0.5
 
 @dataclasses.dataclass(frozen=True)
 class Manager:
-    """A manager from the inventory: its node id, API ``host:port``, and Raft ``host:port`` if known."""
+    """A manager from the inventory: its name there, API ``host:port``, and Raft ``host:port`` if known."""
 
     name: str
     api_address: str
@@ -82,6 +83,7 @@ class Cluster:
         self.dialect = dialect
         self.resolved: dict[str, Resolved] = {}
         self.clients: dict[str, Client] = {}
+        self._node_ids: dict[str, str] = {}  # of the managers that have been identified, by name
         self._leader: str | None = None
         self._listed = frozenset(self.managers)
         self._replaced: list[Client] = []  # still open, because closing would cancel other tasks' calls
@@ -208,42 +210,76 @@ class Cluster:
                 return name
         return None
 
-    def _identify_leader(self, leader_id: str, raft_address: str) -> str:
-        """Return the name of the manager that is the leader, matching by Raft address, then node id, then host.
+    async def _identify(self, asked: str, info: t.Any) -> None:
+        """Learn the managers' node ids and Raft addresses from the GetClusterInfo reply of manager ``asked``."""
+        servers = {server.id: server.address for server in info.servers}
+        if len(servers) == 1:
+            found = dict(zip([asked], servers, strict=True))
+        else:
+            free = {node: address for node, address in servers.items() if node not in self._node_ids.values()}
+            listed = [
+                members.Listed(name, one.api_address, one.raft_address, self.resolved.get(name, PLAINTEXT).certificate)
+                for name, one in self.managers.items()
+                if name not in self._node_ids
+            ]
+            found = await asyncio.to_thread(members.match, listed, free) if listed and free else {}
+        for name, node in found.items():
+            self._record(name, node, servers[node])
 
-        Raises WarrenError if the leader cannot be identified.
-        """
-        name = self._by_raft_address(raft_address)
-        if name is None and leader_id in self.managers:
-            name = leader_id
-        if name is None and len(self.managers) == 1:
-            (only,) = self.managers.values()
-            if split_address(only.api_address)[0] == split_address(raft_address)[0]:
-                name = only.name
-        if name is None:
-            name = self._add_unlisted_leader(leader_id, raft_address)
-        return name
+    def _record(self, name: str, node_id: str, raft_address: str) -> None:
+        self._node_ids[name] = node_id
+        self.managers[name] = dataclasses.replace(self.managers[name], raft_address=raft_address)
 
-    def _add_unlisted_leader(self, leader_id: str, raft_address: str) -> str:
+    async def _identify_leader(self, asked: str, info: t.Any) -> str:
+        """Return the name of the leader that manager ``asked`` reports. Raises WarrenError if it is not listed."""
+        await self._identify(asked, info)
+        known = (name for name in self._node_ids if self.managers[name].raft_address == info.leader_addr)
+        if name := next(known, None):
+            return name
+        # Behind NAT or a tunnel, no address tells who leads.
+        others = [name for name in self.managers if name not in self._node_ids]
+        answers = dict(zip(others, await asyncio.gather(*map(self._accepts_writes, others)), strict=True))
+        if accepting := [name for name in others if answers[name]]:
+            self._record(accepting[0], info.leader_id, info.leader_addr)
+            return accepting[0]
+        # A manager that does not answer may be a leader that has just died. Only the inventory can tell.
+        for name in (name for name in others if answers[name] is None):
+            if name == info.leader_id or self.managers[name].raft_address == info.leader_addr:
+                return name
+        return self._add_unlisted_leader(asked, info.leader_id, info.leader_addr)
+
+    async def _accepts_writes(self, name: str) -> bool | None:
+        """Return whether a manager leads, or None if it does not say. The update names no service, so it fails."""
+        request = message("UpdateServiceRequest")(id="warren-load-leader-check")
+        try:
+            await (await self.reach(name)).call("UpdateService", request, 2.0)
+        except NotFound:
+            pass
+        except WarrenError as error:
+            return False if isinstance(error, NotLeader) else None
+        return True
+
+    def _add_unlisted_leader(self, asked: str, leader_id: str, raft_address: str) -> str:
         """Add a leader that is not in the inventory, assuming the same API port as the known managers. Return its name.
 
-        Raises UnlistedLeader unless following unlisted leaders is allowed.
+        Raises UnlistedLeader unless following unlisted leaders is allowed, and its API address can be guessed.
         """
-        host, _port = split_address(raft_address)
-        known = [split_address(manager.api_address) for manager in self.managers.values()]
-        if any(host == known_host for known_host, _known_port in known) or not known:
-            raise WarrenError(
-                f"the leader's Raft address {raft_address} belongs to no manager of the inventory: "
-                "set warren_load_raft_address for each manager"
-            )
+        api_address = self.managers[asked].api_address
+        problem = (
+            f"the leader {leader_id} (Raft address {raft_address}) is not among the listed managers: put all "
+            "managers into the group managers"
+        )
+        # Such a leader shares a host with a listed manager, so it has another API port.
+        remote_loopback = members.is_host_only(raft_address) and not members.is_host_only(api_address)
+        if remote_loopback or any(members.on_one_host(one.api_address, raft_address) for one in self.managers.values()):
+            raise UnlistedLeader(f"{problem}, each with its warren_load_api_address")
         if not self.security.unlisted:
             raise UnlistedLeader(
-                f"the leader {leader_id} (Raft address {raft_address}) is not among the listed managers: put all "
-                "managers into the group managers, or set warren_load_follow_unlisted to true to send writes to this "
-                "leader anyway"
+                f"{problem}, or set warren_load_follow_unlisted to true to send writes to this leader anyway"
             )
-        name = leader_id or raft_address
-        self.managers[name] = Manager(name, f"{host}:{known[0][1]}", raft_address)
+        name = leader_id if leader_id and leader_id not in self.managers else raft_address
+        self.managers[name] = Manager(name, f"{raft_address.rpartition(':')[0]}:{split_address(api_address)[1]}")
+        self._record(name, leader_id, raft_address)
         return name
 
     async def leader(self, deadline_s: float = 10.0) -> tuple[str, Client]:
@@ -262,7 +298,7 @@ class Cluster:
                     last = error
                     continue
                 if info.leader_addr:
-                    self._leader = self._identify_leader(info.leader_id, info.leader_addr)
+                    self._leader = await self._identify_leader(name, info)
                     try:
                         return self._leader, await self.reach(self._leader)
                     except Unreachable as error:

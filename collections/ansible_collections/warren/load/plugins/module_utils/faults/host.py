@@ -15,7 +15,7 @@ import shlex
 import sys
 import time
 
-from ansible_collections.warren.load.plugins.module_utils.node import process_table, warren_nodes
+from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table, warren_nodes
 
 from .kind import FaultError, FaultRequest, Kind, Miss, Plan, Remnant
 from .process import no_process, target_plan, target_process
@@ -280,8 +280,13 @@ def _control_group(pid: int) -> str | None:
 
 
 def _unrelated_pids(group: str, pid: int) -> list[int]:
-    """Return the pids in the cgroup other than ``pid`` and its descendants."""
+    """Return the pids in the cgroup other than ``pid``, its descendants and the script that started it."""
     family = process_table.with_descendants([pid])
+    marker = f"{identity.MARKER_VARIABLE}=".encode()
+    while (pid := process_table.parent(pid) or 0) and any(
+        one.startswith(marker) for one in process_table.environment(pid)
+    ):
+        family.append(pid)
     listed = process_table.read_text(os.path.join(group, "cgroup.procs")).split()
     return [int(each) for each in listed if int(each) not in family]
 

@@ -52,11 +52,11 @@ def socket_path() -> str:
     return next((path for path in SOCKETS if os.path.exists(path)), SOCKETS[-1])
 
 
-def is_listening() -> bool:
+def is_listening(address: str = "") -> bool:
     """Return whether containerd's socket accepts a connection."""
     with socket.socket(socket.AF_UNIX) as probe:
         probe.settimeout(1.0)
-        return probe.connect_ex(socket_path()) == 0
+        return probe.connect_ex(address or socket_path()) == 0
 
 
 def run_ctr(address: str, *words: str, timeout: float = CTR_TIMEOUT, lenient: bool = False) -> str:

@@ -35,13 +35,16 @@ class ContainerUsage:
     shims: int
 
 
-def measure_containers() -> ContainerUsage | None:
-    """Count Warren's containers on this host and measure their memory. Return None if there is no /proc."""
+def measure_containers(address: str = "") -> ContainerUsage | None:
+    """Count Warren's containers on this host and measure their memory. Return None if there is no /proc.
+
+    With ``address``, only those of the containerd at that socket count.
+    """
     if not process_table.has_proc():
         return None
     processes = process_table.read_process_table()
     children = process_table.children(processes)
-    found = _shims(processes)
+    found = [pid for pid, words in _shims(processes).items() if not address or _belongs_to(address, pid, words)]
     inside = [process_table.with_descendants(children.get(shim, []), children) for shim in found]
     return ContainerUsage(
         count=sum(bool(pids) for pids in inside),
@@ -72,8 +75,7 @@ def running_by_container(address: str) -> dict[str, bool]:
     return {
         _option_value(words, "-id"): pid in children
         for pid, words in _shims(processes).items()
-        # Skip shims in nested pid namespaces: they belong to another containerd with the same socket path.
-        if os.path.realpath(_option_value(words, "-address")) == os.path.realpath(address) and not _is_nested(pid)
+        if _belongs_to(address, pid, words)
     }
 
 
@@ -82,6 +84,15 @@ def kill(pids: list[int]) -> None:
     for pid in reversed(process_table.with_descendants(pids)):
         with contextlib.suppress(OSError):
             os.kill(pid, signal.SIGKILL)
+
+
+def _belongs_to(address: str, shim: int, words: list[str]) -> bool:
+    """Return whether a shim is of the containerd at ``address``. Another namespace may use the same path."""
+    given = _option_value(words, "-address")
+    try:
+        return os.path.samefile(f"{process_table.PROC}/{shim}/root{os.path.realpath(given)}", address)
+    except OSError:
+        return os.path.realpath(given) == os.path.realpath(address) and not _is_nested(shim)
 
 
 def _is_nested(pid: int) -> bool:

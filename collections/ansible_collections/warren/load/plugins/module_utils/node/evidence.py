@@ -20,6 +20,7 @@ from typing import TYPE_CHECKING, Any, TypedDict
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
+from ansible_collections.warren.load.plugins.module_utils.node import runtimes, warren_nodes
 
 from . import commands, containerd, host, process_table, targets
 from .sampler import log_lines, metrics_page
@@ -78,6 +79,8 @@ class ProcessState(TypedDict, total=False):
     metrics: dict[str, float]
     page: str
     version: str
+    node_id: str
+    containerd: str
     cpu_share: float | None
 
 
@@ -94,12 +97,19 @@ class HostState(TypedDict):
     time: float
 
 
-def inspect_host(processes: list[dict[str, Any]], path: str) -> HostState:
+def inspect_host(processes: list[dict[str, Any]], path: str, cluster: list[str] | None = None) -> HostState:
     """Return the state of the processes, Warren's ports, and the disk that holds ``path``.
 
     Process and disk sizes are in bytes, free memory is in MB, and CPU use is in percent of a core.
     """
-    rows = [_process_row(each) for each in processes]
+    expected = [targets.Target(**{key: one[key] for key in one if key != "version"}) for one in processes]
+    rows = [_process_row(*found) for found in targets.find_all(expected, cluster)]
+    if sum(row["kind"] == "worker" for row in rows[: len(expected)]) == 1 and any(row["containerd"] for row in rows):
+        # The host's one listed worker may be a hybrid manager, or several processes.
+        rows = [row for row in rows if row["pid"] or row["kind"] != "worker"]
+    sockets = {row["containerd"] for row in rows if row["containerd"] and (cluster or row["kind"] == "worker")}
+    if not sockets and any(row["kind"] == "worker" for row in rows):
+        sockets = {containerd.socket_path()}
     began = {row["pid"]: _cpu_seconds(row["pid"]) for row in rows if row["pid"]}
     time.sleep(CPU_SAMPLE_SECONDS if began else 0)
     for row in rows:
@@ -117,13 +127,13 @@ def inspect_host(processes: list[dict[str, Any]], path: str) -> HostState:
         "disk_free": disk.f_bavail * disk.f_frsize,
         "disk_used": round(100 * (1 - disk.f_bavail / max(1, disk.f_blocks)), 1),
         "memory_free": host.memory()[1],
-        "containerd": os.path.exists(containerd.socket_path()),
-        "containers": _container_counts() if any(row["kind"] == "worker" for row in rows) else None,
+        "containerd": all(map(os.path.exists, sockets or [containerd.socket_path()])),
+        "containers": _container_counts(sockets) if sockets else None,
         "time": time.time(),
     }
 
 
-def _container_counts() -> dict[str, int | str]:
+def _container_counts(sockets: set[str]) -> dict[str, int | str]:
     """Return the numbers of Warren's running and stopped containers.
 
     Returns ``{"silent": error message}`` instead if containerd does not respond, or ``{"unreadable": first bad
@@ -131,7 +141,9 @@ def _container_counts() -> dict[str, int | str]:
     """
     bad: list[str] = []
     try:
-        states = list(containerd.container_states(containerd.socket_path(), on_unreadable=bad.append).values())
+        states = [
+            state for one in sockets for state in containerd.container_states(one, on_unreadable=bad.append).values()
+        ]
     except containerd.ContainerdError as error:
         return {"silent": str(error)}
     if bad:
@@ -139,9 +151,7 @@ def _container_counts() -> dict[str, int | str]:
     return {name: states.count(name) for name in (containerd.RUNNING, containerd.STOPPED)}
 
 
-def _process_row(spec: dict[str, Any]) -> ProcessState:
-    target = targets.Target(**{key: value for key, value in spec.items() if key != "version"})
-    pid, why = targets.find(target)
+def _process_row(target: targets.Target, pid: int | None, why: str) -> ProcessState:
     usage = process_table.usage(pid) if pid else None
     log = log_lines.find_log(target.log_file, pid, target.kind)
     row: ProcessState = {
@@ -157,6 +167,8 @@ def _process_row(spec: dict[str, Any]) -> ProcessState:
         "metrics": {},
         "page": "",
         "version": "",
+        "node_id": warren_nodes.command(pid).node_id if pid else "",
+        "containerd": runtimes.socket_of(pid) if pid else "",
     }
     if pid and target.kind in ("manager", "worker"):
         program, _why = host.identify_program(pid)

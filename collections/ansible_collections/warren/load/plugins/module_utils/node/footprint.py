@@ -14,6 +14,7 @@ import struct
 import time
 from typing import IO, TYPE_CHECKING, NamedTuple, TypedDict
 
+from ansible_collections.warren.load.plugins.module_utils.node import runtimes
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
 from . import commands, containerd, containers, process_table
@@ -163,7 +164,8 @@ def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootpr
     goroutine_page = _pprof_page(target, pid, "goroutine?debug=1")
     usage = process_table.usage(pid)
     files = _databases(pid)
-    counted = containers.measure_containers() if target.kind == "worker" else None
+    address = runtimes.socket_of(pid)
+    counted = containers.measure_containers(address) if address or target.kind == "worker" else None
     goroutines = metrics_page.GOROUTINES.match(goroutine_page)
     heap = _search_number(HEAP, heap_page)
     if heap_page and heap is None:
@@ -188,7 +190,7 @@ def _footprint_row(target: Target, pid: int, unreadable: Tally) -> ProcessFootpr
         "raft_log_file": files[LOG].size if LOG in files else None,
         "log": _file_size(process_table.output_file(pid)),
         "containers": counted.count if counted else None,
-        "containers_known": _known_containers(unreadable) if counted else None,
+        "containers_known": _known_containers(address or containerd.socket_path(), unreadable) if counted else None,
     }
 
 
@@ -229,20 +231,17 @@ def _databases(pid: int) -> dict[str, DatabaseStats]:
     return found
 
 
-def _known_containers(unreadable: Tally) -> int | None:
+def _known_containers(socket: str, unreadable: Tally) -> int | None:
     """Return the number of containers in Warren's containerd namespace, running or not; None if ctr fails."""
-    for socket in containerd.SOCKETS:
-        if os.path.exists(socket):
-            listing = commands.output(["ctr", "--address", socket, "--namespace", "warren", "containers", "list"])
-            if not listing:
-                return None
-            heading, *rows = listing.splitlines()
-            bad = [] if heading.split()[:1] == ["CONTAINER"] else [heading]
-            bad += [row for row in rows if not containerd.IDENTIFIER.fullmatch(row.partition(" ")[0])]
-            for line in bad:
-                unreadable.add(containerd.LIST_OUTPUT_LABEL, line)
-            return None if bad else len(rows)
-    return None
+    argv = ["ctr", "--address", socket, "--namespace", "warren", "containers", "list"]
+    if not (listing := commands.output(argv) if os.path.exists(socket) else ""):
+        return None
+    heading, *rows = listing.splitlines()
+    bad = [] if heading.split()[:1] == ["CONTAINER"] else [heading]
+    bad += [row for row in rows if not containerd.IDENTIFIER.fullmatch(row.partition(" ")[0])]
+    for line in bad:
+        unreadable.add(containerd.LIST_OUTPUT_LABEL, line)
+    return None if bad else len(rows)
 
 
 def _file_size(path: str | None) -> int | None:

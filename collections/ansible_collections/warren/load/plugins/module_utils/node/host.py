@@ -19,13 +19,19 @@ import re
 import resource
 from typing import TYPE_CHECKING
 
-from ansible_collections.warren.load.plugins.module_utils.node import commands, process_program, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    commands,
+    containers,
+    process_program,
+    process_table,
+)
 
 if TYPE_CHECKING:
     from .host_report import HostFacts, ProgramFacts
 
 
 MEGABYTE = 1 << 20
+CGROUP_V2 = "/sys/fs/cgroup/cgroup.controllers"  # exists only if the host has no cgroup v1
 
 
 def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
@@ -48,6 +54,8 @@ def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
         "disk_path": path,
         "open_files_limit": _finite_limit(resource.getrlimit(resource.RLIMIT_NOFILE)[0]),
         "machine": _machine_id(),
+        "process_space": _process_space(),
+        "inotify": _inotify(),
     }
     names = {
         "cpu_model": "The CPU's model",
@@ -172,3 +180,18 @@ def _machine_id() -> str:
     boot = process_table.read_text(os.path.join(process_table.PROC, "sys/kernel/random/boot_id")).strip()
     boot = boot or commands.output(["sysctl", "-n", "kern.bootsessionuuid"]).strip() or platform.node()
     return hashlib.sha256(boot.encode()).hexdigest()[:12]
+
+
+def _process_space() -> str:
+    """Return a text that is the same for all hosts that see the same processes, files and network."""
+    links = (os.path.join(process_table.PROC, "self/ns", kind) for kind in ("pid", "mnt", "net"))
+    return "-".join([_machine_id(), *(str(os.stat(link).st_ino) for link in links if os.path.exists(link))])
+
+
+def _inotify() -> dict[str, int] | None:
+    """Return a user's limit on inotify instances, and the shims that run. None if a shim takes no instance here."""
+    limit = process_table.read_text(os.path.join(process_table.PROC, "sys/fs/inotify/max_user_instances")).strip()
+    if not (limit.isdecimal() and os.path.exists(CGROUP_V2)):
+        return None
+    names = [name for name, _parent in process_table.read_process_table().values()]
+    return {"limit": int(limit), "shims": names.count(containers.SHIM_NAME)}

@@ -1,13 +1,14 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Type definitions for the result of the host_info module, whose documentation describes each field.
+"""The result of the host_info module, whose documentation describes each field, and its match with Warren's nodes.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 """
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from typing import TypedDict
 
 
@@ -27,6 +28,8 @@ class HostFacts(TypedDict, total=False):
     disk_path: str
     open_files_limit: int | None
     machine: str
+    process_space: str
+    inotify: dict[str, int] | None
     clock_offset: dict[str, float]
 
 
@@ -53,6 +56,17 @@ class ProcessFacts(TypedDict):
     disk_free: int | None
     program: ProgramFacts | None
     labels: dict[str, str]
+    node_id: str
+    containerd: str
+    api_addresses: list[str] | None
+
+
+class Runtimes(TypedDict):
+    """The sockets of containerd on a host."""
+
+    foreign: list[str]  # those that another Warren uses
+    default: str  # the tested node's, or the likeliest one if that node has ended
+    usable: bool  # whether the login user can run ctr on the default
 
 
 class HostReport(TypedDict, total=False):
@@ -62,6 +76,22 @@ class HostReport(TypedDict, total=False):
     processes: list[ProcessFacts]
     absent: dict[str, str]
     unavailable: list[str]
+    _runtimes: Runtimes
     name: str
     unreachable: bool
     msg: str
+
+
+def runs_containers(process: ProcessFacts) -> bool:
+    """Return whether a process is a real worker or a hybrid manager."""
+    return process["kind"] == "worker" or bool(process.get("containerd"))
+
+
+def node_id(process: ProcessFacts) -> str:
+    """Return the name under which Warren lists a process. A report of an earlier release has only the inventory's."""
+    return process.get("node_id") or process["name"]
+
+
+def worker_nodes(reports: Iterable[HostReport]) -> dict[str, HostReport]:
+    """Return the report of the host on which each real worker or hybrid manager runs, by node id."""
+    return {node_id(one): report for report in reports for one in report.get("processes", ()) if runs_containers(one)}

@@ -128,6 +128,11 @@ def _digest(words: Sequence[str]) -> str:
     return hashlib.sha256("\0".join(words).encode("utf-8", "replace")).hexdigest()[:16]
 
 
+def generated(pattern: str) -> str:
+    """Return a pattern with a checksum in a comment, by which find() tells it from one that a user wrote or edited."""
+    return f"{pattern}(?#{_digest([pattern])[:8]})"
+
+
 def find(
     *,
     pid_file: str | None = None,
@@ -139,21 +144,26 @@ def find(
 ) -> tuple[int | None, str]:
     """Find exactly one process. Return ``(pid, "")``, or ``(None, reason)`` on failure.
 
-    ``pid_file`` is tried first. Then, if ``api_addresses`` is given, the process is Warren's node of that ``kind`` and
-    ``name``. Otherwise ``match`` is a regular expression for its command line, and ``listens`` is the ``host:port`` on
-    which it should listen. That is checked if several processes match, or if the match belongs to an untrusted user.
+    ``pid_file`` is tried first. Then ``match`` is a regular expression for the command line, and ``listens`` is the
+    ``host:port`` on which the process should listen. That is checked if several processes match, or if the match
+    belongs to an untrusted user. Unless the user gave a ``match``, ``api_addresses`` finds Warren's node of that
+    ``kind`` and ``name`` instead. For a manager or worker, a wrapper stands for the node that it started.
     """
+
+    def unwrapped(pid: int) -> int:
+        return warren_nodes.behind(pid) if kind in ("manager", "worker") else pid
+
     if pid_file:
         pid = _running_pid(pid_file)
         if pid is not None:
-            return pid, ""
-    if api_addresses:
+            return unwrapped(pid), ""
+    if api_addresses and (not match or match == generated(match.rpartition("(?#")[0])):
         return warren_nodes.find(kind or "manager", api_addresses, name or "")
     if match:
         pattern, own = re.compile(match), os.getpid()
         lines = {pid: line for pid, line in process_table.command_lines().items() if pid != own}
         host, _colon, port = (listens or "").rpartition(":")
-        matching = [pid for pid, line in lines.items() if pattern.search(line)]
+        matching = sorted({unwrapped(pid) for pid, line in lines.items() if pattern.search(line)})
         found = [pid for pid in matching if _is_plausible(pid, int(port or 0), host)]
         if len(found) > 1 and port:
             found = [pid for pid in found if process_table.is_listening(pid, int(port), host)] or found

@@ -380,6 +380,11 @@ def has_own_network(pid: int) -> bool:
         return False
 
 
+def socket_inodes(pid: int) -> list[int]:
+    """Return the inodes of a process's sockets; empty if they cannot be read."""
+    return sorted(int(link[8:-1]) for link in _open_links(pid) or () if link.startswith("socket:["))
+
+
 def _has_socket(pid: int, sockets: set[str]) -> bool | None:
     links = _open_links(pid)
     return None if links is None else not links.isdisjoint(sockets)

@@ -18,11 +18,17 @@ import socket
 import subprocess
 import time
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
-from ansible_collections.warren.load.plugins.module_utils.node import ports, process_table, state_folder, systemd
+from ansible_collections.warren.load.plugins.module_utils.node import (
+    ports,
+    process_table,
+    state_folder,
+    systemd,
+    warren_nodes,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.identity import (
     Record,
     marker_environment,
@@ -134,13 +140,16 @@ def start(program: Program) -> tuple[Record, float]:
     try:
         _write_record(program.pid_file, record)
         _await_ready(program, child, began)
+        # Faults and measurements use the pid file, and must reach Warren itself, not a script that started it.
+        if (node := _unwrapped(record)) != record:
+            _write_record(program.pid_file, node)
     except BaseException:
         _terminate(record, 2.0)
         child.clean_up()
         remove([program.pid_file, *program.unused])
         raise
     child.detach()
-    return record, time.monotonic() - began
+    return node, time.monotonic() - began
 
 
 def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Sequence[str] = ()) -> tuple[bool, bool]:
@@ -350,6 +359,11 @@ def _rotate_logs(program: Program) -> None:
             os.replace(older, f"{program.log_file}.{number + 1}")
 
 
+def _unwrapped(record: Record) -> Record:
+    pid = warren_nodes.behind(record.pid)
+    return record if pid == record.pid else replace(record, pid=pid, start_time=process_table.start_time(pid) or "")
+
+
 def _write_record(path: str, record: Record) -> None:
     content = {
         "name": record.name,
@@ -398,6 +412,12 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
 
 def _terminate(record: Record, timeout: float) -> bool:
     """Stop a process with SIGTERM, and SIGKILL its group if it outlives the timeout. Return True if it was killed."""
+    # A script does not pass the signal on, so stop the node that it started first.
+    killed = record.is_running and (node := _unwrapped(record)) != record and _stop_process(node, timeout)
+    return _stop_process(record, timeout) or killed
+
+
+def _stop_process(record: Record, timeout: float) -> bool:
     if not record.is_running:
         return False
     _signal(record.pid, signal.SIGTERM, group=False)
@@ -407,6 +427,8 @@ def _terminate(record: Record, timeout: float) -> bool:
             return False
         time.sleep(POLL)
     _signal(record.pid, signal.SIGKILL, group=True)
+    if record.is_running:  # a node that a script started leads no group
+        _signal(record.pid, signal.SIGKILL, group=False)
     for _turn in range(100):
         if not record.is_running:
             break

@@ -8,13 +8,16 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer: this run
 
 from __future__ import annotations
 
+import re
+from collections.abc import Sequence
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
-from ansible_collections.warren.load.plugins.module_utils.node import identity, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import addresses, identity, process_table, warren_nodes
 
 LOOPBACK = ("127.0.0.1", "localhost", "::1")
 PORTS = {"manager": 9090, "worker": 6060}
+WORKER_PPROF = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
 
 
 @dataclass(frozen=True)
@@ -56,8 +59,27 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
         runs = process_table.start_time(target.pid) is not None
         return (target.pid, "") if runs else (None, f"no process has pid {target.pid}")
     if not everywhere:
-        return identity.find(pid_file=target.pid_file)
+        return identity.find(pid_file=target.pid_file, kind=target.kind)
     return identity.find(**{key: getattr(target, key) for key in identity.SELECTORS})
+
+
+def find_all(expected: Sequence[Target], cluster: Sequence[str] | None) -> list[tuple[Target, int | None, str]]:
+    """Return each expected target with the result of find(), followed by the cluster's other workers on this host.
+
+    ``cluster`` has the managers' API addresses. If it is None, no other workers are looked for.
+    """
+    found = [(target, *find(target)) for target in expected]
+    if cluster is None:
+        return found
+    # A listed loopback address is one of the generator's. Only a manager on this host tells what it means here.
+    remote = [one for one in cluster if not addresses.parse(one).is_loopback]
+    local = [warren_nodes.command(pid).api_address for target, pid, _why in found if pid and target.kind == "manager"]
+    for worker in warren_nodes.workers_of(remote + local):
+        if all(pid != worker for _target, pid, _why in found):
+            name = re.sub(r"[^\w.-]", "_", warren_nodes.command(worker).node_id)
+            name += "-worker" if any(target.name == name for target in expected) else ""
+            found.append((Target(name, "worker", pprof_url=WORKER_PPROF, api_addresses=remote + local), worker, ""))
+    return found
 
 
 def serves_metrics_page(target: Target, pid: int) -> bool:

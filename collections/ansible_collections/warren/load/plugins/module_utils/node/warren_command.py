@@ -22,6 +22,12 @@ API_FLAGS: dict[tuple[str, ...], tuple[str, str]] = {
     ("manager", "join"): ("--api-addr", "127.0.0.1:8081"),
     ("worker", "start"): ("--manager", "127.0.0.1:8080"),
 }
+# The defaults of --node-id and --data-dir.
+DEFAULTS: dict[tuple[str, ...], tuple[str, str]] = {
+    ("cluster", "init"): ("manager-1", "warren-data"),
+    ("manager", "join"): ("manager-2", "warren-data-2"),
+    ("worker", "start"): ("worker-1", "warren-worker-data"),
+}
 # The flags whose value may be a word such as "worker".
 TEXT_FLAGS = ("--node-id", "--data-dir", "--token", "--containerd-socket")
 FALSE = ("0", "f", "false")
@@ -43,6 +49,16 @@ class Command:
     def api_address(self) -> str:
         """The address at which a manager listens, or to which a worker connects; "" for any other command."""
         return self.flags.get(*API_FLAGS.get(self.words[:2], ("", "")))
+
+    @property
+    def node_id(self) -> str:
+        """The name under which Warren lists the node."""
+        return self.flags.get("--node-id", DEFAULTS.get(self.words[:2], ("", ""))[0])
+
+    @property
+    def data_dir(self) -> str:
+        """The node's data folder, which may be a relative path."""
+        return self.flags.get("--data-dir", DEFAULTS.get(self.words[:2], ("", ""))[1])
 
     def is_set(self, switch: str) -> bool:
         """Return whether a boolean flag is on."""

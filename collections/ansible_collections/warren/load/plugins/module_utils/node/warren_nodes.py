@@ -70,7 +70,7 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
         if not fit:
             rejected.append(f"the {kind} with pid {one.pid} uses {_printable(one.address)}, not {api_addresses[0]}")
         elif process_table.is_trusted(one.pid) or (kind == "manager" and _listens_on(one, one.address, *wanted)):
-            ranks[one.pid] = (fit, one.command.flags.get("--node-id") == name)
+            ranks[one.pid] = (fit, one.command.node_id == name)
         else:  # any user can start a process that looks right, but only one can hold the port
             owner = " and ".join(sorted(map(state_folder.user_name, process_table.user_ids(one.pid))))
             rejected.insert(0, f"process {one.pid} belongs to {owner}, not to root or the login user")
@@ -84,6 +84,27 @@ def find(kind: str, api_addresses: Sequence[str], name: str = "") -> tuple[int |
     return None, next(iter([*_other_listener(kind, wanted, listeners), *rejected]), NOT_RUNNING)
 
 
+def workers_of(api_addresses: Sequence[str]) -> list[int]:
+    """Return all workers that certainly connect to one of the addresses. The same port is not enough.
+
+    A worker in another network namespace belongs to another host, as far as an inventory is concerned.
+    """
+    wanted = [addresses.parse(address) for address in api_addresses]
+    here = (one for one in _candidates("worker", ()) if not process_table.has_own_network(one.pid))
+    trusted = (one for one in here if process_table.is_trusted(one.pid) and _runs_warren(one))
+    return [one.pid for one in trusted if any(_worker_fit(one, address) is Fit.EXACT for address in wanted)]
+
+
+def behind(pid: int) -> int:
+    """Return the manager or worker that a wrapper, such as a script or sudo, has started. Otherwise return ``pid``."""
+    family = process_table.with_descendants([pid])
+    for member in family if len(family) > 1 else ():
+        parsed = command(member)
+        if parsed.kind and _runs_warren(_Candidate(member, parsed, *process_table.tcp_sockets(member))):
+            return member
+    return pid
+
+
 def is_node(pid: int) -> bool:
     """Return whether a process is known to be a manager or worker of any Warren cluster."""
     return bool(command(pid).kind) and bool(_has_signature(pid))
@@ -95,15 +116,17 @@ def command(pid: int) -> warren_command.Command:
 
 
 def data_dir(pid: int) -> str | None:
-    """Return the absolute path of a process's --data-dir argument, or None if it has none or it cannot be read."""
-    given = command(pid).flags.get("--data-dir")
+    """Return the absolute path of a process's data folder, or None if it cannot be read."""
+    given = command(pid).data_dir
     path = os.path.join(process_table.working_dir(pid), given) if given else ""
     return path if os.path.isabs(path) else None
 
 
 def is_hybrid(pid: int) -> bool:
-    """Return whether a manager is also a worker: its program has the flag --manager-only, and that flag is off."""
-    return not command(pid).is_set("--manager-only") and bool(process_program.contains(pid, (b"manager-only",)))
+    """Return whether a manager is also a worker: its command has the flag --manager-only, and that flag is off."""
+    parsed = command(pid)
+    may_be = parsed.words[:2] == ("cluster", "init") and not parsed.is_set("--manager-only")
+    return may_be and bool(process_program.contains(pid, (b"manager-only",)))
 
 
 def _listeners(wanted: Sequence[addresses.Address]) -> list[int]:

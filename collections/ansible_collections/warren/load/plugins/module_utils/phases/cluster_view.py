@@ -15,6 +15,7 @@ class ManagerRow(t.TypedDict):
     """The state of one manager.
 
     ``voters`` holds the address of each Raft voter known to this manager. It is None if the manager is unreachable.
+    ``raft_address`` is the cluster's if the manager could be identified, and otherwise the inventory's.
     """
 
     name: str

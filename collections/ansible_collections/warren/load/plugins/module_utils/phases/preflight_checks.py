@@ -14,14 +14,16 @@ from __future__ import annotations
 import dataclasses
 import math
 import typing as t
+from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import is_numbered
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import worker_nodes
 from ansible_collections.warren.load.plugins.module_utils.units import clock, many, some
 
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator
+    from collections.abc import Iterator, Mapping, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport
 
@@ -49,7 +51,7 @@ class Requirements:
     """The run's requirements for the cluster.
 
     ``workers`` is the expected number of ready workers, and ``to_spare`` is how many of them may be missing.
-    ``worker_names`` lists the workers in the inventory. Hollow workers are named ``hollow_prefix`` plus a number.
+    ``worker_names`` has the listed workers' node ids. Hollow workers are named ``hollow_prefix`` plus a number.
     ``listed`` is true if the managers come from an inventory rather than an endpoint. ``container_memory`` is the
     memory per real container in MB, or 0 if unknown. ``hold`` is the duration of the steady load in seconds.
     """
@@ -73,6 +75,18 @@ class Requirements:
     def on_fullest_node(self) -> int:
         """The number of containers on a worker that gets all replicas."""
         return self.containers - self.per_node * (self.workers - 1)
+
+    def containers_by_node(self, ready: Sequence[str]) -> dict[str, int]:
+        """Return the most containers that each worker may get, by node id.
+
+        Placement is not known before the load. Warren v1.6.0 puts all replicas on the ready node whose id sorts first.
+        """
+        first = min(ready, default="")
+        return {
+            node: self.on_fullest_node if node == first else self.per_node
+            for node in ready
+            if node == first or self.per_node
+        }
 
 
 def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
@@ -108,18 +122,24 @@ def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None
 
 
 def memory_needed(found: ClusterView, wanted: Requirements) -> MemoryNeed:
-    """Return the memory needed and available, in MB, on the real worker that will run the containers; {} if unknown.
+    """Return the memory needed and available, in MB, on the real worker with the least to spare; {} if unknown."""
+    return tightest_fit(wanted, found["workers_ready"], free_memory(wanted.hosts))
 
-    Placement is not known before the load, so this assumes the worst case: Warren v1.6.0 puts all containers on the
-    ready node whose name sorts first.
-    """
-    first = min(found["workers_ready"], default="")
-    for answer in wanted.hosts:
-        real = [process["name"] for process in answer.get("processes", []) if process["kind"] == "worker"]
-        if wanted.container_memory and first in real and answer["host"]["memory_available"] is not None:
-            needed = round(wanted.on_fullest_node * wanted.container_memory)
-            return {"name": first, "needed": needed, "available": answer["host"]["memory_available"]}
-    return {}
+
+def free_memory(hosts: Sequence[HostReport]) -> dict[str, int]:
+    """Return the MB that are free on the host of each real worker, by node id, where that is known."""
+    free = {node: report["host"]["memory_available"] for node, report in worker_nodes(hosts).items()}
+    return {node: megabytes for node, megabytes in free.items() if megabytes is not None}
+
+
+def tightest_fit(wanted: Requirements, ready: Sequence[str], free: Mapping[str, int]) -> MemoryNeed:
+    """Return the need of the worker that has the least memory to spare, among those in ``free``."""
+    needs = [
+        MemoryNeed(name=node, needed=round(count * wanted.container_memory), available=free[node])
+        for node, count in sorted(wanted.containers_by_node(ready).items())
+        if node in free and wanted.container_memory
+    ]
+    return min(needs, key=lambda need: need["available"] - need["needed"], default=MemoryNeed())
 
 
 def unreachable_message(details: str, hosts: list[HostReport]) -> str:
@@ -190,14 +210,18 @@ def _membership_errors(found: ClusterView, wanted: Requirements) -> Iterator[str
     for manager in found["managers"]:
         theirs = manager["voters"] or {}
         # Compare addresses too: by default, the first manager of every cluster is called manager-1.
-        if manager["reachable"] and not theirs.items() & found["voter_addresses"].items():
+        # With Warren's default addresses too, only their certificates tell two lone managers apart.
+        stranger = len(theirs) == 1 and any(
+            one.get("leader") and one.get("pin") != manager.get("pin") for one in found["managers"]
+        )
+        if manager["reachable"] and (stranger or not theirs.items() & found["voter_addresses"].items()):
             others = ", ".join(f"{name} at {address}" for name, address in list(theirs.items())[:MAX_NAMES_LISTED])
             cluster = f"belongs to another cluster (with {others})" if theirs else "has joined no cluster"
             yield (
                 f"Manager {manager['name']} ({manager['api_address']}) {cluster}: take it out of the inventory's "
                 f"group managers, or join it to the cluster of {found['leader']}."
             )
-        elif manager["reachable"] or _is_voter(manager, found):
+        elif manager["reachable"] or _may_be_voter(manager, found):
             continue
         elif found["dialect"] == "containers":
             yield (
@@ -267,8 +291,9 @@ def _host_resource_errors(found: ClusterView, wanted: Requirements) -> Iterator[
 def _memory(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     there = memory_needed(found, wanted)
     if there and there["available"] < there["needed"]:
+        count = wanted.containers_by_node(found["workers_ready"])[there["name"]]
         yield (
-            f"{there['name']} has {there['available']} MB of memory left, and {wanted.on_fullest_node} containers of "
+            f"{there['name']} has {there['available']} MB of memory left, and {count} containers of "
             f"{wanted.container_memory:g} MB each need {there['needed']} MB. Warren v1.6.0 would place all of them on "
             "that worker. Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
             f"the memory that one container of this image needs, including its shim.{_even_spread_hint(found, wanted)}"
@@ -279,12 +304,9 @@ def _even_spread_hint(found: ClusterView, wanted: Requirements) -> str:
     """Return a hint that the containers would fit in memory if spread evenly over the workers, or "" if not."""
     ready = set(found["workers_ready"])
     each = math.ceil(wanted.containers / len(ready))
-    free = [
-        answer["host"]["memory_available"] / len(real)
-        for answer in wanted.hosts
-        if (real := {one["name"] for one in answer.get("processes", []) if one["kind"] == "worker"} & ready)
-        and answer["host"]["memory_available"] is not None
-    ]
+    hosts = {node: report["host"]["name"] for node, report in worker_nodes(wanted.hosts).items() if node in ready}
+    sharing = Counter(hosts.values())
+    free = [megabytes / sharing[hosts[node]] for node, megabytes in free_memory(wanted.hosts).items() if node in hosts]
     if each * wanted.container_memory > min(free):
         return ""
     return (
@@ -310,14 +332,14 @@ def _managers_seen(found: ClusterView, wanted: Requirements) -> Iterator[str]:
     for manager in found["managers"]:
         if not manager["reachable"]:
             yield f"Manager {manager['name']} ({manager['api_address']}) does not answer."
-    known = {manager["name"] for manager in found["managers"] if manager["listed"]}
-    addresses = {manager["raft_address"] for manager in found["managers"] if manager["listed"]}
-    outside = [
-        name for name, address in found["voter_addresses"].items() if name not in known and address not in addresses
-    ]
-    if wanted.listed and outside:
+    listed = [manager for manager in found["managers"] if manager["listed"]]
+    outside = [node for node in found["voters"] if all(_node_id(manager, found) != node for manager in listed)]
+    # A member that answers at an address which the cluster does not know is one of those voters.
+    unidentified = sum(manager["reachable"] and not _node_id(manager, found) for manager in listed)
+    if wanted.listed and len(outside) > unidentified:
         yield (
-            f"The cluster has {many(len(outside), 'manager')} that the inventory does not list ({some(outside)}). To "
+            f"The cluster has {many(len(outside) - unidentified, 'manager')} that the inventory does not list "
+            f"({'among ' if unidentified else ''}{some(outside)}). To "
             "measure the memory of such a manager, add it to the inventory's group managers."
         )
     for manager in found["managers"]:
@@ -386,8 +408,17 @@ def _clock_warnings(wanted: Requirements) -> Iterator[str]:
             )
 
 
-def _is_voter(manager: ManagerRow, found: ClusterView) -> bool:
-    return manager["name"] in found["voters"] or manager["raft_address"] in found["voter_addresses"].values()
+def _node_id(manager: ManagerRow, found: ClusterView) -> str | None:
+    return next(
+        (node for node, address in found["voter_addresses"].items() if address == manager["raft_address"]), None
+    )
+
+
+def _may_be_voter(silent: ManagerRow, found: ClusterView) -> bool:
+    """Return whether a manager that does not answer may be a member. Then only the inventory can tell."""
+    return bool(_node_id(silent, found)) or silent["name"] in set(found["voters"]).difference(
+        _node_id(one, found) for one in found["managers"]
+    )
 
 
 def _is_hollow(name: str, wanted: Requirements) -> bool:

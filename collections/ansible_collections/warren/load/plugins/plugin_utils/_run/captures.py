@@ -98,8 +98,10 @@ def job_of(result: Result, before: Job | None) -> Job:
 
 
 def first_workers(run: Run) -> list[str]:
-    """Return the first few hosts with real workers, sorted by name. Warren places containers on these hosts first."""
-    return sorted(run.settings["container_hosts"])[:MAX_WORKER_HOSTS]
+    """Return the first few hosts with real workers, by node id. Warren places containers on these hosts first."""
+    hosts = run.settings["container_hosts"]
+    by_node = [host for _node, host in sorted(run.nodes.hosts.items()) if host in hosts]
+    return list(dict.fromkeys(by_node + sorted(hosts)))[:MAX_WORKER_HOSTS]
 
 
 def relay(run: Run, capture: Result, then: str = "run/start_step.yml") -> Result:

@@ -127,7 +127,8 @@ def begin(run: Run, host: Host) -> None:
         state.to_clean_up = run.id
     state.memory_limits = captures.memory_limits(run)
     state.generators_to_prepare = settings["generators"][1:] if run.shared_steps else []
-    state.hosts_to_watch = [] if run.check_mode else list(dict.fromkeys(run.hosts_to_inspect + run.sampler_hosts))
+    if not (run.check_mode and settings["ours"]):
+        state.hosts_to_watch = list(dict.fromkeys(run.hosts_to_inspect + run.sampler_hosts))
 
 
 def _resume_arguments(run: Run) -> dict[str, object]:

@@ -1,15 +1,24 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Predict whether the load fits the memory of the real workers that a run would start. PRIVATE to the collection."""
+"""Predict whether the load fits the memory of the real workers, before preflight can. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 import math
+import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import MemoryNeed, Requirements
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import (
+    HostReport,
+    runs_containers,
+    worker_nodes,
+)
+from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import (
+    MemoryNeed,
+    Requirements,
+    tightest_fit,
+)
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_settings
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, rows_at
 
 from .run import Run
 
@@ -17,25 +26,46 @@ WORKER_MB = 64  # the least that a worker and its containerd take, if they are y
 HEADROOM = 0.9  # the share of the free memory that a suggested load takes, because free memory varies
 
 
-def need(run: Run) -> MemoryNeed:
-    """Return what preflight will find for the worker that gets all replicas, or {} if that is not known."""
+def load(run: Run) -> Requirements:
+    """Return the size of the load. A resumed run's containers already exist."""
     settings = run.settings
-    fleet = [f"{settings['hollow_prefix']}1"] if settings["hollow_workers"] else []
-    first = min([*settings["worker_hosts"], *fleet], default="")
-    if first not in settings["worker_hosts"] or first in settings["hollow_hosts"] or settings["resume"]:
-        return {}
-    report = run.state.surveyed.get(first if first in run.state.hosts_to_survey else settings["generator"], {})
-    available = count_at(report, "host.memory_available")
-    if available is None or not (settings["container_memory"] and settings["ours"]):
-        return {}
-    runs = any(one["kind"] == "worker" for one in rows_at(report, "processes"))
-    load = Requirements(
-        workers=len(settings["worker_hosts"]) + settings["hollow_workers"],
-        containers=run.most_containers,
-        per_node=run.schedule.demand.per_node,
+    workers = max(1, len(run.worker_names) + settings["hollow_workers"])
+    if settings["resume"]:
+        return Requirements(workers=workers, container_memory=settings["container_memory"])
+    per_node = run.schedule.demand.per_node
+    counted = run.schedule.run["ready_workers"] or settings["nodes"]
+    containers = run.most_containers + per_node * (workers - counted)
+    return Requirements(
+        workers=workers, containers=containers, container_memory=settings["container_memory"], per_node=per_node
     )
-    needed = round(load.on_fullest_node * settings["container_memory"])
-    return {"name": first, "needed": needed, "available": max(0, available - (0 if runs else WORKER_MB))}
+
+
+def expected_workers(run: Run) -> list[str]:
+    """Return the node ids of the ready workers, or of those that should be ready if the cluster was not asked."""
+    fleet = [f"{run.settings['hollow_prefix']}{number + 1}" for number in range(run.settings["hollow_workers"])]
+    return list(run.state.preflight.get("workers_ready") or [*run.worker_names, *fleet])
+
+
+def hosts_of_workers(run: Run) -> dict[str, HostReport]:
+    """Return what is known of each real worker's host, by node id. Before a start, that is the survey."""
+    found = worker_nodes(run.tested["reports"])
+    if not run.settings["ours"]:
+        return found
+    for name in set(run.settings["worker_hosts"]).difference(run.settings["hollow_hosts"], found):
+        report = run.state.surveyed.get(name if name in run.state.hosts_to_survey else run.settings["generator"], {})
+        if "host" in report:
+            found[name] = t.cast(HostReport, report)
+    return found
+
+
+def need(run: Run) -> MemoryNeed:
+    """Return what preflight will find for the worker with the least memory to spare, or {} if that is not known."""
+    free = {
+        node: max(0, available - (0 if any(map(runs_containers, report["processes"])) else WORKER_MB))
+        for node, report in hosts_of_workers(run).items()
+        if (available := report["host"].get("memory_available")) is not None
+    }
+    return {} if run.settings["resume"] else tightest_fit(load(run), expected_workers(run), free)
 
 
 def refusal(run: Run) -> str:
@@ -54,7 +84,10 @@ def refusal(run: Run) -> str:
         problem += f" hosts-up.yml with {size} tells how to resize its VM."
     services = math.floor(settings["services"] * HEADROOM * there["available"] / there["needed"])
     # A scenario's steps may set their own sizes, which -e services does not change.
-    if services and run.sizes["services"] == settings["services"]:
+    can_shrink = services and run.sizes["services"] == settings["services"]
+    if not settings["ours"]:
+        return f"{problem} Run a smaller load" + (f":\n{with_settings(services=services)}" if can_shrink else ".")
+    if can_shrink:
         other = "use hollow workers (-e warren_load_worker_kind=hollow), or run a smaller load"
         return f"{problem} On these hosts, {other}:\n{with_settings(services=services)}"
     return f"{problem} On these hosts, use hollow workers:\n{with_settings(warren_load_worker_kind='hollow')}"

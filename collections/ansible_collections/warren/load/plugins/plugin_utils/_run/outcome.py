@@ -110,11 +110,12 @@ class Outcome:
         settings = self._run.settings
         ready = self._state.preflight.get("workers_ready", [])
         results = (*self.started_samplers, *self.stopped_samplers)
-        unreachable = {one["item"]["host"] for one in results if one.get("unreachable")}.intersection(ready)
-        missing = set(settings["worker_hosts"]).difference(ready)
+        silent = {one["item"]["host"] for one in results if one.get("unreachable")}
+        unreachable = {name for name in ready if self._run.nodes.hosts.get(name, name) in silent}
+        missing = set(self._run.worker_names).difference(ready)
         excused = unreachable if len(unreachable | missing) <= settings["workers_to_spare"] else set()
         fleet = {name for name in ready if settings["hollow_workers"] and name.startswith(settings["hollow_prefix"])}
-        return [name for name in ready if name not in excused | fleet.difference(settings["worker_hosts"])]
+        return [name for name in ready if name not in excused | fleet.difference(self._run.worker_names)]
 
     @overridable("load_outcome")
     def folded(self) -> model.Outcome:

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.storage import
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import Plan, Profiling
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 
-from . import faults, generators, memory_fit, notes, planning, survey
+from . import faults, generators, guards, memory_fit, notes, planning, survey
 from .host import Host, StageError, require_success
 from .outcome import Outcome
 from .run import Run, merge_objectives
@@ -45,6 +45,8 @@ def prepare(run: Run, host: Host) -> None:
             # The plan gives only the first sentence of a refusal. The playbook then fails with all of it.
             refused = {"msg": f"{state.refusal.partition('. ')[0]}."} if state.refusal else {}
             state.preflight = {"memory": memory_fit.need(run), **refused}
+        elif "memory" not in state.preflight:  # the hosts alone can show that the load does not fit
+            state.refusal = memory_fit.refusal(run)
         _check_resumed_services(run)
     with run.phase("plan"):
         try:
@@ -57,21 +59,21 @@ def prepare(run: Run, host: Host) -> None:
 
 
 def _preflight_arguments(run: Run) -> dict[str, object]:
-    settings = run.settings
+    settings, load = run.settings, memory_fit.load(run)
     return {
         **settings["connection"],
         **({"pin_file": ""} if run.check_mode else {}),
         "run_id": run.id,
         "lasts": run.lock_expiry,
-        "workers": max(1, len(settings["worker_hosts"]) + settings["hollow_workers"]),
-        "worker_names": settings["worker_hosts"],
+        "workers": load.workers,
+        "worker_names": run.worker_names,
         "to_spare": settings["workers_to_spare"],
         "hollow_prefix": settings["hollow_prefix"] if settings["hollow_workers"] else "",
         "methods": run.schedule.methods,
         "listed": not settings["endpoint"],
         "image": settings["images"][0],
-        "containers": 0 if settings["resume"] else run.most_containers,  # a resumed run's containers already exist
-        "per_node": 0 if settings["resume"] else run.schedule.demand.per_node,
+        "containers": load.containers,
+        "per_node": load.per_node,
         "hold": run.hold_seconds,
         "container_memory": settings["container_memory"],
         "hosts": run.tested["reports"],
@@ -172,6 +174,7 @@ def _notes(run: Run) -> list[str]:
         *notes.foreign_service_notes(run),
         *notes.resume_notes(run),
         *notes.slow_disk_notes(run),
+        *guards.warnings(run),
         *preflight.get("findings", []),
     ]
     if settings["profile"] and settings["profile_note"]:

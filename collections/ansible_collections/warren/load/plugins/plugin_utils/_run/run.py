@@ -16,6 +16,7 @@ import typing as t
 from collections.abc import Iterator
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport
 from ansible_collections.warren.load.plugins.module_utils.objectives.merging import merge
 from ansible_collections.warren.load.plugins.plugin_utils._phases import TASKS, phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions, Step
@@ -24,10 +25,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.tested_hosts i
 from ansible_collections.warren.load.plugins.plugin_utils.scenario import selection
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.schedule import Schedule
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
-from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings import objectives_file, processes
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import FaultPlan, Settings
 
-from . import cluster_lookup
+from . import cluster_lookup, node_map
 from .host import StageError
 from .state import Error, Result, State
 from .variables import Variables, overridable
@@ -66,17 +67,42 @@ class Run:
 
     @cached
     def settings(self) -> Settings:
-        """The settings as this host sees them."""
+        """The settings as this host sees them, with the processes that were found on the hosts."""
+        settings = self._given_settings.copy()
+        if self.nodes.samplers != settings["samplers"]:
+            settings["samplers"] = self.nodes.samplers
+            settings["profilers"] = [] if settings["simulated"] else processes.profilers(self.nodes.samplers)
+        hosts = [*settings["container_hosts"], *self.nodes.runtimes]
+        gone = {one["host"] for one in self._given_settings["samplers"]} - {one["host"] for one in self.nodes.samplers}
+        settings["container_hosts"] = [name for name in dict.fromkeys(hosts) if name not in gone | self.absent_hosts]
+        return settings
+
+    @cached
+    def _given_settings(self) -> Settings:
         # Other roles do not define the variable. Templating the lookup's result would take longer than deriving it.
         if "load_cluster" not in self.variables or self.variables.raw("load_cluster") == CLUSTER_LOOKUP:
-            settings = cluster_lookup.derive(*self.variables.context)
-        else:
-            settings = t.cast(Settings, dict(self.variables.get("load_cluster")))
-        if absent := self.absent_hosts:
-            settings["samplers"] = [one for one in settings["samplers"] if one["host"] not in absent]
-            settings["profilers"] = [one for one in settings["profilers"] if one["host"] not in absent]
-            settings["container_hosts"] = [name for name in settings["container_hosts"] if name not in absent]
-        return settings
+            return cluster_lookup.derive(*self.variables.context)
+        return t.cast(Settings, dict(self.variables.get("load_cluster")))
+
+    @property
+    def looks_for_nodes(self) -> bool:
+        """Whether the hosts may run other nodes than the inventory says. An endpoint alone names no host."""
+        given = self._given_settings
+        return not (given["_embedded"] or given["simulated"] or given["endpoint"])
+
+    @cached
+    def nodes(self) -> node_map.NodeMap:
+        """Which node runs on which host. Until the hosts have been inspected, this is what the inventory says."""
+        samplers = [one for one in self._given_settings["samplers"] if one["host"] not in self.absent_hosts]
+        reports = t.cast(dict[str, HostReport], dict(self.state.inspected)) if self.looks_for_nodes else {}
+        return node_map.build(samplers, reports, self._given_settings["generator"])
+
+    @property
+    def worker_names(self) -> list[str]:
+        """The node ids of the workers that the listed hosts should have, without the hollow workers of a fleet."""
+        if not self.looks_for_nodes:
+            return self.settings["worker_hosts"]
+        return list(dict.fromkeys([*self.nodes.hosts, *self.settings["hollow_hosts"], *sorted(self.absent_hosts)]))
 
     @cached
     def absent_hosts(self) -> set[str]:
@@ -402,6 +428,8 @@ class Run:
         nodes = (
             [] if self.generator_inspects_managers else self.settings["manager_hosts"] + self.settings["worker_hosts"]
         )
+        if not (self.settings["ours"] or self.settings["endpoint"]):
+            nodes = [*nodes, *self.settings["fleet_hosts"], *self.settings["generators"]]
         return [name for name in dict.fromkeys([self.settings["generator"], *nodes]) if name not in self.absent_hosts]
 
     @overridable("load_samplers_on")
@@ -412,7 +440,12 @@ class Run:
     def host_kind(self) -> str:
         if self.host == self.settings["generator"]:
             return "generator"
-        return "worker" if self.host in self.settings["worker_hosts"] else "manager"
+        groups = {
+            "worker": self.settings["worker_hosts"],
+            "manager": self.settings["manager_hosts"],
+            "generator": self.settings["generators"],
+        }
+        return next((kind for kind, hosts in groups.items() if self.host in hosts), "worker")
 
     @overridable("load_tested")
     def tested(self) -> Result:

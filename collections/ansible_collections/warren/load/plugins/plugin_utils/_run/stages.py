@@ -118,6 +118,8 @@ RUN_STAGES: dict[str, Callable[[Run, Host], Result | None]] = {
     "remove_sandbox_hosts": sandbox_hosts.remove,
     "finish": conclude.finish,
     "record_error": record_error,
+    "find_nodes": watch.find_nodes,
+    "stop_watching": watch.stop_watching,
 }
 # These stage functions take the current step (the variable load_step) as their third argument.
 STEP_STAGES: dict[str, Callable[[Run, Host, Step], Result | None]] = {

@@ -31,6 +31,7 @@ from .lanes import MAIN, Lanes
 from .relay import FirstGeneratorRelay
 from .run import BYSTANDERS, COMPANIONS, SHARERS, Run
 from .state import Lifetime, Result
+from .watch import sockets_on
 
 NAME = re.compile(r"[a-z][a-z0-9_]{0,39}")
 MOST_MEASUREMENTS = 100
@@ -158,7 +159,7 @@ def _follow(run: Run, host: Host, step: Step, given: dict[str, object]) -> Resul
 
 def ask_worker(run: Run, host: Host, name: str) -> None:
     """Print what containerd is doing on the worker host ``name``, while a step waits for containers to start."""
-    if doing := host.call("containers", {"doing": True}).get("doing"):
+    if doing := host.call("containers", {"doing": True, "_sockets": sockets_on(run, name)}).get("doing"):
         host.say(f"{run.variables.get('load_step')['id']:<10} on {name}: {doing}")
 
 

@@ -93,7 +93,7 @@ def given_files(run: Run) -> dict[str, dict[str, str]]:
 def decide(run: Run, _host: Host) -> None:
     """Raise StageError if a load test must not go on. In check mode, the plan shows the reason instead."""
     with run.phase("preflight"):
-        refusal = _cluster_refusal(run) or memory_fit.refusal(run)
+        refusal = _cluster_refusal(run) or (memory_fit.refusal(run) if run.settings["ours"] else "")
         if refusal and not run.check_mode:
             raise StageError(refusal)
         run.state.refusal = refusal

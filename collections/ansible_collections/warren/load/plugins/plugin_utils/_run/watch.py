@@ -8,6 +8,7 @@ If one of these stages fails on a host, that host's metrics are missing, but the
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Sequence
 
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
@@ -15,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.settings.model import 
 
 from . import captures
 from .cleanup import retired_containers
-from .host import Call, Host
+from .host import Call, Host, require_success
 from .run import Run
 from .state import CollectionResults, MonitoringResults, Result
 
@@ -24,8 +25,37 @@ MAX_SIGNALLED_HOSTS = 10  # if more hosts are profiled, only managers are notifi
 
 def inspect(run: Run, host: Host) -> None:
     """Record the host's system information, free resources and Warren binary, for the preflight checks."""
-    if run.host in run.hosts_to_inspect and not run.check_mode and run.host not in run.state.kept_workers:
-        run.state.inspected[run.host] = host_info(run, host)
+    if run.host in run.hosts_to_inspect and run.host not in run.state.kept_workers and _has_nodes(run):
+        run.state.inspected[run.host] = host_info(run, host, everything=run.looks_for_nodes)
+
+
+def _has_nodes(run: Run) -> bool:
+    """Return whether the nodes should run by now. Check mode starts none."""
+    return not (run.check_mode and run.settings["ours"])
+
+
+def find_nodes(run: Run, host: Host) -> None:
+    """Record which nodes run on this host, for cleanup.yml."""
+    if run.looks_for_nodes and run.host in run.hosts_to_inspect:
+        run.state.inspected[run.host] = host_info(run, host, everything=True)
+
+
+def stop_watching(run: Run, host: Host) -> Result:
+    """Stop the sampler and the profiler that an earlier run left on this host. Without this, they end at a timeout."""
+    folders = [one["dir"] for one in run.settings["samplers"] if one["host"] == run.host]
+    # Look beside every sampler: the list of profilers depends on settings, such as the binary, that a cleanup may lack.
+    calls = [
+        Call(module, {"state": "stopped", "dir": path}, check_mode=run.check_mode)
+        for folder in folders
+        for module, path in (("sampler", folder), ("profile", f"{posixpath.dirname(folder)}/profiles"))
+    ]
+    replies = [require_success(one) for one in host.call_all(calls) if not one.get("unreachable")]
+    return {"changed": any(one.get("changed") for one in replies)}
+
+
+def sockets_on(run: Run, name: str) -> list[str] | None:
+    """Return the sockets of the containerds on a host, or None to let a module choose."""
+    return sorted(set(run.nodes.runtimes[name]["sockets"].values())) or None if name in run.nodes.runtimes else None
 
 
 def hosts_to_watch(run: Run) -> list[str]:
@@ -38,8 +68,10 @@ def hosts_to_inspect(run: Run) -> list[str]:
     return [name for name in hosts_to_watch(run) if name not in kept]
 
 
-def host_info(run: Run, host: Host, others: Sequence[Process] = ()) -> Result:
-    arguments = {"name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
+def host_info(run: Run, host: Host, others: Sequence[Process] = (), *, everything: bool = False) -> Result:
+    """Inspect the expected processes and ``others``. With ``everything``, also the cluster's unexpected workers."""
+    cluster = [one["api_address"] for one in run.settings["managers"]] if everything else None
+    arguments = {"_cluster": cluster, "name": run.host, "kind": run.host_kind, "path": run.settings["dir"]}
     return host.call("host_info", {**arguments, "processes": [*run.settings["node_processes"], *others]})
 
 
@@ -52,7 +84,10 @@ def watch(run: Run, host: Host, name: str) -> None:
     profilers = [one for one in settings["profilers"] if one["host"] == name and settings["profile"]]
     patience = run.variables.get("load_pull_patience")
     calls = [
-        *(Call("containers", {"pull": image, "patience": patience}) for image in pulls),
+        *(
+            Call("containers", {"pull": image, "patience": patience, "_sockets": sockets_on(run, name)})
+            for image in pulls
+        ),
         *(Call("sampler", _sampler_arguments(run, one, images)) for one in samplers),
         *(Call("profile", _profiler_arguments(run, one)) for one in profilers),
     ]
@@ -83,6 +118,7 @@ def _sampler_arguments(run: Run, sampler: Sampler, images: list[str]) -> dict[st
         "interval": run.sample_interval,
         "scrape": 5 * float(run.sample_interval),
         "images": images,
+        "_sockets": runtime["sockets"] if (runtime := run.nodes.runtimes.get(sampler["host"])) else None,
         "processes": processes,
     }
 
@@ -158,7 +194,7 @@ def _container_removal(run: Run, name: str) -> Call | None:
     ):
         return None
     ids = [one for service in cleanup["containers"]["services"] for one in service["ids"]]
-    arguments = {"ids": ids, "patience": run.variables.get("load_stop_time")}
+    arguments = {"ids": ids, "patience": run.variables.get("load_stop_time"), "_sockets": sockets_on(run, name)}
     # With keep_left enabled, run the module in check mode, which counts the containers but removes none.
     return Call("containers", arguments, check_mode=run.settings["keep_left"])
 

@@ -57,6 +57,11 @@ class ClusterSnapshot:
                 if not kind or row["kind"] == kind:
                     yield host, row
 
+    def node_ids(self, name: str) -> list[str]:
+        """Return the ids of the nodes that run the containers of a host or process. If none was found, its name."""
+        rows = (row for host, row in self.expected_processes() if name in (host, row["name"]))
+        return [row["node_id"] for row in rows if row.get("containerd")] or [name]
+
     def symptom_matches(self, name: str, kind: str = "") -> list[tuple[str, SymptomMatch]]:
         """Return (process name, matching lines) for each log that shows the named symptom."""
         return [
@@ -187,9 +192,10 @@ def check_workers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
     if "node_list" not in picture.cluster:
         return
     nodes = {node["name"]: node["status"] for node in picture.cluster["node_list"]}
-    missing = [host for host in picture.workers if host not in nodes and host not in dead]
-    # In a cluster that this collection did not start, node names can differ from host names.
-    renamed = [name for name, status in nodes.items() if status == "ready" and name not in picture.workers]
+    missing = [host for host in picture.workers if nodes.keys().isdisjoint(picture.node_ids(host)) and host not in dead]
+    # A ready node that was found on no host may be that of a host that could not be inspected.
+    found = {node for host in (*picture.workers, *picture.hosts) for node in picture.node_ids(host)}
+    renamed = [name for name, status in nodes.items() if status == "ready" and name not in found]
     if len(missing) > len(renamed):
         yield Finding(
             "workers",
@@ -393,7 +399,11 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "Test the image with ctr run: its default command must keep running.",
         )
     fine = {each["name"] for each in cluster["node_list"] if each not in late}
-    beats = [(name, observed) for name, observed in picture.symptom_matches("heartbeat") if name not in fine]
+    beats = [
+        (name, observed)
+        for name, observed in picture.symptom_matches("heartbeat")
+        if fine.isdisjoint(picture.node_ids(name))
+    ]
     if beats:
         yield Finding(
             "workers",
@@ -444,10 +454,11 @@ def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         "Known in v1.6.0: docs/known-defects.md#forgotten-containers.",
     )
     unknown, missing = {}, {}
-    groups = [([host], [nodes[host]]) for host in sorted(observed.keys() & nodes.keys())]
-    # If node names differ from host names, only the totals can be compared.
-    if "node_list" in picture.cluster and (others := sorted(observed.keys() - nodes.keys())):
-        groups.append((others, [node for name, node in nodes.items() if name not in seen]))
+    own = {host: [nodes[name] for name in picture.node_ids(host) if name in nodes] for host in seen}
+    groups = [([host], own[host]) for host in sorted(observed) if own[host]]
+    # For hosts whose node was not found, only the totals can be compared.
+    if "node_list" in picture.cluster and (others := sorted(host for host in observed if not own[host])):
+        groups.append((others, [node for node in nodes.values() if all(node not in ones for ones in own.values())]))
     for hosts, theirs in groups:
         runs = sum(observed[host]["running"] for host in hosts)
         reported, pending = (

@@ -22,6 +22,8 @@ class Process(t.TypedDict, total=False):
     name: str
     kind: str
     pid: int | None
+    node_id: str
+    containerd: str  # the socket through which the process runs containers
     why: str  # why the process was not found
     rss: int | None
     cpu_share: float | None

@@ -181,8 +181,11 @@ def _coverage_fields(
     A metric is complete if every process was measured in every round. Workers are ignored if none of them reports this
     resource.
     """
-    kinds = {row["kind"] for row in rows} | ({"manager"} if of_managers else set())
-    wanted = sum(kind in kinds for kind in expected.values())
+    kinds = {row["kind"] for row in rows}
+    kinds = kinds | {"manager"} if of_managers else kinds - {"manager"}
+    # Of the managers, only the hybrid ones have containers.
+    hybrids = {(row["host"], row["process"]) for row in rows if row["kind"] not in kinds}
+    wanted = sum(kind in kinds for kind in expected.values()) + len(hybrids)
     seen = len({(row["host"], row["process"]) for row in rows if len(list_at(row, "points")) == footprints})
     return (
         {} if seen >= wanted else {"coverage": f"{seen} of {many(wanted, 'process', 'processes')}", "complete": False}

@@ -17,7 +17,7 @@ from .model import Measurements
 
 Answer = t.Mapping[str, object]
 
-INTERNAL = ("machine", "disk_path")  # host keys that are left out of the results
+INTERNAL = ("machine", "process_space", "inotify", "disk_path")  # host keys that are left out of the results
 
 
 class TestedHosts(t.TypedDict):

@@ -8,6 +8,8 @@ from __future__ import annotations
 import os
 import re
 
+from ansible_collections.warren.load.plugins.module_utils.node.identity import generated
+from ansible_collections.warren.load.plugins.module_utils.node.targets import WORKER_PPROF
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
 from .inventory import LOOPBACK, NETNS_CONNECTION, is_controller, machine_id, machine_of
@@ -57,11 +59,10 @@ def samplers(cluster: Cluster) -> list[Sampler]:
             page = f"http://{manager['http_address']}/metrics"
             add(name, name, "manager", {"metrics_url": page, **_manager_match(api)})
     for host in cluster.workers:
-        pprof = "http://127.0.0.1:6060/debug/pprof/goroutine?debug=1"
         if host in cluster.hollow_hosts:  # exclude hollow workers from Warren's resource usage
             add_hollow(host, cluster.worker(host))
         else:
-            add(host, cluster.worker(host), "worker", {"pprof_url": pprof, **_worker_match(cluster, host)})
+            add(host, cluster.worker(host), "worker", {"pprof_url": WORKER_PPROF, **_worker_match(cluster, host)})
     for name in cluster.apart:
         add_hollow(cluster.generator, name)
     for host, fleet in cluster.fleets.items():
@@ -139,13 +140,13 @@ def node_processes(cluster: Cluster, host: str) -> list[Process]:
 def _manager_match(api_address: str) -> Locators:
     """Return the locators of the manager with this API address.
 
-    The modules use only ``api_addresses``. The lookup still returns ``match`` and ``listens`` for users' own tasks.
+    The modules use ``api_addresses``, unless a user's task replaces ``match``.
     """
     given = rf".* --api-addr[= ]{_listen_pattern(api_address)}(?!\S)"
     default = LOOPBACK.match(api_address) and api_address.endswith(":8080")
     ways = rf"({given}|(?!.* --api-addr\b))" if default else given
     return {
-        "match": rf"^(\S*python\S* (-S )?)?\S*warren\S* (cluster init|manager join)\b{ways}",
+        "match": generated(rf"^(\S*python\S* (-S )?)?\S*warren\S* (cluster init|manager join)\b{ways}"),
         "listens": api_address,
         "api_addresses": [api_address],
     }
@@ -159,7 +160,7 @@ def _worker_match(cluster: Cluster, host: str) -> Locators:
     machine = machine_of(cluster.around, host)
     beside = [row["api_address"] for row in cluster.managers if machine_of(cluster.around, row["name"]) == machine]
     return {
-        "match": rf"^\S*warren\S* worker start\b{rf'({given}|(?!.* --manager[= ]))' if default else given}",
+        "match": generated(rf"^\S*warren\S* worker start\b{rf'({given}|(?!.* --manager[= ]))' if default else given}"),
         # A worker can reach a manager on its own machine at any of that machine's addresses.
         "api_addresses": [*addresses, *(f"0.0.0.0:{address.rpartition(':')[2]}" for address in beside)],
     }

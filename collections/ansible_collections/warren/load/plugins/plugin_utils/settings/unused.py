@@ -118,9 +118,12 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
             ["missing_workers", *["worker_kind"] * (not cluster["sandbox"])],
             "no host of the group workers takes part.",
         )
-    if not (cluster["container_hosts"] or cluster["_network"]["workers"]):
+    # Any host of a cluster that we did not start may turn out to run containers.
+    if cluster["ours"] and not (cluster["container_hosts"] or cluster["_network"]["workers"]):
         real = ("install_runtime", "image_archive", "image_pull", "container_memory", "left_containers")
         yield real, "no host of the inventory runs a real worker."
+    if cluster["endpoint"]:
+        yield ("image_pull", "left_containers"), "no host of the inventory runs a real worker."
     if cluster["tls"] == "plaintext":
         yield ("ca_file", "tls_name", "client_cert_file", "client_key_file"), "the API does not use TLS."
     if playbook == "run" and not cluster["profile"]:

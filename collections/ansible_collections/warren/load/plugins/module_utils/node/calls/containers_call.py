@@ -8,6 +8,7 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 
 from __future__ import annotations
 
+import functools
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.node import containerd, containers
@@ -26,6 +27,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "known": {"type": "list", "elements": "str"},
     "orphans": {"type": "bool", "default": False},
     "patience": {"type": "float", "default": 0.0},
+    "_sockets": {"type": "list", "elements": "str", "default": []},
 }
 REQUIRED_IF = [("orphans", True, ["known"])]
 
@@ -53,9 +55,9 @@ class _Result(t.TypedDict):
     unreadable: Sequence[Mapping[str, object]]
 
 
-def clean(params: _Params, check_mode: bool) -> _Result:
+def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
     """Remove the containers that the options select, and return the module's result. Raises ContainerdError."""
-    address = containerd.socket_path()
+    address = address or containerd.socket_path()
     ids = set(params["ids"])
     unreadable = Tally()
     if ids:
@@ -88,17 +90,32 @@ def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     """Return the module's result."""
     if params["runs_dir"]:
         return {"changed": False, "runs": ids_by_run(params["runs_dir"])}
+    sockets = params.get("_sockets") or [containerd.socket_path()]
+    return functools.reduce(_combine, (_run_on(address, params, check_mode) for address in sockets))
+
+
+def _combine(first: dict[str, t.Any], second: dict[str, t.Any]) -> dict[str, t.Any]:
+    """Combine the results for two containerds on one host."""
+
+    def both(one: t.Any, other: t.Any) -> object:
+        if isinstance(one, str):
+            return "; ".join(filter(None, (one, other)))
+        return one | other if isinstance(one, (bool, dict)) else one + other
+
+    return first | {key: both(first[key], value) if key in first else value for key, value in second.items()}
+
+
+def _run_on(address: str, params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:
     if params["doing"]:
         try:
-            activity = containerd.describe_progress(containerd.socket_path())
+            activity = containerd.describe_progress(address)
         except containerd.ContainerdError as error:
             activity = f"containerd does not answer ({error})"
         return {"changed": False, "doing": activity}
     image = params["pull"]
     try:
         if not image:
-            return dict(clean(t.cast("_Params", params), check_mode))
-        address = containerd.socket_path()
+            return dict(clean(t.cast("_Params", params), check_mode, address))
         missing = bool(containerd.missing_images(address, [image]))
         if missing and not check_mode:
             containerd.pull(address, image, params["patience"])

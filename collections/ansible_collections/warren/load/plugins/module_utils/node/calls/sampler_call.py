@@ -46,6 +46,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "shortest": {"type": "float", "default": growth_rates.MIN_MEMORY_WINDOW},
     "fetch_to": {"type": "path"},
     "label": {"type": "str", "default": "host"},
+    "_sockets": {"type": "dict", "default": {}},
     "_retired": {"type": "list", "elements": "str", "default": []},
 }
 REQUIRED_IF = [("state", "started", ["run_id", "processes"])]
@@ -66,7 +67,8 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
             raise supervision.SupervisionError(f"{option} is {params[option]:g}: give a number above 0.")
     timing = {name: params[name] for name in ("interval", "scrape", "seconds")}
     images = params["images"]
-    at_hand = sampler.images_present(images) if images else None
+    sockets = params.get("_sockets") or {}
+    at_hand = sampler.images_present(images, list(sockets.values())) if images else None
     for kind, limit in params["memory_limits"].items():
         if kind not in sampler.KINDS or type(limit) not in (int, float) or not limit >= 0:
             raise supervision.SupervisionError(
@@ -81,6 +83,7 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
         images_pulled=at_hand,
         memory_limits=params["memory_limits"],
         peers=peers,
+        sockets=sockets,
         **timing,
     )
     syncs = sampler.sync_times(params["dir"])

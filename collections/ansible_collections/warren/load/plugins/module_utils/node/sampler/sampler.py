@@ -33,7 +33,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.module_utils.unreadable import Tally
 
-from . import captures, data_folder, disk_and_network, fleet_stats, log_lines, sampling
+from . import captures, data_folder, disk_and_network, fleet_stats, log_lines, sampling, worker_output
 from .cpu_contention import add_contention
 from .data_gaps import LOST, is_hybrid, missing_data_notes, no_data_message, why_not_found
 from .growth_rates import MIN_MEMORY_WINDOW
@@ -68,6 +68,7 @@ def start(
     images_pulled: bool | None = None,
     memory_limits: Mapping[str, float] | None = None,
     peers: Mapping[str, str] | None = None,
+    sockets: Mapping[str, str] | None = None,
 ) -> tuple[int, str]:
     """Start a sampler that runs for at most ``seconds``, replacing the sampler of any earlier run.
 
@@ -83,9 +84,16 @@ def start(
     managers = {target.name: sampling.find(target)[0] for target in targets if target.kind == "manager"}
     round_trips = {name: disk_and_network.measure_round_trip(address) for name, address in (peers or {}).items()}
     paths = {target.name: _log_location(target) or "" for target in targets}
-    of_workers = {target.name: paths[target.name] for target in targets if target.kind == "worker"}
+    hybrids = [target.name for target in targets if is_hybrid(target)]
+    workers = [target for target in targets if target.kind == "worker" or target.name in hybrids]
+    of_workers = {target.name: paths[target.name] for target in workers}
+    for target in workers:
+        stderr = worker_output.stderr_file(sampling.find(target)[0], paths[target.name])
+        paths[worker_output.STDERR.format(target.name)] = stderr
     settings = {
+        "hybrids": hybrids,
         "worker_logs": {name: path for name, path in of_workers.items() if os.path.isfile(path)},
+        "sockets": dict(sockets or {}),
         "run_id": run_id,
         "memory_limits": dict(memory_limits or {}),
         "syncs": {name: disk_and_network.measure_sync_times(pid) for name, pid in managers.items() if pid},
@@ -205,6 +213,11 @@ def collect(
             unreadable.add(LOG_SOURCE, counts.first["unreadable"], target.name, counts.unreadable)
         if row["log"] is not None and counts is not None and counts.lost:
             row["log"]["lost"] = True
+        if target.name in settings.get("hybrids", ()):
+            row["hybrid"] = True
+        if target.kind == "worker" or row.get("hybrid"):
+            output = worker_output.summarise(target.name, row["pid"], marks, counts)
+            result.setdefault("_worker_logs", []).append(output)
         result["rows"].append(row)
         notes = [] if why else missing_data_notes(target, row)
         for sentence in [*notes, *([LOST] if counts is not None and counts.lost else [])]:
@@ -265,10 +278,10 @@ def _capture_suspects(captured: captures.Captures, target: sampling.Target, row:
         captured.take(target.name, target.profiles_url, captures.MEMORY, "heap")
 
 
-def images_present(images: Sequence[str]) -> bool | None:
+def images_present(images: Sequence[str], sockets: Sequence[str] = ()) -> bool | None:
     """Return whether containerd already has all of the images, or None if containerd cannot be queried."""
     try:
-        return not containerd.missing_images(containerd.socket_path(), images)
+        return not any(containerd.missing_images(one, images) for one in sockets or [containerd.socket_path()])
     except containerd.ContainerdError:
         return None
 

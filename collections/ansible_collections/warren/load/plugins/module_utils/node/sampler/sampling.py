@@ -103,6 +103,8 @@ class Settings(TypedDict, total=False):
     syncs: dict[str, list[float]]  # each manager's disk sync durations in ms, measured before the load (sampler only)
     round_trips: dict[str, float]  # round-trip time in ms to each peer, measured before the load (sampler only)
     worker_logs: dict[str, str]  # the log file of each worker that has one (sampler only)
+    hybrids: list[str]  # the managers that also run containers (sampler only)
+    sockets: dict[str, str]  # the containerd of each process that runs containers (sampler only)
     cpu_seconds: float  # the duration of a CPU profile (profiler only)
 
 
@@ -150,12 +152,14 @@ class Sampler:
         self.scrape = scrape
         self.captures = captures.Captures(folder, {})
         self.worker_logs: dict[str, heartbeat_errors.Follower] = {}
+        self.hybrids: list[str] = []
         self.rounds = 0
         self.scrapes = 0
         self.scrape_seconds = 0.0
         self.scrapes_failed = 0  # counts failed scrapes, but only of pages that were scraped successfully before
         self._next_container_scan = 0.0
-        self._containerd: containerd_events.EventRecorder | None = None
+        self._recorders: list[containerd_events.EventRecorder] = []
+        self.sockets: dict[str, str] = {}
         self._resources = open(os.path.join(folder, "resources.csv"), "w", encoding="utf-8")  # noqa: SIM115
         self._metrics = open(os.path.join(folder, "metrics.csv"), "w", encoding="utf-8")  # noqa: SIM115
         self._unreadable = open(os.path.join(folder, UNREADABLE_FILE), "w", encoding="utf-8")  # noqa: SIM115
@@ -181,11 +185,15 @@ class Sampler:
             lines = [self._scrape_target(watch, now, clock) for watch in self.watches]
             lines += [self._disk_lines(watch, now) for watch in self.watches]
             workers = [watch for watch in self.watches if watch.target.kind == "worker"]
+            if not any(watch.seen for watch in workers):  # the host's containers must be counted only once
+                workers += [watch for watch in self.watches if watch.target.name in self.hybrids]
             if workers and clock >= self._next_container_scan:
                 begun = time.process_time()
-                seen = containers.measure_containers()  # scan once for all workers, because a scan reads every process
+                # Scan once for all workers of a containerd, because a scan reads every process.
+                sockets = [self.sockets.get(watch.target.name, "") for watch in workers]
+                seen = {address: containers.measure_containers(address) for address in set(sockets)}
                 self._next_container_scan = clock + (time.process_time() - begun) / SCAN_CPU_SHARE
-                lines += [self._container_lines(watch, now, seen) for watch in workers]
+                lines += [self._container_lines(watch, now, seen[sockets[at]]) for at, watch in enumerate(workers)]
             own = {
                 "scrapes": self.scrapes,
                 "scrape_s": round(self.scrape_seconds, 4),
@@ -198,8 +206,9 @@ class Sampler:
         """Start a thread that records the starts and exits of Warren's containers as they happen."""
         stream = open(os.path.join(self.folder, containerd_events.WATCH_FILE), "w", encoding="utf-8")  # noqa: SIM115
         self._write(stream, containerd_events.EventRecorder.COLUMNS + "\n")
-        self._containerd = containerd_events.EventRecorder(lambda line: self._write(stream, line))
-        self._containerd.start()
+        for address in set(self.sockets.values()) or [""]:
+            self._recorders.append(containerd_events.EventRecorder(lambda line: self._write(stream, line), address))
+            self._recorders[-1].start()
 
     def run(self, seconds: float) -> None:
         """Sample until ``seconds`` have passed or the sampler's folder is removed."""
@@ -233,8 +242,8 @@ class Sampler:
         self.captures.close()
         for log in self.worker_logs.values():
             log.close()
-        if self._containerd is not None:
-            self._containerd.close()
+        for recorder in self._recorders:
+            recorder.close()
         for stream in (self._resources, self._metrics, self._unreadable):
             try:
                 stream.close()
@@ -481,9 +490,11 @@ def main(arguments: list[str]) -> int:
     interval = settings["interval"] if process_table.has_proc() else max(MIN_PS_INTERVAL, settings["interval"])
     sampler = Sampler(targets, os.path.dirname(arguments[0]), interval, settings["scrape"])
     sampler.captures = captures.Captures(sampler.folder, settings.get("memory_limits", {}))
+    sampler.hybrids = settings.get("hybrids", [])
     sampler.worker_logs = {
         name: heartbeat_errors.Follower(log) for name, log in settings.get("worker_logs", {}).items()
     }
+    sampler.sockets = settings.get("sockets", {})
     if settings.get("images"):
         sampler.watch_containers()
     try:

@@ -15,6 +15,7 @@
     processes: "{{ cluster_own_processes }}"
     path: "{{ cluster_settings.dir }}"
     fetch_to: "{{ cluster_evidence_dir ~ '/' ~ inventory_hostname ~ '.tar.gz' if cluster_evidence_dir | default('') else omit }}"
+    _cluster: "{{ omit if cluster_settings.sandbox or cluster_settings.endpoint else cluster_settings.managers | map(attribute='api_address') | list }}"
     only_logs: "{{ cluster_only_logs | default(false) }}"
   register: cluster_seen
   failed_when: false

@@ -2,7 +2,8 @@
 # Fetches Warren's container records again, after the containers on the hosts were listed.
 # Warren writes a container's record before the container exists, so only this later query proves that a container has no record.
 - name: Look for the owners of unknown containers
-  when: load_cluster.container_hosts | map('extract', hostvars) | map(attribute='load_swept.orphans', default={}) | select | list | length > 0
+  when: >-
+    lookup('warren.load._run', 'runtimes') | map('extract', hostvars) | map(attribute='load_swept.orphans', default={}) | select | list | length > 0
   module_defaults: {group/warren.load.load: "{{ load_cluster.connection }}"}
   block:
     - name: Ask the cluster about its containers again

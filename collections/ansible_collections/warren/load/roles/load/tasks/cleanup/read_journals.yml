@@ -3,4 +3,4 @@
   warren.load.containers:
     runs_dir: "{{ load_cluster.dir }}/runs"
   register: load_journaled
-  when: load_cluster.container_hosts | length > 0
+  when: lookup('warren.load._run', 'runtimes') | length > 0

@@ -1,7 +1,7 @@
 ---
 # Runs on the workers' hosts. Keeps the containers of active runs and of other people's services.
 - name: Clean the host
-  when: inventory_hostname in load_cluster.container_hosts
+  when: inventory_hostname in lookup('warren.load._run', 'runtimes')
   vars:
     load_asked: "{{ load_run.load_found | default({}) }}"
     load_records: "{{ load_asked.container_ids | default({}) }}"
@@ -14,11 +14,12 @@
   block:
     - name: Remove the containers of earlier runs
       warren.load.containers:
+        _sockets: "{{ lookup('warren.load._run', 'runtimes')[inventory_hostname].sockets.values() | unique | list }}"
         ids: "{{ [load_runs | rejectattr('key', 'in', load_going_on) | map(attribute='value') | list, load_late] | flatten | unique }}"
-        # Omit the list of containers to keep if the cluster did not answer, because their owners are then unknown.
+        # Omit the list of containers to keep if their owners are unknown: the cluster did not answer, or another Warren uses this containerd.
         known: >-
           {{ [load_records[''] | default([]), load_runs | selectattr('key', 'in', load_going_on) | map(attribute='value') | list] | flatten
-             if load_asked.container_ids is defined else omit }}
+             if load_asked.container_ids is defined and lookup('warren.load._run', 'runtimes')[inventory_hostname].exclusive else omit }}
         # Wait for Warren to stop the containers itself only if their services were just deleted.
         patience: "{{ load_stop_time if (load_run.load_cleanup | default({})).measurements is defined else 0 }}"
       register: load_swept

@@ -29,7 +29,7 @@
   block:
     - name: Look for leftovers
       warren.load.cluster_info:
-        tell_containers: "{{ load_cluster.container_hosts | length > 0 }}"
+        tell_containers: "{{ lookup('warren.load._run', 'runtimes') | length > 0 }}"
         watch_claims: "{{ not load_cluster.confirm }}"
       register: load_found
       check_mode: false
@@ -59,7 +59,7 @@
           warren.load.cleanup:
             runs: "{{ load_dead }}"
             hollow_workers: "{{ lookup('warren.load._run', 'hollow_pid_file') or omit }}"
-            tell_containers: "{{ load_cluster.container_hosts | length > 0 }}"
+            tell_containers: "{{ lookup('warren.load._run', 'runtimes') | length > 0 }}"
             work_dir: "{{ load_cluster.dir }}/runs/cleanup"
             deadline: "{{ load_leftovers_deadline }}"
           register: load_cleanup

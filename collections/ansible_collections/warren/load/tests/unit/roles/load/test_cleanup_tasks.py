@@ -19,9 +19,14 @@ import shutil, sys
 shutil.copy(sys.argv[1], "arguments.json")
 print('{{"left": 0}}')
 """
+LOOKUP = """from ansible.plugins.lookup import LookupBase
+class LookupModule(LookupBase):
+    def run(self, terms, variables=None):
+        return [{"worker": {"sockets": {"worker": "/its.sock"}, "exclusive": True}}]
+"""
 VARIABLES = {
     "ansible_connection": "local",
-    "load_cluster": {"container_hosts": ["worker"], "remove_orphans": True},
+    "load_cluster": {"remove_orphans": True},
     "load_swept": {"orphans": {"new": "running", "nobodys": "running"}, "silent": "", "left": 0},
     "load_run": {"load_owners": {"leader": "manager-1", "container_ids": {"": ["new"]}}},
 }
@@ -31,6 +36,8 @@ def test_a_container_that_came_during_the_cleanup_is_no_orphan(tmp_path):
     collection = tmp_path / "collections/ansible_collections/warren/load"
     (collection / "plugins/modules").mkdir(parents=True)
     (collection / "plugins/modules/containers.py").write_text(STUB)
+    (collection / "plugins/lookup").mkdir()
+    (collection / "plugins/lookup/_run.py").write_text(LOOKUP)
     (collection / "roles").symlink_to(COLLECTION / "roles")
     role = {"name": "warren.load.load", "tasks_from": "orphans", "rolespec_validate": False}
     play = {"hosts": "worker", "gather_facts": False, "vars": VARIABLES, "tasks": [{"include_role": role}]}
@@ -42,4 +49,5 @@ def test_a_container_that_came_during_the_cleanup_is_no_orphan(tmp_path):
     }
     command = [Path(sys.executable).with_name("ansible-playbook"), "-i", "worker,", "play.yml"]
     subprocess.run(command, env=environment, cwd=tmp_path, stdin=subprocess.DEVNULL, check=True)
-    assert json.loads((tmp_path / "arguments.json").read_text())["ids"] == ["nobodys"]
+    arguments = json.loads((tmp_path / "arguments.json").read_text())
+    assert (arguments["ids"], arguments["_sockets"]) == (["nobodys"], ["/its.sock"])

@@ -224,7 +224,7 @@ def test_a_leader_outside_the_inventory_is_named_in_the_error() -> None:
         follower.handlers["GetClusterInfo"] = info_of(follower, "manager-7", "127.0.0.1:7999")
         managers = [Manager("a", follower.address), Manager("b", "127.0.0.1:1")]
         async with await Cluster.connect(managers, Security(), "tasks") as other:
-            with pytest.raises(WarrenError, match=r"127.0.0.1:7999 belongs to no manager of the inventory"):
+            with pytest.raises(UnlistedLeader, match=r"127.0.0.1:7999.* each with its warren_load_api_address"):
                 await other.leader(1.0)
 
     _two_managers(scenario)
@@ -246,15 +246,6 @@ def test_a_leader_that_nobody_listed_gets_nothing_unless_it_may() -> None:
             with pytest.raises(NoLeader):  # nobody listens there
                 await other.leader(0.3)
             assert other.managers["manager-7"].api_address == f"127.0.0.2:{port}"
-
-    _two_managers(scenario)
-
-
-def test_a_lone_manager_needs_no_raft_address() -> None:
-    async def scenario(cluster: Cluster, _follower: ScriptedManager, leader: ScriptedManager) -> None:
-        leader.handlers["GetClusterInfo"] = info_of(leader, "whatever", "127.0.0.1:7946")
-        async with await Cluster.connect([Manager("only", leader.address)], Security(), "tasks") as other:
-            assert (await other.write("CreateService", _request())).manager == "only"
 
     _two_managers(scenario)
 

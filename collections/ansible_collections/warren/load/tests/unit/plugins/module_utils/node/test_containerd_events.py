@@ -85,7 +85,7 @@ def test_lists(ctr, monkeypatch):
     assert containerd.missing_images("", ["127.0.0.1:5000/archived:latest", "other"]) == ["other"]
     monkeypatch.setattr(containerd, "SOCKETS", ("/",))
     monkeypatch.setattr(commands, "output", lambda _argv: ctr["containers list"])
-    assert footprint._known_containers(Tally()) == 6
+    assert footprint._known_containers(containerd.socket_path(), Tally()) == 6
 
 
 def test_the_role_recognises_the_boot_line(ctr):
@@ -104,7 +104,7 @@ def test_an_unreadable_task_is_reported_and_is_no_death(ctr, old, new):
     assert (found["runs"], found["killed"], len(bad)) == ("running", "stopped", 1)
     result = clean({"ids": ["runs"], "known": None, "orphans": False, "patience": 0}, check_mode=True)
     assert [(row["source"], row["count"]) for row in result["unreadable"]] == [(containerd.LIST_OUTPUT_LABEL, 1)]
-    assert evidence._container_counts() == {"unreadable": " ".join(bad[0].split())}
+    assert evidence._container_counts({containerd.socket_path()}) == {"unreadable": " ".join(bad[0].split())}
 
 
 @pytest.mark.parametrize(

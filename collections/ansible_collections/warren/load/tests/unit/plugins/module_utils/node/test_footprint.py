@@ -138,9 +138,9 @@ def test_containers_that_containerd_knows_are_counted(fake_ctr, monkeypatch):
 
 
 def test_where_ctr_does_not_say_nothing_is_known(fake_ctr, monkeypatch):
-    monkeypatch.setattr(containers, "measure_containers", lambda: containers.ContainerUsage(3, 1, 1))
+    monkeypatch.setattr(containers, "measure_containers", lambda _address: containers.ContainerUsage(3, 1, 1))
     fake_ctr.write_text("#!/bin/sh\nexit 1\n")
     assert worker() == (None, ["The containers on the host of worker-1 cannot be counted: ctr did not list them."])
-    monkeypatch.setattr(containers, "measure_containers", lambda: containers.ContainerUsage(0, 0, 0))
-    monkeypatch.setattr(containerd, "SOCKETS", ())
+    monkeypatch.setattr(containers, "measure_containers", lambda _address: containers.ContainerUsage(0, 0, 0))
+    monkeypatch.setattr(containerd, "SOCKETS", ("/nowhere",))
     assert worker() == (None, [])

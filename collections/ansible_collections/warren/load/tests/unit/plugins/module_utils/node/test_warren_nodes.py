@@ -15,6 +15,7 @@ import signal
 import socket
 import subprocess
 import sys
+import tempfile
 import time
 from pathlib import Path
 
@@ -22,7 +23,11 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.node import (
     addresses,
+    identity,
     process_table,
+    runtimes,
+    supervision,
+    targets,
     warren_command,
     warren_nodes,
 )
@@ -39,6 +44,9 @@ if os.environ["ROLE"] == "listen":
     held = socket.create_server((host, int(port)))
 elif os.environ["ROLE"] == "connect":
     held = socket.create_connection((host, int(port)))
+if "RUNTIME" in os.environ:
+    runtime = socket.socket(socket.AF_UNIX)
+    runtime.connect(os.environ["RUNTIME"])
 threading.Thread(target=time.sleep, args=(120,), daemon=True).start()
 print(os.getpid(), flush=True)
 time.sleep(120)
@@ -50,7 +58,10 @@ os._exit(0)
 def programs(tmp_path_factory):
     """Two copies of Python. Only `node` has Warren's signature."""
     folder = tmp_path_factory.mktemp("programs")
-    for name, signature in (("node", b" ".join(warren_nodes.SIGNATURE)), ("other", b"")):
+    for name, signature in (
+        ("node", b" ".join([*warren_nodes.SIGNATURE, b"manager-only external-containerd"])),
+        ("other", b""),
+    ):
         (folder / name).write_bytes(Path(sys.executable).read_bytes() + signature)
         (folder / name).chmod(0o755)
     return list(folder.iterdir())
@@ -252,6 +263,82 @@ def test_without_proc_the_program_and_its_flags_decide(start, port, monkeypatch,
     start("exec $PWD/other cluster init --api-addr ADDRESS", address, "idle")
     monkeypatch.setattr(process_table, "PROC", str(tmp_path / "no-proc"))
     assert warren_nodes.find("manager", [address]) == (manager, "")
+
+
+@linux
+def test_a_match_of_the_user_wins_over_the_addresses(start, port):
+    address = f"127.0.0.1:{port}"
+    manager = start("exec ./node cluster init --api-addr ADDRESS", address)
+    other = start("exec ./other mine", address, "idle")
+    ours = identity.generated("other mine")
+    found = [
+        identity.find(match=one, api_addresses=[address])[0] for one in (ours, "other mine", f"/{ours}", f"{ours}$")
+    ]
+    assert found == [manager, other, other, other]
+
+
+@linux
+def test_the_node_behind_our_script_is_recorded_and_stopped(start, port, tmp_path):
+    environment = {
+        "LD_LIBRARY_PATH": f"{sys.base_prefix}/lib",
+        "PYTHONHOME": sys.base_prefix,
+        "PYTHONPATH": str(tmp_path),
+    }
+    environment |= {"ADDRESS": f"127.0.0.1:{port}", "ROLE": "listen"}
+    pid_file, log = str(tmp_path / "state/pid.json"), tmp_path / "state/log"
+    argv = ["sh", "-c", './node "$@" --log-json; true', "warren", "cluster", "init"]
+    supervision.start(
+        supervision.Program("m", argv, pid_file, str(log), str(tmp_path), environment, ready_pattern="^[0-9]+\n")
+    )
+    try:
+        assert identity.read_record(pid_file).pid == int(log.read_text())
+    finally:
+        supervision.stop(pid_file, 5)
+    assert process_table.listener_pid(port) is None
+
+
+@linux
+def test_unexpected_workers_are_found_but_not_those_of_another_cluster(start, port, tmp_path):
+    address, other = f"127.0.0.1:{port}", f"127.0.0.2:{port}"
+    manager = start("exec ./node cluster init --api-addr ADDRESS", address)
+    worker = start("exec ./node worker start --node-id beta --manager ADDRESS", address, "connect")
+    start("exec ./node cluster init --api-addr ADDRESS", other)
+    start("exec ./node worker start --manager ADDRESS", other, "connect")
+    found = targets.find_all([targets.Target("boss", api_addresses=[address])], [address])
+    assert [(target.name, pid) for target, pid, _why in found] == [("boss", manager), ("beta", worker)]
+    assert targets.find(found[1][0]) == (worker, "")
+    assert warren_nodes.data_dir(manager) == str(tmp_path / "warren-data")
+
+
+@linux
+@pytest.mark.parametrize(
+    ("words", "folder"),
+    [
+        ("cluster init", "warren-containerd"),
+        ("cluster init --manager-only", ""),
+        ("manager join", ""),
+        ("worker start --external-containerd --containerd-socket /ignored", "containerd"),
+    ],
+)
+def test_without_a_connection_the_flags_name_the_containerd(start, words, folder):
+    assert runtimes.socket_of(start(f"exec ./node {words}", ":1", "idle")) == (
+        folder and f"/run/{folder}/containerd.sock"
+    )
+
+
+@linux
+def test_the_connection_names_the_containerd_and_who_shares_it(start):
+    with tempfile.TemporaryDirectory(dir="/tmp") as folder, socket.socket(socket.AF_UNIX) as server:
+        server.bind(path := f"{folder}/c.sock")
+        server.listen()
+        Path(f"{path}.ttrpc").touch()
+        own = start(f"RUNTIME={path} exec ./node worker start", ":1", "idle")
+        with server.accept()[0]:
+            assert runtimes.socket_of(own) == path
+            assert path not in runtimes.survey({own: path})["foreign"]
+        start(f"RUNTIME={path} exec ./node cluster init", ":1", "idle")
+        with server.accept()[0]:
+            assert path in runtimes.survey({own: path})["foreign"]
 
 
 @linux

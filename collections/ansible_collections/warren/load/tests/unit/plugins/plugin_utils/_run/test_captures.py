@@ -55,6 +55,7 @@ def test_the_leader_is_asked_first_and_a_few_workers_last(reason, workers):
     ]
     run = types.SimpleNamespace(
         settings={"profilers": profilers, "container_hosts": list(kinds)[2:]},
+        nodes=types.SimpleNamespace(hosts={}),
         state=types.SimpleNamespace(watched=kinds, preflight={"leader": "m2"}),
     )
     assert captures.relay(run, {"reason": reason, "seconds": 5})["hosts"] == ["m2", "m1", *workers]

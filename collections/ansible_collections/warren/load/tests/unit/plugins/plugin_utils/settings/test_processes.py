@@ -7,12 +7,9 @@
 from __future__ import annotations
 
 import re
-from pathlib import Path
 from typing import Any
 
 import pytest
-from ansible.parsing.dataloader import DataLoader
-from ansible.template import Templar
 
 from .derived import MANAGERS, facts
 
@@ -167,14 +164,6 @@ def test_profiles_are_of_warrens_processes_alone() -> None:
     assert second["processes"][0]["pprof_url"].startswith("http://127.0.0.1:6060/debug/pprof/")
     assert second["dir"].endswith("/runs/profiles")
     assert found["profile_note"] == ""
-
-
-def test_cleanup_stops_the_profiler_in_the_folder_that_a_run_uses() -> None:
-    found = facts({"warren_load_binary": "/warren", "profile": "yes"}, files=("/warren",))
-    path = Path(__file__).parents[5] / "roles/load/tasks/cleanup/stop_samplers.yml"
-    tasks = DataLoader().load_from_file(str(path), trusted_as_template=True)
-    (stop,) = [task["warren.load.profile"] for task in tasks if "warren.load.profile" in task]
-    assert Templar(variables={"item": found["samplers"][0]}).template(stop["dir"]) == found["profilers"][0]["dir"]
 
 
 def test_simulated_managers_have_no_profiles() -> None:

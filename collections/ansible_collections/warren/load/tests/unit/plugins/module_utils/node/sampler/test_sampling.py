@@ -207,7 +207,7 @@ def test_a_page_that_falls_silent_is_marked_once(tmp_path, monkeypatch, watch):
 def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch, watch):
     looks: list[float] = []
 
-    def look():
+    def look(_address):
         looks.append(time.process_time())
         while time.process_time() < looks[-1] + 0.02:
             pass

@@ -1,0 +1,59 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Matches the listed managers with the members of the Raft cluster. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.node import addresses
+
+if t.TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+
+
+class Listed(t.NamedTuple):
+    """A listed manager. ``certificate`` is the one that it presented, in DER, or empty."""
+
+    name: str
+    api_address: str
+    raft_address: str | None
+    certificate: bytes
+
+
+def match(listed: Sequence[Listed], members: Mapping[str, str]) -> dict[str, str]:
+    """Return the node id of each manager that can be identified, by name. May block to resolve host names.
+
+    ``members`` has the Raft addresses by node id. Evidence counts only if it pairs one manager with one member.
+    """
+    evidence: list[Callable[[Listed, str], bool]] = [
+        lambda one, node: _is_issued_to(one.certificate, node),
+        lambda one, node: one.raft_address == members[node],
+        lambda one, node: addresses.parse(one.raft_address or "").same_as(addresses.parse(members[node])),
+        lambda one, node: on_one_host(one.api_address, members[node]),
+    ]
+    found: dict[str, str] = {}
+    for fits in evidence:
+        free = [node for node in members if node not in found.values()]
+        pairs = [(one.name, node) for one in listed if one.name not in found for node in free if fits(one, node)]
+        found |= {name: node for name, node in pairs if sum(a == name or b == node for a, b in pairs) == 1}
+    return found
+
+
+def is_host_only(address: str) -> bool:
+    """Return whether an address leads to the host that dials it."""
+    parsed = addresses.parse(address)
+    return parsed.is_loopback or parsed.is_wildcard
+
+
+def _is_issued_to(certificate: bytes, node: str) -> bool:
+    """Return whether a certificate has the DNS name that Warren gives a manager: tag 0x82, length, text."""
+    name = f"manager-{node}".encode()
+    return len(name) < 0x80 and bytes([0x82, len(name)]) + name in certificate
+
+
+def on_one_host(api_address: str, raft_address: str) -> bool:
+    """Return whether both addresses lead to the same host, whatever their ports."""
+    raft = addresses.parse(raft_address)
+    return addresses.Address(addresses.parse(api_address).host, raft.port).same_as(raft)

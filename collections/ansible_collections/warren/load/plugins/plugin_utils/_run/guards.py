@@ -1,0 +1,103 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The plan's warnings about what no check protects on the hosts. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
+
+from . import memory_fit
+from .run import Run
+from .worker_kinds import count_workers
+
+INOTIFY_RESERVE = 32  # instances that root's other programs, such as systemd, are assumed to need
+MIN_INOTIFY_ADVICE = 8192
+
+
+def warnings(run: Run) -> list[str]:
+    """Return a warning for each guard that cannot be applied, and for limits that the load would use up."""
+    placed = memory_fit.load(run).containers_by_node(memory_fit.expected_workers(run))
+    real = {node: count for node, count in placed.items() if count and count_workers(run.settings, [node]).real}
+    return [
+        *_unchecked_workers(run, real),
+        *_unchecked_managers(run),
+        *_unwatched(run),
+        *_inotify(run, real),
+        *_postponed(run),
+    ]
+
+
+def _unchecked_workers(run: Run, placed: dict[str, int]) -> Iterator[str]:
+    hosts = memory_fit.hosts_of_workers(run)
+    if placed and not run.settings["container_memory"]:
+        yield "The workers' memory is not checked, because warren_load_container_memory is 0."
+    elif unknown := [node for node in placed if node in hosts and hosts[node]["host"].get("memory_available") is None]:
+        yield f"The memory of {some(unknown, 3)} is not checked, because the host does not tell how much is free."
+    if unknown := [node for node in placed if node not in hosts]:
+        most = many(max(placed[node] for node in unknown), "container")
+        yield (
+            f"Memory and inotify limits are not checked for {some(unknown, 3)}, which may get {most}: no listed host "
+            "was seen to run that node. List its host in the group workers, with a login that can become root."
+        )
+
+
+def _unchecked_managers(run: Run) -> Iterator[str]:
+    if run.settings["simulated"] or (run.check_mode and run.settings["ours"]):
+        return
+    seen = {one["name"]: one for report in run.tested["reports"] for one in report.get("processes", ())}
+    labels = {"disk_free": "free disk space", "open_files_limit": "limit on open files"}
+    unknown = collections.defaultdict(list)
+    for name in (manager["name"] for manager in run.settings["managers"]):
+        if missing := [label for key, label in labels.items() if seen.get(name, {}).get(key) is None]:
+            unknown[" and the ".join(missing)].append(name)
+    for what, names in unknown.items():
+        yield (
+            f"The run cannot check the {what} of {some(names, 3)}: that needs its host in the group managers, "
+            "and root there."
+        )
+
+
+def _unwatched(run: Run) -> Iterator[str]:
+    if hosts := run.nodes.unwatched:
+        yield (
+            f"The containers on {some(hosts, 3)} are not watched, and any that Warren forgets will stay: that needs "
+            "root, the program ctr and a containerd that answers."
+        )
+
+
+def _inotify(run: Run, placed: dict[str, int]) -> Iterator[str]:
+    """Warn if the shims would leave root no inotify instance. containerd only logs that, but other programs fail."""
+    hosts = {node: one["host"] for node, one in memory_fit.hosts_of_workers(run).items() if node in placed}
+    kernels = collections.defaultdict(list)
+    for node in sorted(hosts):
+        kernels[hosts[node].get("machine")].append(node)
+    short = {}
+    for nodes in kernels.values():
+        facts = hosts[nodes[0]]
+        if inotify := facts.get("inotify"):
+            containers = inotify["shims"] + sum(placed[node] for node in nodes)
+            if containers + INOTIFY_RESERVE > inotify["limit"]:
+                short["this machine" if run.settings["_embedded"] else facts["name"]] = containers, inotify["limit"]
+    if short:
+        containers, limit = max(short.values())
+        yield (
+            f"On {some(list(short), 3)}, {many(containers, 'container')} would each take one of root's {limit} inotify "
+            "instances, and other programs could then fail with 'too many open files'. First run there: "
+            f"sudo sysctl -w fs.inotify.max_user_instances={max(MIN_INOTIFY_ADVICE, 2 * containers)}"
+        )
+
+
+def _postponed(run: Run) -> Iterator[str]:
+    """Name the checks that --check cannot make, because it starts and installs nothing."""
+    settings = run.settings
+    postponed = {
+        "the cluster's nodes and services": not settings["_embedded"] and (settings["ours"] or not run.has_libraries),
+        "the managers' disks and limits": settings["ours"] and not settings["simulated"],
+        "whether the hosts allow the fault": run.fault,
+    }
+    if run.check_mode and (names := [name for name, applies in postponed.items() if applies]):
+        yield f"Only a run without --check checks {all_of(names)}."

@@ -1,0 +1,122 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""A run on a cluster whose node ids and roles are not those of its inventory."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run import guards, memory_fit
+from ansible_collections.warren.load.tests.support.runs import Tasks
+
+BOSS, HAND = "boss.example", "192.0.2.2"
+SOCKET = "/run/warren-containerd/containerd.sock"
+
+
+def process(name, kind, node, socket=SOCKET, **other):
+    facts = {"pid": hash(node), "program": None, "disk_free": 9000, "open_files_limit": 1024, "api_addresses": ["x:1"]}
+    return facts | {"name": name, "kind": kind, "node_id": node, "containerd": socket, **other}
+
+
+HYBRID, WORKER = process(BOSS, "manager", "alpha"), process(HAND, "worker", "beta")
+
+
+def report(name, *processes, foreign=(), usable=True, **facts):
+    host = {"name": name, "machine": name, "process_space": name, "disk_path": "/state", "memory_available": 9000}
+    runtimes = {"foreign": list(foreign), "default": SOCKET, "usable": usable}
+    return {"host": host | facts, "processes": list(processes), "_runtimes": runtimes}
+
+
+@pytest.fixture
+def inspected(run):
+    def make(*reports, workers=(HAND,), check=False, **settings):
+        hosts = {"localhost": {"ansible_connection": "local"}, BOSS: {}, HAND: {}}
+        groups = {"all": list(hosts), "managers": [BOSS], "workers": list(workers), "generators": ["localhost"]}
+        facts = {"groups": groups, "hostvars": hosts, "ansible_check_mode": check}
+        tasks = Tasks(run("steps: [{phase: create}]", facts, sandbox=False, **settings))
+        assert not tasks("check").get("failed")
+        tasks("begin")
+        for one in reports:
+            tasks.host.answers["host_info"] = one
+            tasks("inspect", inventory_hostname=one["host"]["name"])
+        return tasks
+
+    return make
+
+
+def test_a_hybrid_manager_is_watched_and_cleaned_through_its_own_containerd(inspected):
+    tasks = inspected(report(BOSS, HYBRID), report(HAND, WORKER))
+    assert tasks.run().nodes.hosts == {"alpha": BOSS, "beta": HAND}
+    assert guards.warnings(tasks.run()) == []
+    tasks("watch", BOSS)
+    tasks("prepare")
+    tasks.run().state.cleanup = {"containers": {"services": [{"ids": ["c"]}]}, "measurements": {"services_left": 0}}
+    tasks("collect", BOSS)
+    sampler = tasks.host.called("sampler")[0]
+    assert (sampler["_sockets"], [one["kind"] for one in sampler["processes"]]) == ({BOSS: SOCKET}, ["manager"])
+    assert tasks.host.called("preflight")[0]["worker_names"] == ["alpha", "beta"]
+    assert [(one["ids"], one["_sockets"]) for one in tasks.host.called("containers")] == [(["c"], [SOCKET])]
+
+
+@pytest.mark.parametrize("host", [BOSS, "localhost"])
+def test_a_worker_counts_in_any_group(inspected, host):
+    run = inspected(report(host, process("beta", "worker", "beta")), workers=()).run()
+    assert (run.worker_names, run.settings["container_hosts"]) == (["beta"], [host])
+    assert "beta" in [one["name"] for sampler in run.settings["samplers"] for one in sampler["processes"]]
+
+
+def test_a_machine_that_is_listed_twice_has_one_sampler_and_one_node(inspected):
+    run = inspected(report(BOSS, HYBRID), report(HAND, process_space=BOSS)).run()
+    assert (run.sampler_hosts, run.worker_names) == ([BOSS, "localhost"], ["alpha"])
+    assert run.settings["container_hosts"] == [BOSS]
+
+
+def test_an_endpoint_alone_touches_no_containerd(inspected):
+    run = inspected(report("localhost", HYBRID), endpoint="localhost:8080").run()
+    assert (run.settings["container_hosts"], run.nodes.runtimes) == ([], {})
+
+
+def test_unknown_containers_are_spared_where_they_may_be_of_another_warren(inspected):
+    nodes = inspected(report(BOSS), report(HAND, WORKER, foreign=[SOCKET])).run().nodes
+    assert (nodes.runtimes[HAND]["exclusive"], nodes.abandoned[BOSS]["exclusive"]) == (False, False)
+
+
+def test_check_mode_refuses_a_load_that_does_not_fit(inspected):
+    tasks = inspected(report(BOSS, HYBRID, memory_available=100), report(HAND, WORKER), check=True)
+    tasks("prepare")
+    assert tasks.run().first_error.startswith("alpha has 100 MB of memory left, and 150 containers")
+
+
+def test_global_services_must_fit_every_worker(inspected, tmp_path):
+    (tmp_path / "global.yml").write_text("- mode: global")
+    reports = report(BOSS, HYBRID), report(HAND, WORKER, memory_available=100)
+    run = inspected(*reports, services_file=str(tmp_path / "global.yml")).run()
+    assert memory_fit.need(run) == {"name": "beta", "needed": 400, "available": 100}
+    assert memory_fit.load(run).on_fullest_node == 50
+
+
+@pytest.mark.parametrize(
+    ("boss", "expected"),
+    [
+        (report(BOSS, HYBRID | {"containerd": ""}), "not checked for alpha, which may get 150 containers"),
+        (report(BOSS, HYBRID, memory_available=None), "The memory of alpha is not checked"),
+        (report(BOSS, HYBRID | {"disk_free": None}), f"cannot check the free disk space of {BOSS}"),
+        (report(BOSS, HYBRID, usable=False), f"The containers on {BOSS} are not watched"),
+        (report(BOSS, HYBRID, inotify={"limit": 128, "shims": 0}), "sysctl -w fs.inotify.max_user_instances=8192"),
+        (report(BOSS, HYBRID, inotify={"limit": 256, "shims": 100}), f"On {BOSS}, 250 containers"),
+    ],
+)
+def test_the_plan_names_what_is_not_guarded(inspected, boss, expected):
+    tasks = inspected(boss, report(HAND, WORKER, inotify={"limit": 128, "shims": 0}))
+    tasks.host.answers["preflight"]["workers_ready"] = ["alpha", "beta"]
+    tasks("prepare")
+    (warning,) = guards.warnings(tasks.run())
+    assert expected in warning
+    assert warning in tasks.run().state.plan["notes"]
+
+
+def test_cleanup_stops_the_profiler_in_the_folder_that_a_run_uses(inspected):
+    tasks = inspected()
+    tasks("stop_watching", inventory_hostname=BOSS)
+    assert tasks.host.called("profile") == [{"state": "stopped", "dir": tasks.run().settings["profilers"][0]["dir"]}]
