@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The boot script that turns off automatic updates on the hosts that we create. PRIVATE to the collection."""
+"""The scripts that run at every boot of the VMs and cloud hosts that we create. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -28,8 +28,23 @@ if [ -d /run/systemd/system ]; then
 fi
 """
 
+# On cgroup v2, containerd's shim holds one of root's inotify instances for each container, to see OOM kills. The kernel
+# allows 128, and Warren may put a whole load on one worker. Unused instances cost nothing.
+INOTIFY_INSTANCES = 65536
+
+# Also a `bootcmd`. A file in sysctl.d would lower the limit of an image that has a higher one.
+RAISE_INOTIFY_LIMIT = f"""\
+#!/bin/sh
+limit=/proc/sys/fs/inotify/max_user_instances
+if [ -w "$limit" ] && [ "$(cat "$limit")" -lt {INOTIFY_INSTANCES} ]; then
+  echo {INOTIFY_INSTANCES} >"$limit"
+fi
+"""
+
+BOOT_SCRIPTS = (NO_AUTOMATIC_UPDATES, RAISE_INOTIFY_LIMIT)
+
 
 def cloud_config(**modules: object) -> str:
     """Return the user data of a cloud host, with the settings of any other cloud-init ``modules``."""
-    settings = {"package_upgrade": False, "bootcmd": [NO_AUTOMATIC_UPDATES], **modules}
+    settings = {"package_upgrade": False, "bootcmd": BOOT_SCRIPTS, **modules}
     return "#cloud-config\n" + "".join(f"{name}: {json.dumps(value)}\n" for name, value in settings.items())

@@ -30,7 +30,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 
 from . import lima_records as records
-from .first_boot import NO_AUTOMATIC_UPDATES
+from .first_boot import BOOT_SCRIPTS
 from .lima_checks import (
     OWNER,
     Machine,
@@ -297,7 +297,7 @@ class VmManager:
     def _create(self, each: Wanted, change: Change) -> None:
         self.notes.add(each.name)
         env = records.mapping_of(each.definition, "env") | {OWNER: self.mark, ROLE: each.role}
-        provision = [{"mode": "boot", "script": NO_AUTOMATIC_UPDATES}, *_provision_of(each.definition)]
+        provision = [*({"mode": "boot", "script": script} for script in BOOT_SCRIPTS), *_provision_of(each.definition)]
         definition = each.definition | {"env": env, "provision": provision}
         path = os.path.join(self.notes.folder, f"{each.name}.yaml")
         with open(path, "w", encoding="utf-8") as stream:
@@ -320,8 +320,8 @@ class VmManager:
         if refused:
             raise LimactlError(refused)
         ready = golden.name in existing and existing[golden.name]["config"] and golden.name not in self.notes.names()
-        # The clones of an earlier release's template would run automatic updates.
-        if ready and NO_AUTOMATIC_UPDATES not in _scripts_of(existing[golden.name]):
+        # The clones of an earlier release's template would lack a boot script.
+        if ready and any(script not in _scripts_of(existing[golden.name]) for script in BOOT_SCRIPTS):
             self.say(f"{golden.name} is outdated and will be recreated")
             self._remove(existing[golden.name])
         elif ready:

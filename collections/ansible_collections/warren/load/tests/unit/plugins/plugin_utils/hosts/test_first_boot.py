@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The script that turns off automatic updates, with programs that only record their arguments."""
+"""The boot scripts, with stand-ins for the programs and files through which they change a host."""
 
 from __future__ import annotations
 
@@ -14,9 +14,13 @@ import yaml
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import aws
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.first_boot import cloud_config
 
+each_cloud = pytest.mark.parametrize(
+    "user_data", [cloud_config(), aws.user_data("20261123T200000Z")], ids=["hetzner", "aws"]
+)
+
 
 @pytest.mark.parametrize("snap", [False, True])
-@pytest.mark.parametrize("user_data", [cloud_config(), aws.user_data("20261123T200000Z")], ids=["hetzner", "aws"])
+@each_cloud
 def test_updates_are_turned_off_without_waiting_for_the_boot(tmp_path, user_data, snap):
     assert user_data.startswith("#cloud-config\n")
     settings = yaml.safe_load(user_data)
@@ -33,3 +37,16 @@ def test_updates_are_turned_off_without_waiting_for_the_boot(tmp_path, user_data
     assert stop >= {"stop", "--no-block", *timers}
     assert [hold >= {"systemd-run", "--no-block", "--hold"} for hold in holds] == [True] * snap
     assert last == {"next", "command"}
+
+
+@each_cloud
+@pytest.mark.parametrize(("before", "after"), [(128, 65536), (8192, 65536), (1048576, 1048576), (None, None)])
+def test_the_inotify_limit_is_raised_at_every_boot_and_never_lowered(tmp_path, user_data, before, after):
+    limit = tmp_path / "max_user_instances"
+    if before:
+        limit.write_text(f"{before}\n")
+    (script,) = (one for one in yaml.safe_load(user_data)["bootcmd"] if "/proc/sys/fs/inotify/" in one)
+    script = script.replace("/proc/sys/fs/inotify/", "./") + "echo next command"
+    output = subprocess.check_output(["sh", "-euc", script], cwd=tmp_path, stderr=subprocess.STDOUT, text=True)
+    assert output == "next command\n"
+    assert (int(limit.read_text()) if limit.exists() else None) == after

@@ -15,9 +15,13 @@ from pathlib import Path
 from typing import Any
 
 import pytest
+import yaml
 
 from ansible_collections.warren.load.plugins.plugin_utils.hosts import lima_hosts
-from ansible_collections.warren.load.plugins.plugin_utils.hosts.first_boot import NO_AUTOMATIC_UPDATES
+from ansible_collections.warren.load.plugins.plugin_utils.hosts.first_boot import (
+    NO_AUTOMATIC_UPDATES,
+    RAISE_INOTIFY_LIMIT,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.hosts.lima_hosts import (
     CreationMarkers,
     Machine,
@@ -410,18 +414,36 @@ def test_the_printed_command_resizes_the_vms(lima: Lima, stopped: bool) -> None:
     assert lima.maker().up(bigger, lambda new, starting: []).warnings == []
 
 
-def test_automatic_updates_are_turned_off_before_the_users_own_scripts(lima: Lima) -> None:
+BOOT = [{"mode": "boot", "script": script} for script in (NO_AUTOMATIC_UPDATES, RAISE_INOTIFY_LIMIT)]
+
+
+def keep_boot_scripts(lima: Lima, count: int) -> None:
+    """Make every VM look as if an earlier release had created it."""
+    for file in lima.home.glob("*/lima.yaml"):
+        file.write_text(json.dumps(yaml.safe_load(file.read_text()) | {"provision": BOOT[:count]}))
+
+
+def test_the_boot_scripts_run_before_the_users_own(lima: Lima) -> None:
     own = {"mode": "system", "script": "true"}
     lima.maker().up([Wanted("warren-worker-1", "worker", DEFINITION | {"provision": [own]})], lambda new, starting: [])
-    assert lima.maker().all()[0]["config"]["provision"] == [{"mode": "boot", "script": NO_AUTOMATIC_UPDATES}, own]
+    assert lima.maker().all()[0]["config"]["provision"] == [*BOOT, own]
 
 
-def test_a_golden_vm_with_automatic_updates_is_not_cloned(lima: Lima) -> None:
+@pytest.mark.parametrize("count", [0, 1])
+def test_a_golden_vm_that_lacks_a_boot_script_is_not_cloned(lima: Lima, count: int) -> None:
     lima.up("warren-manager-1", clone_from=1)
-    file = lima.home / "warren-golden/lima.yaml"
-    file.write_text(json.dumps(json.loads(file.read_text()) | {"provision": []}))
+    keep_boot_scripts(lima, count)
     lima.up("warren-manager-1", "warren-worker-1", clone_from=1)
-    assert [vm["config"]["provision"][0]["script"] for vm in lima.maker().all()] == [NO_AUTOMATIC_UPDATES] * 3
+    scripts = {vm["name"]: vm["config"]["provision"] for vm in lima.maker().all()}
+    assert scripts == {"warren-golden": BOOT, "warren-manager-1": BOOT[:count], "warren-worker-1": BOOT}
+
+
+def test_existing_vms_that_lack_a_boot_script_are_left_alone(lima: Lima) -> None:
+    lima.up("warren-worker-1", clone_from=1)
+    keep_boot_scripts(lima, 1)
+    change = lima.up("warren-worker-1", clone_from=1)
+    assert (change.done, change.warnings, change.failed) == ([], [], [])
+    assert [vm["config"]["provision"] for vm in lima.maker().all()] == [BOOT[:1]] * 2
 
 
 # --- what this machine lacks ------------------------------------------------------------------------------------------
