@@ -37,7 +37,10 @@ _NO_CALL = "(?-i:" + "".join(rf"(?<!\b{start})" for start in ("Create", "Delete"
 # A name such as `token_file` does not match, because its value is a path and not a secret.
 _NAME = rf"(?:{_WORDS})s?(?:[_-]?(?:data|value|text|string|hash|base64|b64|id|key|\d{{1,3}}))?"
 # Matches ordinary prose after a word such as "credentials", so that `no credentials: set AWS_PROFILE` is not masked.
-_PROSE = r"(?:and|cannot|has|is|must|not|secret|set|was)[ \t]+[a-z-]"
+_PROSE = (
+    r"(?:and|cannot|has|is|must|not|secret|set|was)[ \t]+[a-z-]"
+    r"| ?(?:failed to |unexpected status\b|server message: |authorization failed\b)"  # in the errors of an image pull
+)
 _NOT_HARMLESS = rf"""(?![ \t"'\\]{{0,200}}\(removed\)|(?:null|none|true|false)\b|{_PROSE})"""
 _QUOTED = r"""\\+["'](?:(?!\\{1,16}["']).)*|"(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?"""
 # An unquoted value ends at whitespace, a quotation mark or the next `name=`. A trailing `,`, `;` or `&` is excluded.

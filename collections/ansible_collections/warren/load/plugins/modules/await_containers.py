@@ -94,6 +94,8 @@ measurements:
   description:
     - C(records) counts the run's container records, including replaced ones. C(unscheduled) and C(not_running) count
       expected containers that were not placed or did not run, and C(missing) gives the reasons, if known.
+    - C(ever_running) counts the expected containers that were seen running. C(failed_starts) counts by node those that
+      ended before that, and C(start_errors) counts the errors in their records.
     - C(ticks) is a time series of how many containers were requested, placed on a node, and seen running. In that
       series, C(t) is the time in seconds since the first create.
     - C(scheduler) lists the passes (ticks) of Warren's scheduler, inferred from the creation times of the container
@@ -111,6 +113,9 @@ measurements:
     settled: true
     unscheduled: 0
     not_running: 0
+    ever_running: 150
+    failed_starts: {}
+    start_errors: {}
     impossible: 0
     duration: 8.1
     ended: 1795430470.2

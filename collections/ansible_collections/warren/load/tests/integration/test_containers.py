@@ -174,7 +174,7 @@ def test_images_that_do_not_run_beside_the_containers_of_others(plays: Plays, ho
     said = plays.run("load-small", code=2, warren_load_image="127.0.0.1:1/none:latest")
     assert "containers exited or never started (3 attempts per requested container)" in f"{said} {plays.report()}"
     assert verdicts(plays, "containers-running") == ["fail"]
-    assert re.search(r"First error logged by worker-1: Task \S+ failed to pull image", plays.report())
+    assert re.search(r"worker-1 logged \d+ times: failed to pull image", plays.report())
     assert "✓ Containers are placed and run" in plays.run("diagnose", code=2)  # this worker serves no profiles
 
     # The process of the image ends at once.

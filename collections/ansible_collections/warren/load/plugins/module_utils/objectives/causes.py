@@ -40,14 +40,17 @@ def family(entry: t.Mapping[str, object]) -> str:
     return next((found for found, prefixes in FAMILIES.items() if name.startswith(prefixes)), name)
 
 
-def group_by_cause(missed: t.Sequence[Judgement]) -> list[list[Judgement]]:
+def group_by_cause(missed: t.Sequence[Judgement], leading: str = "") -> list[list[Judgement]]:
     """Group missed objectives by their likely cause.
 
     In each group, the first objective is the cause and the rest are its symptoms. Root causes are listed first.
+    The objective with the id ``leading`` is known to be a cause, and follows only a crash or a lost write.
     """
     prefixes = [prefix for known in FAMILIES.values() for prefix in known]
     if _is_overloaded(missed):
         prefixes.insert(prefixes.index(FAMILIES["calls"][0]), "containers-running")
+    if leading:
+        prefixes.insert(prefixes.index(FAMILIES["replies"][0]), leading)
     groups: list[list[Judgement]] = []
     for entry in sorted(missed, key=lambda one: _rank(str(one["id"]), prefixes)):
         group = next((group for group in groups if _explains(group[0], entry, missed)), None)

@@ -31,11 +31,12 @@ def conclude(
     *,
     broken: t.Mapping[str, str] | None = None,
     unjudged: str = "",
+    leading: str = "",
 ) -> Conclusion:
     """Combine the judgements into the run's verdict, and return ``{verdict, green, counts, summary}``.
 
     ``broken`` maps each failed phase to its error message. ``unjudged`` is the reason to report if there are no
-    judgements.
+    judgements. ``leading`` is the id of an objective that is known to be the cause of related failures.
 
     The verdict is the first of these that applies: ``fail``, ``error``, ``invalid``, ``not judged``,
     ``inconclusive``, ``pass``. A run is ``not judged`` if a required objective, or every objective, could not be
@@ -46,7 +47,9 @@ def conclude(
     """
     counts = {verdict: sum(entry["verdict"] == verdict for entry in judgements) for verdict in VERDICTS}
     verdict = next((entry for entry in ("fail", "invalid", "inconclusive", "pass") if counts[entry]), "not judged")
-    summary = _summary(verdict, judgements, counts) if judgements else f"not judged: {unjudged or 'no objectives'}"
+    summary = (
+        _summary(verdict, judgements, counts, leading) if judgements else f"not judged: {unjudged or 'no objectives'}"
+    )
     open_rows = [entry for entry in judgements if entry.get("required") and entry["verdict"] == "not judged"]
     if open_rows and verdict in ("pass", "inconclusive"):
         verdict = "not judged"
@@ -77,7 +80,7 @@ def conclude(
     return {"verdict": verdict, "green": green, "counts": counts, "summary": summary}
 
 
-def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, int]) -> str:
+def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, int], leading: str) -> str:
     total = len(judgements)
     worst = [entry for entry in judgements if entry["verdict"] == verdict]
     if verdict == "pass":
@@ -87,7 +90,7 @@ def _summary(verdict: str, judgements: t.Sequence[Judgement], counts: dict[str, 
     if verdict == "not judged":
         return f"not judged: none of {total} objectives could be judged, so the run proves nothing"
     if verdict == "fail":  # list only the root causes, not the failures that follow from them
-        worst = [group[0] for group in causes.group_by_cause(worst)]
+        worst = [group[0] for group in causes.group_by_cause(worst, leading)]
     shown = some([_format_failure(entry) for entry in worst], 3, "; ")
     if verdict == "invalid":
         return f"invalid: something other than Warren may have affected the result: {shown}"

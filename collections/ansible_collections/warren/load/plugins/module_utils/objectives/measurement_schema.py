@@ -123,6 +123,7 @@ _PROCESS = Fields(
         "goroutines": Leaf("goroutines"),
         "goroutines_peak": Leaf("goroutines"),
         "restarts": Leaf("restarts"),
+        "hybrid": Leaf(),
         "ended": Leaf(),
         "disturbed": Leaf("ms/s"),
         "stolen": Leaf("ms/s"),
@@ -503,6 +504,15 @@ MEASUREMENTS = Fields(
     {
         "containers": _CONTAINERS,
         "invariants": _INVARIANTS,
+        "failed_starts": Fields(
+            {
+                **dict.fromkeys(("expected", "started", "attempts"), Leaf("containers")),
+                "is_cause": Leaf(),
+                "nodes": _COUNTS,
+                "reasons": Items(Fields({"text": Leaf(), "count": Leaf("1"), "processes": Items(Leaf())})),
+                "logs": Items(Fields(dict.fromkeys(("name", "host", "pid", "read", "output", "place"), Leaf()))),
+            }
+        ),
         "retired": Fields(
             {
                 **dict.fromkeys(("observed", "not_stopped"), Leaf("containers")),
@@ -586,6 +596,9 @@ MEASUREMENTS = Fields(
                 "settled": Leaf(),
                 "unscheduled": Leaf("containers"),
                 "not_running": Leaf("containers"),
+                "ever_running": Leaf("containers"),
+                "failed_starts": _COUNTS,
+                "start_errors": _COUNTS,
                 "impossible": Leaf("1"),
                 "last_running": Leaf(),
                 "ended": Leaf(),

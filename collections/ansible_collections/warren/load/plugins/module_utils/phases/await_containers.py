@@ -15,6 +15,7 @@ from collections import Counter, defaultdict
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import index_of, run_id_of
 from ansible_collections.warren.load.plugins.module_utils.engine import journal, samples
+from ansible_collections.warren.load.plugins.module_utils.failure_reasons import generalise
 from ansible_collections.warren.load.plugins.module_utils.stats.summaries import Number, censored, number, summary
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
@@ -53,6 +54,7 @@ NO_WORKER_TIMEOUT = 60.0
 # The allowance for clock skew, in seconds: a container's measured duration may exceed the total wait by this much.
 MAX_CLOCK_SKEW = 5.0
 ATTEMPTS = 3  # give up once every service has had this many failed containers per replica
+MAX_ERRORS = 10  # the number of different container errors that are returned
 COLUMNS = (
     *("container", "service", "node", "scheduling_latency_s", "create_to_running_s", "state", "placed_unix_s"),
     *("created_unix_s", "not_running_unix_s", "running_unix_s"),
@@ -161,7 +163,10 @@ class _ContainerTracker:
         # Do not keep an ended container's protobuf record, because it would keep the whole list reply in memory.
         self._ended: dict[str, tuple[Slot, str]] = {}
         self._known: set[str] = set()
-        self._ran: set[str] = set()
+        # When each slot's containers were placed, in ns. Warren deletes the records of those that failed.
+        self.placed_at: dict[Slot, list[int]] = defaultdict(list)
+        self._ran: dict[str, Slot] = {}
+        self._ended_on: dict[str, str] = {}  # the node of each container that has ended
         self._pulled: set[tuple[str, str]] = set()  # (node, image) pairs for which the image pull is over
         self._polled_at = early.polled_at
 
@@ -170,19 +175,22 @@ class _ContainerTracker:
         now = time.time()
         self.records_read += len(containers)
         self.records = {one.id: one for one in containers if self._options.owns(one.service_name)}
-        if self.records.keys() - self._known:
+        if new := self.records.keys() - self._known:
             self.grew_at = time.monotonic()
-            self._known |= self.records.keys()
+            self._known |= new
+            for one in (self.records[name] for name in new):
+                self.placed_at[self.slot(one)].append(nanoseconds(one.created_at))
         self._ended |= {
-            one.id: (self.slot(one), one.error.replace(one.id, ""))
+            one.id: (self.slot(one), one.error and generalise(one.error.replace(one.id, "<id>")))
             for one in self.records.values()
             if one.actual_state in ENDED
         }
+        self._ended_on |= {one.id: one.node_id for one in self.records.values() if one.actual_state in ENDED}
         self._pulled.update(
             (one.node_id, one.image) for one in self.records.values() if is_running(one) or one.id in self._ended
         )
         newly_running = [one for one in self.records.values() if is_running(one) and one.id not in self._ran]
-        self._ran.update(one.id for one in newly_running)
+        self._ran.update((one.id, self.slot(one)) for one in newly_running)
         for one in (each for each in newly_running if each.id not in self.running_at):
             self.running_at[one.id] = now
             if self._polled_at is not None:
@@ -212,8 +220,20 @@ class _ContainerTracker:
             return None  # the errors differ, so a later attempt may succeed
         return (
             f"{sum(ended.values())} containers exited or never started ({ATTEMPTS} attempts per requested container), "
-            "and none is running: the report's findings list the first errors from the workers"
+            "and none is running"
         )
+
+    def starts(self, wanted: dict[Slot, _Expected], nodes: list[NodeRecord]) -> dict[str, object]:
+        """Count the wanted containers that ever ran, and those that ended without running, by node and by error."""
+        down = {node.id for node in nodes if node.status == "down"}  # Warren marks their containers as failed
+        failed = {one: node for one, node in self._ended_on.items() if one not in self.running_at and node not in down}
+        ran = Counter(self._ran.values())
+        errors = Counter(error for one in failed if (error := self._ended[one][1]))
+        return {
+            "ever_running": sum(min(ran[slot], one.replicas) for slot, one in wanted.items()),
+            "failed_starts": dict(Counter(failed.values())),
+            "start_errors": dict(errors.most_common(MAX_ERRORS)),
+        }
 
     @property
     def placed(self) -> int:
@@ -364,6 +384,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "settled": settled,
         "unscheduled": times.unscheduled,
         "not_running": times.not_running,
+        **sightings.starts(wanted, nodes or []),
         "duration": duration,
         "ended": ended,
         "states": dict(Counter(one.actual_state for one in sightings.records.values()).most_common()),
@@ -542,15 +563,13 @@ def _compute_times(wanted: dict[Slot, _Expected], stamps: dict[Slot, int], sight
     records = _by_slot(sightings)
     now = time.time()
     for slot, service in sorted(wanted.items()):
-        first = records[slot][: service.replicas]
+        first = sorted(sightings.placed_at[slot])[: service.replicas]
         stamp = stamps.get(slot)
         times.rows += [_sample_row(one, wanted, stamps, sightings) for one in records[slot]]
         waited = now - service.sent if service.sent is not None else float("inf")
         if stamp is not None:
-            for one in first:
-                times.add_duration(
-                    times.scheduling, (nanoseconds(one.created_at) - stamp) / 1e9, waited if stamp else -MAX_CLOCK_SKEW
-                )
+            for placed in first:
+                times.add_duration(times.scheduling, (placed - stamp) / 1e9, waited if stamp else -MAX_CLOCK_SKEW)
         missing = service.replicas - len(first)
         times.unscheduled += missing
         times.rows += [("", *slot, "", "", "unscheduled", "", service.sent or "", "", "")] * missing

@@ -14,6 +14,7 @@ import statistics
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.failure_reasons import generalise
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
 
 from .observing import is_running, nanoseconds, ready_workers
@@ -261,15 +262,15 @@ def _describe_down_node(node: NodeRecord, now: float) -> str:
 
 def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
     """Return a message for each of the three most common container errors, and one for failures without an error."""
-    texts = Counter(" ".join(one.error.split()) for one in failed)
+    texts = Counter(generalise(one.error) for one in failed)
     silent = texts.pop("", 0)
-    found = [f"{many(count, 'container')} failed: {text[:200].rstrip('.')}." for text, count in texts.most_common(3)]
+    found = [f"{many(count, 'container')} failed: {text}." for text, count in texts.most_common(3)]
     if silent:
         images = sorted({one.image for one in failed if not one.error.split() and one.image})
         of = f" of {images[0]}" if len(images) == 1 else ""
         found.append(
             f"{many(silent, 'container')}{of} failed without an error message: Warren logs the reason only on the "
-            "worker, and the usual cause is an image that cannot be pulled (is warren_load_image fully qualified?)."
+            "worker."
         )
     return found
 

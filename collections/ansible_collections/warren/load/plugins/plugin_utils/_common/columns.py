@@ -71,11 +71,12 @@ def wrap(text: str, columns: int, lead: str = "", below: str | None = None) -> l
 
 
 def wrap_with_command(text: str, columns: int, lead: str) -> list[str]:
-    """Wrap text like wrap(). If it ends in ``: ansible-playbook …``, put that command on one line for copying."""
-    prose, found, arguments = text.partition(": ansible-playbook ")
-    if not found:
-        return wrap(text, columns, lead)
-    return [*wrap(f"{prose}:", columns, lead), f"{' ' * width(lead)}ansible-playbook {clean(arguments)}"]
+    """Wrap text like wrap(). If it ends in ``: ansible-playbook …`` or ``: sudo …``, keep that on one line."""
+    for program in ("ansible-playbook", "sudo"):
+        prose, found, arguments = text.partition(f": {program} ")
+        if found:
+            return [*wrap(f"{prose}:", columns, lead), f"{' ' * width(lead)}{program} {clean(arguments)}"]
+    return wrap(text, columns, lead)
 
 
 def wrapped(text: object, lead: str, below: str | None = None, style: str = "") -> list[Line]:

@@ -52,6 +52,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements, Results
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import worker_rows
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 from . import timing
@@ -302,7 +303,7 @@ def _failed_heartbeats(
     # A late heartbeat is logged when its deadline passes, so the first errors belong to the time before the window.
     sent_within = window[0] + min(HEARTBEAT, (window[1] - window[0]) / 2), window[1]
     failed = {}
-    for worker in rows_at(resources, "workers"):
+    for worker in worker_rows(resources):
         start, end = _on_clock_of(worker, sent_within, clocks)
         totals = next(iter(counters.decode(text_at(worker, f"counters.{heartbeat_errors.METRIC}"))), [])
         before, after = (max((total for at, total in totals if at <= moment), default=0) for moment in (start, end))

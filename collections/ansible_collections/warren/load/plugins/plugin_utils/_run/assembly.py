@@ -14,7 +14,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import NOTHING
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import conclude
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import find
-from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage
+from ansible_collections.warren.load.plugins.plugin_utils.results import cpu_shortage, failed_starts
 from ansible_collections.warren.load.plugins.plugin_utils.results.anatomy import anatomy
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     require,
@@ -99,7 +99,8 @@ def assemble(options: ReportOptions, secrets: Secrets = NOTHING_KNOWN) -> Result
     notes = {entry.get("note") for entry in judgements if entry["verdict"] == "invalid"}
     starved = {name: why for name, why in cpu_shortage.shortages_by_phase(measurements).items() if why in notes}
     broken = {name: error for name, error in broken.items() if name not in starved}
-    concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_why_not_judged(judged))
+    leading = failed_starts.leading_objective(measurements)
+    concluded = conclude(judgements, options["audit"], broken=broken, unjudged=_why_not_judged(judged), leading=leading)
     if starved:
         concluded["summary"] += f"; {next(iter(starved.values()))}"
     steps = anatomy(measurements, run, options["environment"])

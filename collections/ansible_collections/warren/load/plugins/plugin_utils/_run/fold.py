@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results import (
     cost,
     cpu_shortage,
     cpu_waits,
+    failed_starts,
     fault_proof,
     invariants,
     process_figures,
@@ -128,6 +129,11 @@ def fold(
         | tree_at(measurements, "steps"),
     }
     measurements |= {name: value for name, value in found.items() if value}
+    real_workers = observations.has_both_kinds or not (observations.has_hollow_workers or observations.simulated)
+    if starts := failed_starts.failed_start_metrics(
+        observations.samplers, observations.containers, measurements, real_workers=real_workers
+    ):
+        measurements["failed_starts"] = starts
     # Faults and searches overload the cluster on purpose, and the simulator's cost says nothing about Warren.
     if not (observations.simulated or observations.fault_target or "capacity" in results) and (
         wasted := waste.find_waste(observations.resources, measurements, observations.clocks)

@@ -92,7 +92,7 @@ def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
         return containers, nodes, containers - failed.get("per_node", 0) * max(0, nodes - 1)
     late = (
         evidence.count("hollow.missed_deadlines")
-        or any(value_at(row, "log.heartbeats_failed") for row in evidence.processes("workers"))
+        or any(value_at(row, "log.heartbeats_failed") for row in evidence.processes())
         or "containers" in {causes.family({"id": one}) for one in evidence.missed}
     )
     if not (late and (placed := evidence.counts("await.placement").values())):
@@ -131,6 +131,8 @@ def suspect_functions(evidence: Evidence) -> Iterator[Finding]:
     best: dict[tuple[object, ...], tuple[float, Measurements, set[str]]] = {}
     for site in evidence.table("sites"):
         served = [family for family in texts_at(site, "families") if family != COST]  # waste_rules.py reads those
+        if evidence.get("failed_starts.is_cause"):  # the containers were not slow, so no wait explains them
+            served = [family for family in served if family != "containers"]
         # What delays the timed lists also delays the reads during writes, which may end too soon to be profiled.
         served += ["reads"] * ("calls" in served and "reads" in missed and site["kind"] == "calls")
         weights = {family: _cause_score(site, family, evidence) for family in served}

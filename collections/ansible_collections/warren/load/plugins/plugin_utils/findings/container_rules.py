@@ -18,7 +18,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     lookup,
     read,
     require,
+    tree_at,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.process_figures import worker_rows
 
 from .evidence import MAX_HOSTS_NAMED, Evidence, Finding, format_counts, is_scheduler_test
 
@@ -57,6 +59,8 @@ def creations(evidence: Evidence) -> Iterator[Finding]:
 
 def _may_be_pulling(evidence: Evidence) -> bool:
     """Return whether containers may be waiting for their image: real workers are ready, but did not pre-pull it."""
+    if evidence.get("failed_starts.is_cause"):
+        return False
     return bool(evidence.get("containers.hosts") and evidence.count("await.nodes_ready")) and not evidence.pulled_before
 
 
@@ -87,8 +91,11 @@ def running(evidence: Evidence) -> Iterator[Finding]:
         f"{int(at_end)} of {int(expected)} containers ran{after}{format_counts(states, 'the others')}",
         because,
     )
+    if evidence.get("failed_starts.reasons"):
+        return
     # Only a worker's log shows why a container does not start.
-    complaints = {row.get("name"): lookup(row, "log.first_error") for row in evidence.processes("workers")}
+    workers = worker_rows(tree_at(evidence.measurements, "resources"))
+    complaints = {row.get("name"): lookup(row, "log.first_error") for row in workers}
     for name, line in [(name, line) for name, line in complaints.items() if line][:MAX_HOSTS_NAMED]:
         yield Finding(f"not-running-{name}", "problem", f"First error logged by {name}: {line}")
 

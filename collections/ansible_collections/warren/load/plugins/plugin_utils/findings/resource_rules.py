@@ -45,7 +45,9 @@ def crashes(evidence: Evidence) -> Iterator[Finding]:
 
 def logs(evidence: Evidence) -> Iterator[Finding]:
     reason = "The manager tried to write while it was not the leader."
-    kinds = (("error", "warning", ""), ("warning", "note", ""), ("refused", "note", reason))
+    explained = sum(count_at(row, "count") or 0 for row in evidence.table("failed_starts.reasons") if row["processes"])
+    has_others = sum(count_at(row, "log.error") or 0 for row in evidence.processes()) > explained
+    kinds = (("error", "warning" if has_others else "note", ""), ("warning", "note", ""), ("refused", "note", reason))
     for level, severity, because in kinds:
         counts = [(count_at(row, f"log.{level}") or 0, row) for row in evidence.processes()]
         logged = sorted((each for each in counts if each[0]), key=lambda each: -each[0])

@@ -27,6 +27,7 @@ from . import (
     leftover_rules,
     resource_rules,
     rollout_rules,
+    start_rules,
     waste_rules,
     worker_limit_rules,
 )
@@ -84,6 +85,7 @@ def unreadable_records(evidence: Evidence) -> Iterator[Finding]:
 
 
 RULES: tuple[Callable[[Evidence], Iterator[Finding]], ...] = (
+    start_rules.failed_starts,
     phases_failed,
     fault_rules.not_as_planned,
     worker_limit_rules.limits,

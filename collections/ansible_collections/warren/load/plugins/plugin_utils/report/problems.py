@@ -16,6 +16,8 @@ from ansible_collections.warren.load.plugins.module_utils.objectives.model impor
 from ansible_collections.warren.load.plugins.module_utils.objectives.validity import NOT_UNDONE
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.findings.rules import LAST_PHASES
+from ansible_collections.warren.load.plugins.plugin_utils.findings.start_rules import HEADLINE, REASON
+from ansible_collections.warren.load.plugins.plugin_utils.results.failed_starts import leading_objective
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
@@ -32,9 +34,10 @@ _EVIDENCE = {
     "calls": ("latency-", "throughput-errors", "periodic-stall", "measuring-was"),
     "reads": ("reads-",),
     "creates": ("create-", "churn-slow", "churn-late"),
-    "workers": ("workers-", "placed-on-lost", "containers-missing"),
+    "workers": (REASON, "workers-", "placed-on-lost", "containers-missing"),
     "containers": (
         "containerd-",
+        REASON,
         "containers-",
         "nodes-skipped",
         "not-running",
@@ -44,7 +47,7 @@ _EVIDENCE = {
         "workers-down",
         "burst-",
     ),
-    "rollout": ("unconverged-", "downtime-", "not-stopped-"),
+    "rollout": (REASON, "unconverged-", "downtime-", "not-stopped-"),
     "memory": ("memory-mapped", "memory-grows", "rising-memory", "fills-up"),
     "leaks": ("leak", "failed-records"),
     "cleanup": ("records-left", "records-stuck", "services-left", "left-on-hosts", "orphans"),
@@ -108,13 +111,14 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         return (_bed_problem(document, findings),)
     left = [finding for finding in findings if finding.severity != "note"]
     found: dict[str, list[Problem]] = {}
+    leading = leading_objective(document["measurements"])
     groups = [
         group
         for verdict in ("fail", "invalid", "inconclusive")
-        for group in causes.group_by_cause([entry for entry in rows if entry["verdict"] == verdict])
+        for group in causes.group_by_cause([entry for entry in rows if entry["verdict"] == verdict], leading)
     ]
     for group in _merge_by_cause(groups, left):
-        problem = _group_problem(group, left)
+        problem = _start_problem(group, left) or _group_problem(group, left)
         left = [finding for finding in left if finding not in problem.findings]
         found.setdefault(problem.verdict, []).append(problem)
     if found.get("fail") and any(causes.blocks_later_steps(entry) for entry in rows if entry["verdict"] == "fail"):
@@ -146,7 +150,8 @@ def _problems(document: Results, findings: t.Sequence[Finding]) -> tuple[Problem
         )
         problem = Problem("Required objectives could not be judged", "not judged", (), evidence, ())
         broken.append(dataclasses.replace(problem, objectives=tuple(entry["id"] for entry in unproven)))
-    return (*found.get("fail", ()), *broken, *found.get("invalid", ()), *found.get("inconclusive", ()))
+    rest = [*broken, *found.get("invalid", ()), *found.get("inconclusive", ())]
+    return (*found["fail"], *sorted(rest, key=lambda one: leading not in one.objectives))
 
 
 def _bed_problem(document: Results, findings: t.Sequence[Finding]) -> Problem:
@@ -205,6 +210,24 @@ def _merge_by_cause(groups: t.Sequence[list[Judgement]], findings: t.Sequence[Fi
         cause = next(iter(_causes_of(group, findings)), place)
         merged.setdefault(cause if cause in merged or group[0]["verdict"] == "fail" else place, []).extend(group)
     return list(merged.values())
+
+
+def _start_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> Problem | None:
+    """Describe the group as the effects of containers that failed to start, or return None if it is not."""
+    headline = next((one for one in findings if one.id == HEADLINE), None)
+    if headline is None or causes.family(group[0]) != "containers":
+        return None
+    reasons = [one for one in findings if one.id.startswith((REASON, "containerd-"))]
+    effects = [one for one in findings if one.id.startswith(_EVIDENCE["containers"]) and one not in reasons]
+    return Problem(
+        title=headline.sentence,
+        verdict=group[0]["verdict"],
+        symptoms=tuple(map(_miss_text, group)),
+        evidence=tuple(one.sentence for one in (*reasons, *effects)),
+        next_steps=tuple(one.because for one in reasons if one.because),
+        objectives=tuple(entry["id"] for entry in group),
+        findings=(headline, *reasons, *effects),
+    )
 
 
 def _group_problem(group: t.Sequence[Judgement], findings: t.Sequence[Finding]) -> Problem:

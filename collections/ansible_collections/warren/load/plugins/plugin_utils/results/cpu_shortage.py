@@ -15,7 +15,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import NODE
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from . import cpu_waits
+from . import cpu_waits, failed_starts
 from .measurement import (
     require,
     rows_at,
@@ -42,6 +42,8 @@ def mark_cpu_shortages(
         return owner | {"loss": mark(owner["loss"], recovery)} if "loss" in owner else owner
 
     found = mark_loss({name: mark(phase, phase) for name, phase in measurements.items()}, measurements.get("recovery"))
+    if failed_starts.failed_outright(measurements):
+        found["await"] = measurements["await"]
     if steps := tree_at(found, "steps"):
         found["steps"] = {
             key: mark_loss(

@@ -78,7 +78,7 @@ def merge_sampler_results(
     }
     for kind, count in expected.items():
         resources[f"{kind}_rss_max"] = _highest_memory_peak(found[f"{kind}s"], count, kind, share)
-    resources["container_memory"] = _container_memory_peak(found["workers"])
+    resources["container_memory"] = _container_memory_peak(own)
     gone = sum(bool(row["ended"] or row["restarts"]) for row in own)
     # A metrics page shows a restart, but not that the process ended.
     unwatched = {one["name"] for one in not_found}
@@ -103,6 +103,11 @@ def merge_sampler_results(
     return resources
 
 
+def worker_rows(resources: Measurements) -> list[Row]:
+    """Return the processes that run containers: the workers and the hybrid managers."""
+    return rows_at(resources, "workers") + [row for row in rows_at(resources, "managers") if row.get("hybrid")]
+
+
 def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
     """Mark a total as incomplete if it depends on an unreadable record, or on a log that was not read in full."""
     managers, workers, others = (rows_at(resources, kind) for kind in ("managers", "workers", "others"))
@@ -120,7 +125,7 @@ def _mark_gaps(resources: Measurements, lost: list[Row]) -> None:
     gaps = {
         "manager_rss_max": affected(managers, "samples"),
         "worker_rss_max": affected(workers, "samples"),
-        "container_memory": affected(workers, "metrics"),
+        "container_memory": affected(worker_rows(resources), "metrics"),
         **dict.fromkeys(("ended", "memory_growth", "open_files_growth"), affected(own, "samples")),
         "goroutines_growth": affected(own, "samples", "metrics"),
     }

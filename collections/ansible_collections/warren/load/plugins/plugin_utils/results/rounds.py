@@ -31,10 +31,10 @@ Row = Measurements
 
 ADDED = (
     *("services", "created", "found", "failed", "ambiguous", "left_out", "attempts", "retries", "duration", "stalled"),
-    *("expected", "records", "running", "unscheduled", "not_running", "impossible", "lost"),
+    *("expected", "records", "running", "unscheduled", "not_running", "impossible", "lost", "ever_running"),
     *("polls", "poll_time", "poll_bytes", "poll_cpu_estimate"),
 )
-COUNTS = ("causes", "states", "placement")
+COUNTS = ("causes", "states", "placement", "failed_starts", "start_errors")
 SPREADS = ("send_lag", "service_time", "response_time", "scheduling_latency", "create_to_running")
 RESOLUTIONS = ("create_to_running_resolution", "create_to_running_resolution_max")
 # The timestamps that are kept separately for each round.

@@ -14,8 +14,9 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 
 from .container_records import Watch
-from .measurement import require, rows_at, text_at, tree_at, value_at
+from .measurement import require, text_at, tree_at, value_at
 from .model import Measurements
+from .process_figures import worker_rows
 
 
 def retired_metrics(
@@ -29,7 +30,7 @@ def retired_metrics(
     ``retired`` is from module_utils/phases/retirements.py. ``clocks`` has each host's clock offset and uncertainty.
     """
     # A worker that is started again does not know its earlier containers.
-    killed = {text_at(row, "host") for row in rows_at(resources, "workers") if row["ended"] or row["restarts"]}
+    killed = {text_at(row, "host") for row in worker_rows(resources) if row["ended"] or row["restarts"]}
     seen, late = 0, []
     for result in samplers:
         host = text_at(result, "item.host")

@@ -124,6 +124,8 @@ def _cpu(row: Measurements, cpu: Series, start: float, work: _Work) -> Iterator[
         allowed = (
             max(IDLE_CORES, before or 0.0) + work.records * CORES_PER_RECORD + priced / (cpu[-1][0] - cpu[split - 1][0])
         )
+        if row.get("hybrid"):  # it also does a worker's job
+            allowed += IDLE_CORES + (count_at(row, "containers.count_peak") or 0) * CORES_PER_RECORD
         yield "cpu", 100 * during, 100 * allowed, "%"
 
 

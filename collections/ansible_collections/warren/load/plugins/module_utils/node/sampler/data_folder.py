@@ -15,7 +15,7 @@ import os
 import re
 import time
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, warren_nodes
@@ -24,6 +24,8 @@ GROWTH = "folder_growth_bytes"  # a metric; followed by ":NAME", it is the growt
 REWRITTEN = "rewritten_bytes"  # followed by ":NAME", the size of the files NAME, if they changed without growing
 MAX_FILES = 20_000
 FILES_SHOWN = 3
+# The folders of an embedded containerd, with images and mounted root file systems, and the containers' volumes.
+_NOT_WARRENS = re.compile(r"containerd(?:-state)?|io\.containerd\..+|volumes")
 # Files whose names differ only in numbers or ids count as one.
 _NUMBERS = re.compile(r"\b[0-9a-f]*\d[0-9a-f]*(?:-[0-9a-f]*\d[0-9a-f]*)*\b|\d+")
 
@@ -39,11 +41,16 @@ def sizes(folder: str) -> Counter[str]:
     return _scan(folder, 0.0)[0]
 
 
+def _own_files(folder: str) -> Iterator[str]:
+    for parent, folders, names in os.walk(folder):
+        folders[:] = itertools.filterfalse(_NOT_WARRENS.fullmatch, folders)
+        yield from (os.path.join(parent, name) for name in names)
+
+
 def _scan(folder: str, since: float) -> tuple[Counter[str], Counter[str]]:
     """Return the sizes of all files, and of those that were modified since the Unix time ``since``."""
     found, modified = Counter[str](), Counter[str]()
-    paths = (os.path.join(parent, name) for parent, _folders, names in os.walk(folder) for name in names)
-    for path in itertools.islice(paths, MAX_FILES):
+    for path in itertools.islice(_own_files(folder), MAX_FILES):
         with contextlib.suppress(OSError):
             status = os.lstat(path)
             pattern, size = _NUMBERS.sub("*", path[len(folder) :].lstrip("/")), status.st_blocks * 512

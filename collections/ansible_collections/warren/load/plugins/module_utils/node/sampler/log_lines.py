@@ -10,6 +10,8 @@ Several loggers share the file: zerolog (console or JSON), the Raft library (`[E
 The scheduler and reconciler run on every manager, and followers refuse their writes. These errors are counted
 separately as ``refused``, because every healthy cluster logs hundreds of them.
 
+Warren passes on all output of an embedded containerd as errors. Those lines are not Warren's, and are left out.
+
 Log rotation may rename, copy, compress or renumber files, so a file is identified by its first bytes.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
@@ -32,9 +34,11 @@ from ansible_collections.warren.load.plugins.module_utils.node import journald, 
 
 from .crashes import CrashParser
 from .number_formats import measurement
+from .start_errors import StartErrors
 
 MAX_LINE_CHARS = 240  # maximum characters of a log line to display
 MAX_SEARCHED_BYTES = 4096  # of one line; searching a flood of long lines in full would take minutes
+ENDING_BYTES = 1024  # of a longer line; the cause of a Go error comes last
 CHUNK = 1 << 20
 FINGERPRINT_BYTES = 1024  # number of leading bytes that identify a log file after rotation
 MIN_LINE_BYTES = 64  # assumed minimum size of a journal line; used to convert a byte limit into a line limit
@@ -66,6 +70,8 @@ UNREADABLE = re.compile(
     rb'^\{"(?!(?:.*")?@?(?i:level|severity)"\s*:\s*"(?i:trace|debug|info|notice)")|^Suppressed \d+ messages from '
 )
 REFUSED = re.compile(rb"not the leader|no leader elected|leadership lost")
+# Output of an embedded containerd. Unlike Warren's own messages about it, it has a level or a line break of its own.
+RELAYED = re.compile(rb'\blevel=\w+ msg=|\\n"\}$')
 # The suffixes that logrotate, Go loggers and supervision.py give a rotated log: a number, a date or a word.
 DATE = r"[-.]\d{4}[-\dT:._Z]*"
 ROTATED = rf"(?:\.(?P<number>\d{{1,3}})|{DATE}|\.(?:old|bak|prev))"
@@ -116,9 +122,14 @@ class Counts:
     size: int = 0  # bytes
     longest: bytes = b""
     crash: CrashParser = field(default_factory=CrashParser)
+    start_errors: StartErrors = field(default_factory=StartErrors)
 
     def add(self, line: bytes) -> None:
         """Classify a log line by level, and count it."""
+        if b"embedded-containerd" in line and RELAYED.search(line):
+            self.size = max(0, self.size - len(line) - 1)
+            return
+        ending = line[MAX_SEARCHED_BYTES:][-ENDING_BYTES:]
         self.longest = max(self.longest, line, key=len)
         if len(line) > MAX_SEARCHED_BYTES:
             line = line[:MAX_SEARCHED_BYTES].rstrip(bytes(range(0x80, 0x100)))  # leave no half of a character
@@ -128,6 +139,8 @@ class Counts:
             self.crash.add(line.decode("utf-8", "replace").rstrip())
         if level == "error" and REFUSED.search(line):
             level = "refused"
+        else:
+            self.start_errors.add(line + ending)
         if level is not None:
             self.counts[level] += 1
         elif UNREADABLE.match(line) or (not line.isascii() and "\ufffd" in line.decode("utf-8", "replace")):

@@ -55,6 +55,7 @@ def row_from_samples(
     largest = series.rss.index(max(series.rss))
     instances = len(dict.fromkeys(series.identities))
     goroutines = pages.get(sampling.GOROUTINES)
+    containers = summarise_containers(pages)
     open_files, open_files_peak = _last_and_peak(series.open_files)
     threads, threads_peak = _last_and_peak(series.threads)
     row: ProcessRow = {
@@ -92,16 +93,18 @@ def row_from_samples(
         row["goroutines_growth"] = count_growth(
             series, values_at(series.times, goroutine_counts or {}), window, min(shortest, MIN_COUNT_WINDOW)
         )
-        row["rises"] = rising_usage.find_rising(series, values_at(series.times, goroutine_counts or {}), window)
+        hosted = containers["count_peak"] if containers and target.kind == "manager" else 0
+        row["rises"] = rising_usage.find_rising(series, values_at(series.times, goroutine_counts or {}), window, hosted)
     if target.kind == "manager":
         row["metrics"] = {
             name: values
             for name, values in pages.items()
             if name.partition(":")[0]
             not in (sampling.CPU_WAITED, sampling.CPU_IDLE, sampling.CPU_USED, *disk_and_network.METRICS)
+            and name not in (*sampling.CONTAINERS, heartbeat_errors.METRIC)
         }
-    if target.kind == "worker":
-        row["containers"] = summarise_containers(pages)
+    if target.kind == "worker" or containers:
+        row["containers"] = containers
     return row
 
 
@@ -208,7 +211,7 @@ def add_heartbeat_errors(rows: list[ProcessRow], marks: dict[str, LogPosition], 
     """Add the failed heartbeats of each worker whose log was read: their number, and their times."""
     followed = read_metric(path, heartbeat_errors.METRIC)
     for row in rows:
-        if row["kind"] == "worker" and (log := row.get("log")):
+        if (row["kind"] == "worker" or row.get("hybrid")) and (log := row.get("log")):
             begin, counts = marks[row["name"]], followed.get(row["name"], {})
             if begin.path.startswith(journald.PREFIX) and (log["error"] or log["refused"]):
                 counts = heartbeat_errors.from_journal(begin.path, begin.cursor)

@@ -23,25 +23,27 @@ MIN_MEMORY_RISE = 16.0  # minimum memory growth to report, in MB
 # A rise is reported only if it persists for this many seconds at the end of the run, which rules out brief spikes.
 SUSTAINED_SECONDS = 8.0
 PARTS = 4
+# A run ends while its containers stop. v1.6.0 begins each stop again at every poll, which takes several goroutines.
+GOROUTINES_PER_CONTAINER = 12
 
 
 def find_rising(
-    series: Series, goroutines: Sequence[float | None], window: tuple[float | None, float | None]
+    series: Series, goroutines: Sequence[float | None], window: tuple[float | None, float | None], containers: int = 0
 ) -> dict[str, dict[str, float]]:
     """Find which of a process's resources (goroutines, open files, memory) kept growing.
 
     Return the first and last value of each such resource. ``goroutines`` has a value for each sample of ``series``.
     Goroutines and open files are compared over the whole run. Memory grows with the load, so it is compared only in
-    ``window``, the period of steady load.
+    ``window``, the period of steady load. ``containers`` is the highest number that a hybrid manager ran.
     """
     own = [index for index, process in enumerate(series.identities) if process == series.identities[-1]]
     found = {}
     for name, values in (("goroutines", goroutines), ("open_files", series.open_files)):
         known = [(series.times[index], value) for index in own if (value := values[index]) is not None]
+        allowed = MIN_COUNT_RISE + (containers * GOROUTINES_PER_CONTAINER if name == "goroutines" else 0)
         if (
             known
-            and min(value for now, value in known if now >= known[-1][0] - SUSTAINED_SECONDS)
-            >= known[0][1] + MIN_COUNT_RISE
+            and min(value for now, value in known if now >= known[-1][0] - SUSTAINED_SECONDS) >= known[0][1] + allowed
         ):
             found[name] = {"first": float(known[0][1]), "last": float(known[-1][1])}
     begin, end = window

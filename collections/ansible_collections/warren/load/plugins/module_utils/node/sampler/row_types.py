@@ -74,6 +74,7 @@ class ProcessRow(_ProcessFields, total=False):
     """The summary of one process. The optional fields depend on the process's kind and on the source of the data."""
 
     host: str
+    hybrid: bool
     log: dict[str, object] | None
     mapped_at_peak: Measurement
     cpu_share_peak_at: float | None
@@ -113,6 +114,32 @@ class SamplerRow(TypedDict, total=False):
     missed: float
 
 
+class StartError(TypedDict):
+    """A reason why containers did not start, with the beginnings of their ids.
+
+    Unless it is ``certain``, its lines tell of trouble with a container, but not of its start.
+    """
+
+    text: str
+    count: int
+    ids: list[str]
+    certain: bool
+
+
+class WorkerLog(TypedDict):
+    """The log of a process that runs containers.
+
+    ``output`` is file, journal, docker, terminal, pipe, discarded or unknown. ``place`` is the path, unit or container.
+    """
+
+    name: str
+    pid: int | None
+    read: bool
+    output: str
+    place: str
+    reasons: list[StartError]
+
+
 class SamplerResults(TypedDict, total=False):
     """Everything that one host's sampler reports at the end of a run."""
 
@@ -127,3 +154,4 @@ class SamplerResults(TypedDict, total=False):
     capture_errors: list[str]
     hollow: list[dict[str, object]]
     _stops: dict[str, float | None]
+    _worker_logs: list[WorkerLog]

@@ -295,3 +295,31 @@ def test_attempts_count_though_warren_deletes_their_records(run_phase, cluster):
 
     cluster.on_look = on_look
     assert run_phase(await_containers, OPTIONS).reporter.ended_early.startswith("3 containers exited or never started")
+
+
+def test_a_container_that_ran_is_no_failed_start(run_phase, cluster):
+    create_services(run_phase, services=1, replicas=2)
+    (service,) = cluster.services.values()
+    first = cluster.add_container(service)
+
+    def on_look(looks):
+        if looks > 2:
+            first.actual_state = "failed"
+            cluster.add_container(service, state="failed")
+
+    cluster.on_look = on_look
+    measured = run_phase(await_containers, OPTIONS).measurements
+    assert (measured["ever_running"], sum(measured["failed_starts"].values())) == (1, 5)
+
+
+def test_a_replacement_is_not_timed_when_the_first_record_is_gone(run_phase, cluster):
+    create_services(run_phase, services=1, replicas=1)
+    (service,) = cluster.services.values()
+    delays = iter((0.1, 2.0, 3.0))
+
+    def on_look(_looks):
+        cluster.containers.clear()
+        cluster.add_container(service, next(delays), "failed")
+
+    cluster.on_look = on_look
+    assert run_phase(await_containers, OPTIONS).measurements["scheduling_latency"]["max"]["value"] == pytest.approx(0.1)

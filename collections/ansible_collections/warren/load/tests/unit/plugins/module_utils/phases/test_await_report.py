@@ -141,8 +141,7 @@ def test_failures_by_their_text_and_those_without_one_by_their_image():
     records = [record("failed", error="no space left on device.")] * 3 + [record("failed", image="nginx")] * 2
     assert missing(records, [node()]) == [
         "3 containers failed: no space left on device.",
-        "2 containers of nginx failed without an error message: Warren logs the reason only on the worker, and the "
-        "usual cause is an image that cannot be pulled (is warren_load_image fully qualified?).",
+        "2 containers of nginx failed without an error message: Warren logs the reason only on the worker.",
     ]
 
 

@@ -128,3 +128,9 @@ def test_each_fault_is_excused_only_by_its_own_recovery():
     }
     marked = shortages.mark_cpu_shortages({"steps": steps}, {"managers": [process("one", 100, 200)]}, {})["steps"]
     assert ["cpu_shortage" in marked[name]["loss"] for name in ("first", "second")] == [False, True]
+
+
+@pytest.mark.parametrize(("reason", "verdict"), [("no runc", "fail"), ("context deadline exceeded", "invalid")])
+def test_a_busy_host_excuses_failed_starts_only_if_they_timed_out(reason, verdict):
+    measurements = {"await": STUCK, "failed_starts": {"is_cause": True, "reasons": [{"text": reason}]}}
+    assert judged(measurements, {"managers": [process("one", 0, 300)]})["containers-running"]["verdict"] == verdict

@@ -23,7 +23,7 @@ def counter(before, during):
     return counters.encode({at: before * min(at - START + 5, 5) + during * max(0, at - START) for at in times}, [])
 
 
-def run(idle=0.01, cpu=0.1, commits=30, per_commit=40_000, extra=0, grown=2, log=30, scale=1, sites=(HOT,)):
+def run(idle=0.01, cpu=0.1, commits=30, per_commit=40_000, extra=0, grown=2, log=30, scale=1, sites=(HOT,), **row):
     """Return the measurements and waste findings of a run. Rates are per second, and ``scale`` multiplies the work."""
     commits *= scale
     written = commits * per_commit + extra
@@ -54,7 +54,7 @@ def run(idle=0.01, cpu=0.1, commits=30, per_commit=40_000, extra=0, grown=2, log
                 }
             ]
         },
-        "resources": {"managers": [manager]},
+        "resources": {"managers": [manager | row]},
         "sites": list(sites),
     }
     measured["cost"] = {"waste": waste.find_waste(measured["resources"], measured, {})}
@@ -123,3 +123,8 @@ def test_writes_count_while_a_manager_answers_but_commits_nothing():
     manager["counters"] = series | {"cpu": counter(0.01, 0.01)}
     (row,) = waste.find_waste({"managers": [manager]}, {"create": {"first_sent": START}}, {})
     assert row["what"] == "written"
+
+
+def test_a_hybrid_manager_may_also_use_a_worker_s_cpu():
+    assert "waste-cpu" in run(cpu=0.5)
+    assert run(cpu=0.5, hybrid=True, containers={"count_peak": 150}) == {}

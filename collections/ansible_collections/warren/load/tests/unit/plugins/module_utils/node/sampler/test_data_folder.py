@@ -36,3 +36,11 @@ def test_a_file_that_changes_without_growing_is_named(tmp_path):
     growth = data_folder.Growth(str(tmp_path))
     os.utime(tmp_path / "state.json", (time.time() + 1,) * 2)
     assert set(growth.metrics()) == {data_folder.GROWTH, f"{data_folder.REWRITTEN}:state.json"}
+
+
+def test_the_files_of_containerd_and_of_containers_are_left_out(tmp_path):
+    growth = data_folder.Growth(str(tmp_path))
+    for name in ("containerd/tmpmounts", "containerd-state/a", "moved/io.containerd.content.v1", "volumes/a", "raft"):
+        (tmp_path / name).mkdir(parents=True)
+        (tmp_path / name / "data").write_bytes(b"x" * MB)
+    assert round(growth.metrics()[data_folder.GROWTH] / MB) == 1

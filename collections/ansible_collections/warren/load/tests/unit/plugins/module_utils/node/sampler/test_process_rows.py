@@ -77,3 +77,11 @@ def test_mapped_files_are_taken_at_the_peak():
     known = made([10, 30, 20])
     known.private = made([9, 12, 1]).private
     assert process_rows.row_from_samples(Target("m"), known, {}, NONE)["mapped_at_peak"]["value"] == 18
+
+
+@pytest.mark.parametrize(("last", "leaks"), [(254, False), (1000, True)])
+def test_the_goroutines_that_stop_a_hybrid_manager_s_containers_are_no_leak(last, leaks):
+    known = made([30] * 30)
+    pages = {name: {"end": 29.0, "max": 30.0} for name in ("containers", "containers_bytes", "shims_bytes")}
+    row = process_rows.row_from_samples(Target("m"), known, pages, NONE, {known.times[0]: 45, known.times[9]: last})
+    assert ("goroutines" in row["rises"]) == leaks

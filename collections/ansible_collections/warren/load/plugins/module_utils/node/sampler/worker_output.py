@@ -1,0 +1,63 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Says what a worker logged about containers that did not start, and where its output goes.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+from typing import TYPE_CHECKING
+
+from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table
+
+from . import log_lines
+
+if TYPE_CHECKING:
+    from .row_types import WorkerLog
+
+STDERR = "{} stderr"  # the name of the log position in a worker's stderr, if that goes to a file of its own
+_DOCKER = re.compile(r"/docker[-/]([0-9a-f]{12})")
+_WARREN_UNIT = re.compile(r"/([^/\n]*warren[^/\n]*\.service)$", re.MULTILINE)
+
+
+def stderr_file(pid: int | None, log: str) -> str:
+    """Return the file that a process's stderr is redirected to, or "" if there is none or it is ``log``."""
+    path = _stream(pid, 2)
+    return path if os.path.isfile(path) and path != os.path.realpath(log) else ""
+
+
+def summarise(
+    name: str, pid: int | None, marks: dict[str, log_lines.LogPosition], counts: log_lines.Counts | None
+) -> WorkerLog:
+    """Summarise a worker's output. ``counts`` are those of its log, or None if that could not be read."""
+    stderr = marks.get(STDERR.format(name))
+    logs = (counts, log_lines.count_since(stderr) if stderr else None)
+    reasons = [row for log in logs if log for row in log.start_errors.rows()]
+    output, place = _destination(pid, marks[name].path if name in marks else "")
+    return {"name": name, "pid": pid, "read": counts is not None, "output": output, "place": place, "reasons": reasons}
+
+
+def _destination(pid: int | None, log: str) -> tuple[str, str]:
+    if log:
+        return "journal" if log.startswith(journald.PREFIX) else "file", log.removeprefix(journald.PREFIX)
+    stdout, groups = _stream(pid, 1), process_table.read_text(f"{process_table.PROC}/{pid}/cgroup")
+    if (container := _DOCKER.search(groups)) and groups != process_table.read_text(f"{process_table.PROC}/self/cgroup"):
+        return "docker", container[1]
+    if stdout.startswith(("/dev/pts/", "/dev/tty", "/dev/console")):
+        return "terminal", stdout
+    if stdout.startswith("pipe:") or stdout == os.devnull:
+        return "discarded" if stdout == os.devnull else "pipe", ""
+    # Unlike its open files, a process's unit is visible to every user.
+    unit = None if stdout.startswith("/") else _WARREN_UNIT.search(groups)
+    return ("journal", unit[1]) if unit else ("unknown", "")
+
+
+def _stream(pid: int | None, number: int) -> str:
+    try:
+        return os.readlink(f"{process_table.PROC}/{pid}/fd/{number}")
+    except OSError:
+        return ""

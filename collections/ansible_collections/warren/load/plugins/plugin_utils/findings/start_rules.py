@@ -1,0 +1,64 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Findings about containers that failed to start. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, text_at, texts_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
+
+from .evidence import Evidence, Finding
+
+HEADLINE, REASON = "starts-failed", "start-reason"  # the ids of the findings
+_COMMANDS = {"file": "sudo cat {}", "journal": "sudo journalctl -u {}", "docker": "sudo docker logs {} 2>&1"}
+_FILTER = "grep -iE 'fail.*(pull|creat|start|mount|prepar)' | tail"
+_NOT_KEPT = {"terminal": "the terminal {}", "pipe": "a pipe", "discarded": "/dev/null"}
+# Prints the journal and a redirected stdout. `-D skip` keeps grep from reading a terminal or a pipe.
+_ANY_LOG = "sudo sh -c 'journalctl -q {}; grep -D skip . /proc/{}/fd/1'"
+
+
+def failed_starts(evidence: Evidence) -> Iterator[Finding]:
+    if not evidence.get("failed_starts"):
+        return
+    is_cause = evidence.get("failed_starts.is_cause")
+    if is_cause:
+        started, expected = (evidence.count(f"failed_starts.{name}") for name in ("started", "expected"))
+        after = f", after {evidence.format_count('failed_starts.attempts', 'failed attempt')}" * (started >= expected)
+        yield Finding(HEADLINE, "problem", f"{started} of {many(expected, 'container')} started{after}")
+    reasons = evidence.table("failed_starts.reasons")
+    for row in reasons:
+        who = f"{some(names, 2)} logged" if (names := texts_at(row, "processes")) else "Warren recorded"
+        times = "once" if row["count"] == 1 else f"{row['count']} times"
+        yield Finding(REASON, "problem" if evidence.missed else "warning", f"{who} {times}: {row['text']}")
+    if is_cause and not reasons:
+        nodes = some(list(evidence.counts("failed_starts.nodes")), 2)
+        failed = f"{evidence.format_count('failed_starts.attempts', 'attempt')} failed on {nodes}"
+        why, advice = _where_to_look(next(iter(evidence.table("failed_starts.logs")), {}))
+        yield Finding(REASON, "problem", f"{failed}. Warren's API gives no reason, and {why}", advice)
+
+
+def _where_to_look(log: Measurements) -> tuple[str, str]:
+    """Return why a worker's log gave no reason, and how the user can see that log."""
+    name, output, place = (text_at(log, key) for key in ("name", "output", "place"))
+    if output in _NOT_KEPT:
+        first = "Start" if output == "discarded" else "Look for the reason there. Or start"
+        return (
+            f"the output of {name} goes to {_NOT_KEPT[output].format(place)}, where this run cannot read it",
+            f"{first} Warren with its output in a file, and run again: sudo warren ... >warren.log 2>&1",
+        )
+    if output in _COMMANDS:
+        command = _COMMANDS[output].format(shlex.quote(place))
+    elif pid := count_at(log, "pid"):
+        command = _ANY_LOG.format(f"_PID={pid}", pid)
+    else:
+        command = _ANY_LOG.format("_COMM=warren", "$(pgrep -xn warren)")
+    command += " | less +G" if log.get("read") else f" | {_FILTER}"
+    if not log:
+        return "this run could read no worker's log", f"Look at Warren's terminal, or run this on its host: {command}"
+    why = f"none was recognised in the log of {name}" if log["read"] else f"the log of {name} could not be read"
+    return why, f"To see the log, run this on {log['host']}: {command}"

@@ -1,0 +1,81 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Build ``measurements.failed_starts``: how many containers failed to start, and why. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Iterable
+
+from ansible_collections.warren.load.plugins.module_utils.node.sampler.start_errors import ID_CHARS
+
+from .measurement import count_at, counts_at, lookup, rows_at, text_at, texts_at
+from .model import Measurements
+
+MAX_ROWS = 3
+_TIMEOUT = re.compile(r"deadline ?exceeded|time(?:d )?out|context canceled", re.IGNORECASE)
+
+
+def failed_start_metrics(
+    samplers: Iterable[Measurements], run: Measurements, measurements: Measurements, *, real_workers: bool
+) -> Measurements:
+    """Return the failed starts with their most frequent reasons, or {} if there were none.
+
+    ``run`` has Warren's records of the containers. ``logs`` says where to look if no reason is known. ``is_cause`` is
+    true if the failures are enough to explain the containers that were missing or replaced.
+    """
+    logs = [log | {"host": text_at(one, "item.host")} for one in samplers for log in rows_at(one, "_worker_logs")]
+    nodes = counts_at(measurements, "await.failed_starts")
+    # A container that exits between two polls looks as if it had never started.
+    exits = (count_at(measurements, "containers.died") or 0) if lookup(measurements, "containers.hosts") else 0
+    attempts = sum(nodes.values())
+    reasons = _logged_reasons(logs, run, certain=True)
+    if not reasons and attempts > exits:
+        recorded = Counter(counts_at(measurements, "await.start_errors")).most_common(MAX_ROWS)
+        reasons = [{"text": text, "count": count, "processes": []} for text, count in recorded]
+        reasons = reasons or _logged_reasons(logs, run, certain=False)
+    if not (reasons or (real_workers and attempts > exits)):
+        return {}
+    expected, started = (count_at(measurements, f"await.{name}") or 0 for name in ("expected", "ever_running"))
+    if started < expected:  # a short wait can end before a heartbeat has reported the failures
+        attempts = attempts or sum(count_at(one, "count") or 0 for one in reasons)
+    to_explain = max(0, expected - started) or count_at(measurements, "invariants.containers_changed") or 0
+    logs.sort(key=lambda log: (-nodes.get(text_at(log, "name"), 0), bool(log["read"])))
+    return {
+        "expected": expected,
+        "started": started,
+        "attempts": attempts,
+        "is_cause": 0 < to_explain <= 2 * attempts,
+        "nodes": nodes,
+        "reasons": reasons,
+        "logs": [{key: value for key, value in log.items() if key != "reasons"} for log in logs[:MAX_ROWS]],
+    }
+
+
+def leading_objective(measurements: Measurements) -> str:
+    """Return the id of the objective that comes before the others on containers, or "" for the usual order."""
+    return "containers-running" if lookup(measurements, "failed_starts.is_cause") else ""
+
+
+def failed_outright(measurements: Measurements) -> bool:
+    """Return whether containers are missing because their starts failed, with no sign that they only lacked time."""
+    timed_out = any(_TIMEOUT.search(text_at(one, "text")) for one in rows_at(measurements, "failed_starts.reasons")[:1])
+    return bool(lookup(measurements, "failed_starts.is_cause")) and not timed_out
+
+
+def _logged_reasons(logs: list[Measurements], run: Measurements, *, certain: bool) -> list[Measurements]:
+    """Add up the workers' reasons, except those of other people's containers and of services that are meant to fail."""
+    services = rows_at(run, "services")
+    ours = {one[:ID_CHARS] for row in services if not row.get("failing") for one in texts_at(row, "ids")}
+    found: dict[str, Counter[str]] = {}
+    for log in logs:
+        for row in (one for one in rows_at(log, "reasons") if one["certain"] == certain):
+            ids = texts_at(row, "ids")
+            if not (services and ids) or ours.intersection(ids):
+                found.setdefault(text_at(row, "text"), Counter())[text_at(log, "name")] += count_at(row, "count") or 0
+    return [
+        {"text": text, "count": counts.total(), "processes": [name for name, _count in counts.most_common()]}
+        for text, counts in sorted(found.items(), key=lambda item: -item[1].total())[:MAX_ROWS]
+    ]
