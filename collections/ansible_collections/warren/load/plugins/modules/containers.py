@@ -53,6 +53,11 @@ options:
       - With O(pull), this is the timeout of the pull.
     type: float
     default: 0
+  _strays:
+    description: >-
+      Private to the collection. Also remove the stopped containers of its C(images), except those in C(before).
+    type: dict
+    version_added: 0.6.0
   _sockets:
     description: Private to the collection. The sockets of the containerds that the tested nodes use.
     type: list

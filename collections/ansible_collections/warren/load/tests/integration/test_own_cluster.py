@@ -209,9 +209,9 @@ def test_the_guide_reaches_a_verdict(tmp_path):
             return {row["id"] for row in results["judgement"]["objectives"] if row["verdict"] != "not judged"}
 
         on_theirs = judged()
-        missing = {"warren_load_image": "127.0.0.1:5000/missing:1", "warren_load_allow_foreign": True}
+        missing = {"warren_load_image": "127.0.0.1:5001/no-registry:1", "warren_load_allow_foreign": True}
         said = " ".join(hosts.play("load-small", 2, through=team.with_names, **settings | missing).split())
-        assert re.search(r"0 of 15 containers started.{,200}failed to resolve reference.{,100}not found", said)
+        assert re.search(r"0 of 15 containers started.{,200}failed to resolve reference.{,200}connection refused", said)
         assert set(team.ctr("containers list --quiet").split()) == set(theirs)
 
         hosts.inventory = ROOT / "inventories/sandbox"

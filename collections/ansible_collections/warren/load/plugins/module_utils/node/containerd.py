@@ -112,6 +112,13 @@ def container_states(
     return found | tasks
 
 
+def containers_of(address: str, images: Iterable[str]) -> set[str]:
+    """Return the ids of the containers that were created from one of the images. Raises ContainerdError."""
+    wanted = set(images)
+    rows = map(str.split, run_ctr(address, "containers", "list", timeout=TEARDOWN_TIMEOUT).splitlines()[1:])
+    return {row[0] for row in rows if wanted.intersection(row[1:2]) and IDENTIFIER.fullmatch(row[0])}
+
+
 def states_with_orphans(address: str) -> dict[str, str]:
     """Return the state of each container (``running`` or ``stopped``), by id.
 

@@ -63,6 +63,7 @@ class ClusterView(t.TypedDict):
     orphans: int
     services: int
     services_foreign: list[str]
+    _foreign_images: list[str]
     leftovers: dict[str, dict[str, int]]
     time: float
     container_records: int

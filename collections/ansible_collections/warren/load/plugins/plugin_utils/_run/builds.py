@@ -52,4 +52,5 @@ def coverage(reports: Sequence[Mapping[str, object]], nodes: int) -> dict[str, o
     """Return which builds the cluster's ``nodes`` managers and real workers were seen to run, for the results."""
     seen = [one for report in reports for one in rows_at(report, "processes") if one["kind"] != "other"]
     digests = [digest[:DIGITS] for one in seen if (digest := text_at(one, "program.sha256"))]
-    return {"builds": list(dict.fromkeys(digests)), "unchecked_nodes": max(0, nodes - len(digests))}
+    hybrids = sum(one["kind"] == "manager" and bool(one.get("containerd")) for one in seen)  # ``nodes`` has them twice
+    return {"builds": list(dict.fromkeys(digests)), "unchecked_nodes": max(0, nodes - hybrids - len(digests))}

@@ -196,7 +196,20 @@ def _container_removal(run: Run, name: str) -> Call | None:
     ids = [one for service in cleanup["containers"]["services"] for one in service["ids"]]
     arguments = {"ids": ids, "patience": run.variables.get("load_stop_time"), "_sockets": sockets_on(run, name)}
     # With keep_left enabled, run the module in check mode, which counts the containers but removes none.
-    return Call("containers", arguments, check_mode=run.settings["keep_left"])
+    return Call("containers", {**arguments, "_strays": _strays(run, name)}, check_mode=run.settings["keep_left"])
+
+
+def _strays(run: Run, name: str) -> dict[str, list[str]] | None:
+    """Describe the run's containers whose records came and went between two polls, or return None if that is unsafe.
+
+    They are new on the host and have the run's image, which proves nothing if anyone else may use that image there.
+    """
+    before = [one["_containers"] for one in run.state.watched[name]["samplers"] if "_containers" in one]
+    theirs = run.state.preflight.get("_foreign_images", ())
+    images = [image for image in run.settings["images"] if image not in theirs]
+    return (
+        {"images": images, "before": before[0]} if before and images and run.nodes.runtimes[name]["exclusive"] else None
+    )
 
 
 def steady_load_start(run: Run) -> float | None:

@@ -27,6 +27,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "known": {"type": "list", "elements": "str"},
     "orphans": {"type": "bool", "default": False},
     "patience": {"type": "float", "default": 0.0},
+    "_strays": {"type": "dict"},
     "_sockets": {"type": "list", "elements": "str", "default": []},
 }
 REQUIRED_IF = [("orphans", True, ["known"])]
@@ -42,6 +43,7 @@ class _Params(t.TypedDict):
     known: list[str] | None
     orphans: bool
     patience: float
+    _strays: dict[str, list[str]] | None
 
 
 class _Result(t.TypedDict):
@@ -65,6 +67,10 @@ def clean(params: _Params, check_mode: bool, address: str = "") -> _Result:
             address, containerd.TEARDOWN_TIMEOUT, unreadable.callback_for(containerd.LIST_OUTPUT_LABEL)
         )
     found = containerd.wait_for_removal(address, ids, params["patience"])
+    if strays := params.get("_strays"):
+        new = containerd.containers_of(address, strays["images"]).difference(strays["before"], found)
+        states_now = containerd.states_with_orphans(address) if new else {}
+        found |= {one: containerd.STOPPED for one in new if states_now.get(one) == containerd.STOPPED}
     orphans = {}
     if params["known"] is not None:
         present = containerd.states_with_orphans(address)

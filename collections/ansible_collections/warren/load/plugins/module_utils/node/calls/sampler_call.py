@@ -8,10 +8,11 @@ PRIVATE to the collection. Standard library only, Python 3.9 and newer.
 
 from __future__ import annotations
 
+import contextlib
 import re
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node import containerd, identity, state_folder, supervision
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import growth_rates, sampler, sampling
 
 ARGUMENTS: dict[str, dict[str, object]] = {
@@ -87,7 +88,13 @@ def start(params: dict[str, t.Any]) -> dict[str, t.Any]:
         **timing,
     )
     syncs = sampler.sync_times(params["dir"])
-    return {"changed": True, "pid": pid, "ended": replaced, "image_at_hand": at_hand, "sync_times": syncs}
+    result = {"changed": True, "pid": pid, "ended": replaced, "image_at_hand": at_hand, "sync_times": syncs}
+    if sockets and at_hand is not None:
+        with contextlib.suppress(containerd.ContainerdError):
+            result["_containers"] = [
+                one for path in set(sockets.values()) for one in containerd.containers_of(path, images)
+            ]
+    return result
 
 
 def run(params: dict[str, t.Any], check_mode: bool) -> dict[str, t.Any]:

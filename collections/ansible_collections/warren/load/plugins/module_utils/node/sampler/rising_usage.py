@@ -56,6 +56,8 @@ def find_rising(
         # Use the minimum memory of each time slice, to filter out the sawtooth pattern of garbage collection.
         floors = [min(steady[part * len(steady) // PARTS : (part + 1) * len(steady) // PARTS]) for part in range(PARTS)]
         steps = [later - before for before, later in zip(floors, floors[1:])]
-        if min(steps) >= MIN_MEMORY_RISE / (2 * PARTS) and sum(steps) >= MIN_MEMORY_RISE:
+        # Memory that was given back by the end of the run was garbage that awaited a rare collection.
+        kept = series.private[own[-1]] / MEGABYTE >= floors[0]
+        if kept and min(steps) >= MIN_MEMORY_RISE / (2 * PARTS) and sum(steps) >= MIN_MEMORY_RISE:
             found["memory"] = {"first": round(steady[0], 1), "last": round(steady[-1], 1)}
     return found

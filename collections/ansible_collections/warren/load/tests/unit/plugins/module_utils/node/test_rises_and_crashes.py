@@ -36,6 +36,7 @@ def test_a_steady_manager_has_no_rise():
     assert risen(goroutines=lambda second: 37 + 200 * (second > 76)) == {}
     assert risen(memory=lambda second: 30 + 2 * (second % 12)) == {}
     assert risen(memory=lambda second: 30 + 100 * (second > 20)) == {}
+    assert risen(memory=lambda second: 60 + second if second < 75 else 17) == {}
 
 
 def test_what_grows_with_the_calls_is_a_rise():

@@ -327,7 +327,8 @@ def test_without_a_connection_the_flags_name_the_containerd(start, words, folder
 
 
 @linux
-def test_the_connection_names_the_containerd_and_who_shares_it(start):
+def test_the_connection_names_the_containerd_and_who_shares_it(start, monkeypatch):
+    monkeypatch.setattr(runtimes.containerd, "is_listening", lambda _path: True)  # its connection would queue up
     with tempfile.TemporaryDirectory(dir="/tmp") as folder, socket.socket(socket.AF_UNIX) as server:
         server.bind(path := f"{folder}/c.sock")
         server.listen()

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run import guards, memory_fit
+from ansible_collections.warren.load.plugins.plugin_utils._run import builds, guards, memory_fit
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 BOSS, HAND = "boss.example", "192.0.2.2"
@@ -120,3 +120,23 @@ def test_cleanup_stops_the_profiler_in_the_folder_that_a_run_uses(inspected):
     tasks = inspected()
     tasks("stop_watching", inventory_hostname=BOSS)
     assert tasks.host.called("profile") == [{"state": "stopped", "dir": tasks.run().settings["profilers"][0]["dir"]}]
+
+
+@pytest.mark.parametrize(
+    ("foreign", "images", "removed"), [((), (), True), ([SOCKET], (), False), ((), ["a/b:1"], False)]
+)
+def test_unrecorded_containers_are_removed_only_if_they_can_be_nobody_elses(inspected, foreign, images, removed):
+    tasks = inspected(report(BOSS, HYBRID, foreign=foreign), image="a/b:1")
+    tasks.host.answers["sampler"]["_containers"] = ["old"]
+    tasks.host.answers["preflight"]["_foreign_images"] = images
+    tasks("watch", BOSS)
+    tasks("prepare")
+    tasks.run().state.cleanup = {"containers": {"services": []}, "measurements": {"services_left": 0}}
+    tasks("collect", BOSS)
+    assert tasks.host.called("containers")[0].get("_strays") == (
+        {"images": ["a/b:1"], "before": ["old"]} if removed else None
+    )
+
+
+def test_a_hybrid_manager_is_one_program_to_check():
+    assert builds.coverage([report(BOSS, HYBRID | {"program": {"sha256": "ab"}})], 2)["unchecked_nodes"] == 0
