@@ -57,7 +57,10 @@ def survey(run: Run, host: Host) -> None:
         if (run.settings["sandbox"] and not labels) or labels.get("role") == "hollow-worker":
             continue
         wanted = dict(run.settings["_at_start"])
-        if not run.settings["_embedded"] and float(wanted.get("managers", 0)) > float(labels.get("managers", 0)):
+        count = len(run.settings["manager_hosts"])
+        if labels.get("dialect") == "containers" and count > float(labels.get("managers", count)):
+            wanted["managers"] = str(count)  # if warren_load_fixed is wrong, a join would break this cluster
+        elif not run.settings["_embedded"] and float(wanted.get("managers", 0)) > float(labels.get("managers", 0)):
             del wanted["managers"]  # more managers can join a cluster on hosts
         clauses = list(start_settings.differences(wanted, labels))
         if process["kind"] != "other":

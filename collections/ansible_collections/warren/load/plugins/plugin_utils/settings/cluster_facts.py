@@ -12,8 +12,7 @@ import os
 import typing as t
 from dataclasses import replace
 
-from ansible_collections.warren.load.plugins.module_utils.api.manager_repairs import REPAIRS
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import WORKER_REPAIRS
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import OF_HOLLOW_WORKERS, OF_THE_SIMULATOR
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 
 from . import fault_plans, folders, inventory, load_plan, processes
@@ -50,7 +49,7 @@ def derive(public: Public, around: Surroundings) -> Settings:
     cluster = Cluster(public, around)
     # Skip port_base, which Cluster has already parsed because its maximum depends on the cluster.
     declared = t.cast(Declared, {name: public.get(name) for name in PASS_THROUGH if name != "port_base"})
-    declared["repairs"] = _repairs(cluster)
+    declared["repairs"], declared["fixed"] = _repairs(cluster), cluster.fixed
     declared["heartbeats"] = public.get("heartbeats", cluster.found.get("heartbeats"))
     settings: Settings = {
         **declared,
@@ -89,7 +88,7 @@ def _network(cluster: Cluster) -> SandboxNetwork:
 
 def _repairs(cluster: Cluster) -> list[str]:
     """Return the repairs that were given, or else those of the running sandbox. Records an error for unknown ones."""
-    given, known = cluster.public.get("repairs"), sorted({*REPAIRS, *WORKER_REPAIRS})
+    given, known = cluster.public.get("repairs"), sorted({*OF_THE_SIMULATOR, *OF_HOLLOW_WORKERS})
     if not set(given) <= set(known):
         cluster.public.record_invalid("repairs", cluster.public.given("repairs"), f"choose from {', '.join(known)}")
     return given or [name for name in cluster.found.get("repairs", "").split(",") if name]
@@ -97,8 +96,8 @@ def _repairs(cluster: Cluster) -> list[str]:
 
 def _idle_repair_notes(cluster: Cluster, repairs: list[str]) -> list[str]:
     """Return a note if only the workers' repairs can take effect. If none can, the whole setting counts as unused."""
-    idle = [] if cluster.simulated else [name for name in repairs if name in REPAIRS]
-    if not idle or not set(repairs) & set(WORKER_REPAIRS):
+    idle = [] if cluster.simulated else [name for name in repairs if name in OF_THE_SIMULATOR]
+    if not idle or not set(repairs) & set(OF_HOLLOW_WORKERS):
         return []
     return [f"In warren_load_repairs, {' and '.join(idle)} can have no effect: the managers are not simulated."]
 
@@ -300,9 +299,14 @@ def node_flags(facts: Settings) -> dict[str, list[str]]:
     both = ["--dialect", facts["dialect"], "--clock-factor", f"{facts['clock_factor']}"]
     manager = [*(["--manager-only"] if facts["dialect"] == "containers" else []), *both, "--costs", facts["costs"]]
     manager += [word for name in facts["defects"] for word in ("--defect", name)]
-    manager += [word for name in facts["repairs"] if name not in WORKER_REPAIRS for word in ("--repair", name)]
+    manager += [word for name in facts["repairs"] if name not in OF_HOLLOW_WORKERS for word in ("--repair", name)]
     hollow = [*both, "--heartbeats", facts["heartbeats"], "--server-name", facts["tls_name"]]
-    hollow += [word for name in facts["repairs"] if name in WORKER_REPAIRS for word in ("--repair", name)]
+    hollow += [
+        word
+        for name in dict.fromkeys([*facts["repairs"], *facts["fixed"]])
+        if name in OF_HOLLOW_WORKERS
+        for word in ("--repair", name)
+    ]
     # Nothing really runs in the sandbox or on the simulator, so hollow workers take any service there.
     hollow += [] if facts["sandbox"] or facts["simulated"] else ["--load-only"]
     hollow += ["--managers", facts["raft_map"]] if facts["raft_map"] else []

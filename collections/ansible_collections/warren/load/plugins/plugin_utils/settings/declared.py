@@ -133,6 +133,7 @@ TextName = t.Literal[
     "host_id",
 ]
 ListName = t.Literal[
+    "fixed",
     "ssh_from",
     "latency_methods",
     "repairs",
@@ -144,6 +145,7 @@ class Declared(t.TypedDict):
     cluster: str
     endpoint: str
     binary_sha256: str
+    fixed: list[str]
     missing_workers: float
     wipe: bool
     workers: int | None

@@ -10,6 +10,7 @@ import re
 import typing as t
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import (
@@ -19,12 +20,13 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources
 )
 
 from . import addresses, folders, sandbox_network, start_settings
+from .fixed_defects import fixed_defects
 from .inventory import HOLLOW_GROUP, LOOPBACK, SANDBOX_RANGE, Surroundings, is_controller, machine_of
 from .model import Fleet, Manager, RunningNode, Scale
 from .values import Public
 
 # The preset cluster sizes from Warren's load testing guide. Each also sets the sandbox's default API dialect.
-# The `containers` API (Warren v1.1 and later) supports one manager, so it is the default only for one-manager sizes.
+# In the dialect `containers`, the simulator's managers cannot join, so it is the default only for one-manager sizes.
 SCALES: dict[str, Scale] = {
     "small": {"services": 50, "replicas": 3, "managers": 1, "workers": 2, "dialect": "containers"},
     "medium": {"services": 200, "replicas": 3, "managers": 3, "workers": 5, "dialect": "tasks"},
@@ -76,7 +78,12 @@ class Cluster:
         self.scale = SCALES[public.get("scale")]
         if public.get("fault_target") and self.embedded:  # electing a new leader after a fault takes three managers
             self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
-        self.single_manager = self._limited_to_one_manager()
+        self.fixed = fixed_defects(public)
+        # A sandbox in which several managers run has shown that they can join.
+        self._can_join = MANAGER_JOIN.id in self.fixed or (
+            not public.get("wipe") and sum(node["labels"].get("role") == "manager" for node in self.running) > 1
+        )
+        self.single_manager = not self._can_join and self._starts_with_tls()
         self.default_managers: int = self.scale["managers"] if self.embedded else len(self.inventory)
         self.too_few_cpus = self._has_too_few_cpus()
         self.hosts = self.inventory[: self._manager_count()]
@@ -125,7 +132,7 @@ class Cluster:
             return []
         start = f"Using 1 manager instead of {self.default_managers}"
         if self.single_manager:
-            return [f"{start}: Warren v1.1 and later can have only one."]
+            return [f"{start}. {MANAGER_JOIN.assumption}"]
         if self.too_few_cpus and len(self.hosts) == 1:
             return [
                 f"{start}: at this scale each needs a CPU, and this machine has {self.around.cpus}. To override this, "
@@ -187,8 +194,8 @@ class Cluster:
         elif self.public.is_from_user("workers"):
             yield from start_settings.differences({"workers": str(self.public.get("workers"))}, self.found)
 
-    def _limited_to_one_manager(self) -> bool:
-        """Return whether the cluster that we start is limited to one manager, as Warren v1.1 and later are."""
+    def _starts_with_tls(self) -> bool:
+        """Return whether we start this cluster, and in the dialect `containers`."""
         if not self.ours:
             return False
         dialect = self.public.get("dialect")
@@ -321,9 +328,8 @@ class Cluster:
                 "warren_load_binary is simulator, but the simulator runs only in the sandbox and in network "
                 "namespaces: give the path of a Warren program for other hosts."
             )
-        if (self.single_manager or self.dialect == "containers") and len(self.hosts) > 1:
+        if (self.single_manager or self.dialect == "containers") and len(self.hosts) > 1 and not self._can_join:
             yield (
-                f"A cluster of {len(self.hosts)} managers cannot be started in the dialect `containers`: in that "
-                "dialect `manager join` never succeeds and can make the first manager lose its quorum. Set "
-                "warren_load_managers=1, or use a Warren before v1.1 (dialect `tasks`)."
+                f"A cluster of {len(self.hosts)} managers cannot be started, because a failed join can cost the first "
+                f"manager its quorum: set warren_load_managers=1. {MANAGER_JOIN.assumption}"
             )

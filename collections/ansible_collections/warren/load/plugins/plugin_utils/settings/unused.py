@@ -11,7 +11,7 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import WORKER_REPAIRS
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import OF_HOLLOW_WORKERS
 
 from .addresses import MANAGER_ADDRESS_SETTINGS
 from .declarations import HOST_CREATION, PER_HOST, PREFIX, SETTINGS, in_sections
@@ -26,7 +26,14 @@ CLUSTER = (
 )
 HOSTS = {"provider", "cluster", "state_dir", "confirm", "netns_name", "netns_directory"}
 # The hosts-up playbook reads these settings to size Lima VMs, and to check that cloud machines suit the load.
-SIZING_SETTINGS = in_sections("Size of the load") | {"binary", "worker_kind", "dialect", "managers", "container_memory"}
+SIZING_SETTINGS = in_sections("Size of the load") | {
+    "binary",
+    "worker_kind",
+    "dialect",
+    "managers",
+    "container_memory",
+    "fixed",
+}
 # The settings that each playbook reads. The keys are the values of the `settings_playbook` variable.
 USED: dict[str, Collection[str]] = {
     **dict.fromkeys(("run", "ab", "repeat"), ALL - HOST_CREATION - {"orphans"} | {"ssh_public_key"}),
@@ -79,7 +86,7 @@ def unused_by_playbook(playbook: str, provider: str) -> Reasons:
     if playbook == "hosts-up" and provider not in CLOUDS:
         yield ("managers", "hold", "settle"), "this playbook uses it only with a cloud provider."
         if provider != "lima":
-            yield SIZING_SETTINGS - {"binary", "worker_kind", "dialect"}, f"the provider is {provider}."
+            yield SIZING_SETTINGS - {"binary", "worker_kind", "dialect", "fixed"}, f"the provider is {provider}."
     if playbook.startswith("hosts-"):
         yield [name for name, those in PROVIDERS.items() if provider not in those], f"the provider is {provider}."
 
@@ -103,7 +110,7 @@ def unused_by_cluster(cluster: Settings, playbook: str, holds_without_churn: boo
         yield ("binary_sha256", "memory_profile_rate"), f"{PREFIX}binary names no Warren program."
     if not cluster["simulated"]:
         yield ("costs", "defects"), "the managers are not simulated."
-        if not set(cluster["repairs"]) & set(WORKER_REPAIRS):
+        if not set(cluster["repairs"]) & set(OF_HOLLOW_WORKERS):
             yield ["repairs"], "the managers are not simulated."
         elif not (hollow or playbook == "capacity"):  # a capacity search may add hollow workers
             yield ["repairs"], "the managers are not simulated, and there are no hollow workers."

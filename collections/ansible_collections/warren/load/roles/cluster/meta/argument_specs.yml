@@ -39,6 +39,12 @@ argument_specs:
           SHA-256 of C(warren_load_binary), required for a URL. If the URL contains C({arch}), give a dictionary with
           one checksum for each architecture.
         type: raw
+      warren_load_fixed:
+        description: >-
+          The ids of the known defects that the tested build no longer has, such as V(placement). The plan then stops
+          assuming them, and hollow workers stop imitating them. It never changes a simulated manager.
+          List, or separated by commas.
+        type: raw
       warren_load_worker_kind:
         description: >-
           What runs on the hosts in the group C(workers). V(real) needs containerd and runc. V(hollow) runs no
@@ -595,9 +601,9 @@ argument_specs:
         default: 1
       warren_load_repairs:
         description: >-
-          Known Warren bugs to fix. In the simulator, V(orphans) stops the containers of deleted services, V(placement)
+          Known Warren bugs to fix. In the simulator, V(orphans) stops the containers of deleted services, V(records) removes their records, V(placement)
           spreads replicas, V(register-crash) survives a malformed registration, and V(rolling-update) waits for each
-          replacement. In hollow workers, V(reply-size), V(stop-reports) and V(reconnect). List, or separated by commas.
+          replacement. In hollow workers, V(reply-size), V(stop-reports), V(reconnect) and V(failover). List, or separated by commas.
         type: raw
       warren_load_defects:
         description: >-

@@ -1,0 +1,65 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""The known defects of Warren v1.6.0, by id. PRIVATE to the collection.
+
+What must be decided before a cluster runs assumes a defect, unless warren_load_fixed lists it. What is said afterwards
+rests on what the run saw. A version cannot tell which defects a build has, because every release calls itself `dev`.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+
+class Defect(t.NamedTuple):
+    id: str
+    symptom: str
+    """A clause that says what Warren does."""
+    section: str
+    """The anchor in docs/known-defects.md."""
+    switch: t.Literal["simulator", "hollow", ""] = ""
+    """The stand-in that imitates the defect and can do without it. warren_load_repairs takes these ids."""
+
+    @property
+    def assumption(self) -> str:
+        """The sentence that ends a refusal or warning which assumes this defect."""
+        return (
+            f"This assumes that {self.symptom}, as in v1.6.0. If your build is repaired, add {self.id} to "
+            "warren_load_fixed."
+        )
+
+
+PLACEMENT = Defect("placement", "all new replicas land on one worker", "placement", "simulator")
+HEARTBEATS = Defect("heartbeats", "a heartbeat makes one Raft commit per container", "heartbeats")
+CONTAINER_SCANS = Defect("container-scans", "a lookup decodes all container records", "container-scans")
+IMAGE_PULLS = Defect("image-pulls", "a worker pulls the image once per container", "image-pulls")
+ORPHANS = Defect("orphans", "a deleted service's containers keep running", "deleted-services", "simulator")
+RECORDS = Defect("records", "a deleted service's container records stay", "deleted-services", "simulator")
+REMOVED_NODES = Defect("removed-nodes", "a removed node's containers are not replaced", "removed-nodes")
+BACK_OFF = Defect("back-off", "a container that exits is replaced without back-off", "failing-services")
+STOP_REPORTS = Defect("stop-reports", "a worker forgets stops before it reports them", "failing-services", "hollow")
+REPLY_SIZE = Defect("reply-size", "a worker rejects a list of containers above 4 MiB", "large-replies", "hollow")
+RECONNECT = Defect("reconnect", "a worker waits ever longer before it reconnects", "slow-reconnects", "hollow")
+FORGOTTEN_CONTAINERS = Defect(
+    "forgotten-containers", "a worker leaves containers behind in containerd", "forgotten-containers"
+)
+EARLY_STOPS = Defect("early-stops", "a container that is stopped while it starts runs on", "stops-during-a-start")
+ROLLING_UPDATE = Defect("rolling-update", "an update does not wait for replacements", "rolling-updates", "simulator")
+COMMANDS = Defect("commands", "containers get neither command nor environment", "ignored-commands")
+DATA_FOLDER = Defect("data-folder", "no container starts with a relative data folder", "relative-data-folder")
+START_PANIC = Defect("start-panic", "the first manager sometimes panics at start-up", "crashes-at-start-up")
+REGISTER_CRASH = Defect(
+    "register-crash",
+    "a registration without resources crashes the manager",
+    "malformed-registrations",
+    "simulator",
+)
+MANAGER_JOIN = Defect("manager-join", "no manager can join a cluster with TLS", "one-manager")
+MANAGER_RESTART = Defect("manager-restart", "a manager cannot restart on its data", "one-manager")
+MANAGER_OUTAGE = Defect("manager-outage", "a manager marks all workers down after its own outage", "manager-outages")
+FAILOVER = Defect("failover", "workers do not follow a new leader", "leader-changes", "hollow")
+
+DEFECTS = {one.id: one for one in list(globals().values()) if isinstance(one, Defect)}
+OF_THE_SIMULATOR = tuple(name for name, defect in DEFECTS.items() if defect.switch == "simulator")
+OF_HOLLOW_WORKERS = tuple(name for name, defect in DEFECTS.items() if defect.switch == "hollow")

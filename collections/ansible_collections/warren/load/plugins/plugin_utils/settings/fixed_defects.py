@@ -1,0 +1,22 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read the setting warren_load_fixed. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import difflib
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
+
+from .values import Public
+
+
+def fixed_defects(public: Public) -> list[str]:
+    """Return the ids of the defects that the build no longer has, in the table's order. Records an unknown one."""
+    given = public.get("fixed")
+    for name in (name for name in given if name not in DEFECTS):
+        close = difflib.get_close_matches(name.lower(), DEFECTS, 1)
+        remedy = f"write {close[0]} for {name}" if close else f"choose from {', '.join(DEFECTS)}"
+        public.record_invalid("fixed", public.given("fixed"), remedy)
+    return [name for name in DEFECTS if name in given]
