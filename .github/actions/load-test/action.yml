@@ -15,6 +15,8 @@ inputs:
     description: >-
       `real` or `hollow`, as the setting `warren_load_worker_kind`. With `real`, the sandbox runs Warren's own workers, and the action installs
       the programs that they need if the runner lacks them.
+  fixed:
+    description: The ids of the known defects that `binary` no longer has, separated by commas, as the setting `warren_load_fixed`.
   settings:
     description: One `name=value` or `@file.yml` on each line, as for `ansible-playbook -e`, but without quotes.
   timeout-minutes:
@@ -57,6 +59,7 @@ runs:
         INPUT_PLAYBOOK: ${{ inputs.playbook }}
         INPUT_INVENTORY: ${{ inputs.inventory }}
         INPUT_WORKER_KIND: ${{ inputs.worker-kind }}
+        INPUT_FIXED: ${{ inputs.fixed }}
         INPUT_SETTINGS: ${{ inputs.settings }}
         INPUT_TIMEOUT_MINUTES: ${{ inputs.timeout-minutes }}
     - name: Clean up and report
@@ -72,6 +75,7 @@ runs:
         INPUT_PLAYBOOK: ${{ inputs.playbook }}
         INPUT_INVENTORY: ${{ inputs.inventory }}
         INPUT_WORKER_KIND: ${{ inputs.worker-kind }}
+        INPUT_FIXED: ${{ inputs.fixed }}
         INPUT_SETTINGS: ${{ inputs.settings }}
     - name: Upload the results
       if: always() && steps.finish.outputs.results

@@ -37,6 +37,7 @@ class Inputs:
     settings: str
     timeout_minutes: str
     worker_kind: str = ""
+    fixed: str = ""
 
     @classmethod
     def read(cls, environment: Mapping[str, str]) -> Inputs:
@@ -152,7 +153,8 @@ class Inputs:
                 options.append(_extra_vars(**{name: value}))
         if self.worker_kind not in ("", "real", "hollow"):
             raise ActionError(f"The input worker-kind is {self.worker_kind!r}: give real or hollow.")
-        return options + ([_extra_vars(**{WORKER_KIND: self.worker_kind})] if self.worker_kind else [])
+        own = {WORKER_KIND: self.worker_kind, "warren_load_fixed": ",".join(self.fixed.replace(",", " ").split())}
+        return options + [_extra_vars(**{name: value}) for name, value in own.items() if value]
 
 
 def _extra_vars(**variables: str) -> str:

@@ -97,6 +97,10 @@ options:
     type: int
     default: 0
     version_added: 0.4.0
+  _spread:
+    description: Private to the collection. Set if the build is said to spread its replicas.
+    type: dict
+    version_added: 0.6.0
   container_memory:
     description: >-
       Memory that one real container needs, including its containerd shim process, in MB. V(0) skips the memory check.
@@ -234,8 +238,9 @@ time:
   sample: 1795430462.1
 memory:
   description: >-
-    The real worker on which Warren will place the containers, with the memory that the containers need and the memory
+    The real worker whose memory the containers fill first, with the memory that the containers need and the memory
     that the worker has available, both in MB. Empty if workers are hollow or their hosts are unknown.
+    C(workers) is set if several workers share that memory, and C(share) is their share of replicas that are spread.
   returned: success
   type: dict
   sample: {name: worker-1, needed: 2250, available: 7310}
@@ -264,6 +269,7 @@ ARGUMENTS: Arguments = {
     "image": {"type": "str", "default": ""},
     "containers": {"type": "int", "default": 0},
     "per_node": {"type": "int", "default": 0},
+    "_spread": {"type": "dict"},
     "container_memory": {"type": "float", "default": 0.0},
     "outstanding": {"type": "int", "default": 1},
     "hold": {"type": "float", "default": 0.0},

@@ -71,8 +71,8 @@ def test_refused_before_anything_is_started(sandbox: Sandbox, program: Path) -> 
     run = sandbox.play("cluster-up", warren_load_binary=str(program), warren_load_managers=3)
     assert run.rc == 2
     assert (
-        "A cluster of 3 managers cannot be started in the dialect `containers`: in that dialect `manager join` never "
-        "succeeds and can make the first manager lose its quorum." in " ".join(run.stdout.split())
+        "A cluster of 3 managers cannot be started, because a failed join can cost the first manager its quorum: "
+        "set warren_load_managers=1." in " ".join(run.stdout.split())
     )
     assert "Traceback" not in run.stdout
     assert sandbox.processes() == {}

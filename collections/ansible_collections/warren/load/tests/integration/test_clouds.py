@@ -370,10 +370,10 @@ def test_hetzner_refuses_what_cannot_work_before_it_creates_anything(hetzner_clo
     for reason in ("would have 104 servers", "cannot form a cluster of 3 managers", "all 10000 containers on one"):
         assert reason in refused.output
     assert counts(api) == {}
-    assert "Warning: Warren v1.6.0 is unlikely to hold 10000 containers" in refused.output
+    assert "Warning: Warren is unlikely to hold 10000 containers" in refused.output
     checked = cloud.play("hosts-up", "--check", workers=90)
     assert (checked.returncode, counts(api)) == (0, {})
-    assert "Warning: Warren v1.6.0 is unlikely to hold load-large.yml or load-massive.yml" in checked.output
+    assert "Warning: Warren is unlikely to hold load-large.yml or load-massive.yml" in checked.output
     recipe = cloud.follow("100-nodes", "hosts-up", workers=0)
     assert (recipe.returncode, counts(api)["servers"]) == (0, 2)
     assert "Warning" not in recipe.output

@@ -15,7 +15,9 @@ from pathlib import Path
 import pytest
 import yaml
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS
 from ansible_collections.warren.load.tests.confusion.__main__ import PAGE, summary, with_summary
+from ansible_collections.warren.load.tests.support import documented
 
 COLLECTION = Path(__file__).resolve().parents[2]
 PREFIX = "warren.load."
@@ -191,3 +193,9 @@ def test_new_error_rates_replace_the_old_ones():
     page = PAGE.read_text(encoding="utf-8")
     (old,) = re.findall(r"In \d+ combinations .*?(?=\n<!--)", page, re.DOTALL)
     assert with_summary(page, "New rates.") == page.replace(old, "New rates.")
+
+
+def test_every_known_defect_has_its_id_in_its_section():
+    parts = (documented.DOCS / "known-defects.md").read_text(encoding="utf-8").split("\n## ")
+    sections = {part.partition("\n")[0].lower().replace(" ", "-"): part for part in parts}
+    assert [name for name, defect in DEFECTS.items() if f"`{name}`" not in sections[defect.section]] == []

@@ -278,3 +278,8 @@ def test_a_folder_that_cannot_be_written_gives_an_error_and_no_traceback(job):
     use = job.use({"binary": "simulator"})
     assert (use.success, use.outputs["verdict"]) == (False, "error")
     assert use.log.startswith("::error title=Warren load test::")
+
+
+def test_the_fixed_defects_are_passed_on(job):
+    _use, calls = use_with_fake(job, {"binary": "simulator", "fixed": "placement,\nrecords"}, load_small=PASS)
+    assert calls["load-small"]["warren_load_fixed"] == "placement,records"

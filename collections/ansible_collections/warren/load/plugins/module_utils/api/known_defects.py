@@ -24,10 +24,13 @@ class Defect(t.NamedTuple):
     @property
     def assumption(self) -> str:
         """The sentence that ends a refusal or warning which assumes this defect."""
-        return (
-            f"This assumes that {self.symptom}, as in v1.6.0. If your build is repaired, add {self.id} to "
-            "warren_load_fixed."
-        )
+        return assuming(self)
+
+
+def assuming(*defects: Defect) -> str:
+    """Return the sentences that say what is assumed, and how to lift that."""
+    symptoms, ids = ", and that ".join(one.symptom for one in defects), " or ".join(one.id for one in defects)
+    return f"This assumes that {symptoms}, as in v1.6.0. If your build is repaired, add {ids} to warren_load_fixed."
 
 
 PLACEMENT = Defect("placement", "all new replicas land on one worker", "placement", "simulator")

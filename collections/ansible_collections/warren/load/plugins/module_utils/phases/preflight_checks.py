@@ -12,9 +12,7 @@ host_info: ``{"host": {...}, "processes": [...], "absent": {...}, "unavailable":
 from __future__ import annotations
 
 import dataclasses
-import math
 import typing as t
-from collections import Counter
 
 from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import is_numbered
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
@@ -22,8 +20,10 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import HEAR
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import worker_nodes
 from ansible_collections.warren.load.plugins.module_utils.units import clock, many, some
 
+from .worker_memory import Forecast, MemoryNeed, Spread, shortage
+
 if t.TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping, Sequence
+    from collections.abc import Iterator, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport
 
@@ -36,14 +36,6 @@ BASE_DISK_MB = 100  # disk space in MB for a manager's Raft log and snapshots, a
 DISK_MB_PER_CONTAINER = 0.01  # extra disk space in MB per container, because every heartbeat rewrites its record
 LOG_MB_PER_WRITE = 50e-6  # MB of log output per write: Warren's storage logs a line for every commit
 BASE_OPEN_FILES = 64  # open files that a process needs besides its connections
-
-
-class MemoryNeed(t.TypedDict, total=False):
-    """The memory needed by the containers and the memory available on one worker, in MB. Empty if unknown."""
-
-    name: str
-    needed: int
-    available: int
 
 
 @dataclasses.dataclass(frozen=True)
@@ -70,23 +62,17 @@ class Requirements:
     hosts: list[HostReport] = dataclasses.field(default_factory=list)
     # The containers of global services on each of the ``workers``. ``containers`` includes them.
     per_node: int = dataclasses.field(default=0, kw_only=True)
+    _spread: Spread | None = dataclasses.field(default=None, kw_only=True)
 
     @property
     def on_fullest_node(self) -> int:
         """The number of containers on a worker that gets all replicas."""
         return self.containers - self.per_node * (self.workers - 1)
 
-    def containers_by_node(self, ready: Sequence[str]) -> dict[str, int]:
-        """Return the most containers that each worker may get, by node id.
-
-        Placement is not known before the load. Warren v1.6.0 puts all replicas on the ready node whose id sorts first.
-        """
-        first = min(ready, default="")
-        return {
-            node: self.on_fullest_node if node == first else self.per_node
-            for node in ready
-            if node == first or self.per_node
-        }
+    def forecast(self, ready: Sequence[str], *, foreign_services: bool) -> Forecast:
+        """Return where the containers will run, given the node ids of the ready workers."""
+        spread = Spread(trusted=False, lost=self._spread["lost"]) if self._spread and foreign_services else self._spread
+        return Forecast(ready, self.on_fullest_node - self.per_node, self.per_node, spread)
 
 
 def disk_needed(containers: int, workers: int, hold: float = 0.0) -> float:
@@ -123,23 +109,12 @@ def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None
 
 def memory_needed(found: ClusterView, wanted: Requirements) -> MemoryNeed:
     """Return the memory needed and available, in MB, on the real worker with the least to spare; {} if unknown."""
-    return tightest_fit(wanted, found["workers_ready"], free_memory(wanted.hosts))
+    hosts = {node: report["host"] for node, report in worker_nodes(wanted.hosts).items()}
+    return _forecast(found, wanted).tightest_fit(hosts, wanted.container_memory)
 
 
-def free_memory(hosts: Sequence[HostReport]) -> dict[str, int]:
-    """Return the MB that are free on the host of each real worker, by node id, where that is known."""
-    free = {node: report["host"]["memory_available"] for node, report in worker_nodes(hosts).items()}
-    return {node: megabytes for node, megabytes in free.items() if megabytes is not None}
-
-
-def tightest_fit(wanted: Requirements, ready: Sequence[str], free: Mapping[str, int]) -> MemoryNeed:
-    """Return the need of the worker that has the least memory to spare, among those in ``free``."""
-    needs = [
-        MemoryNeed(name=node, needed=round(count * wanted.container_memory), available=free[node])
-        for node, count in sorted(wanted.containers_by_node(ready).items())
-        if node in free and wanted.container_memory
-    ]
-    return min(needs, key=lambda need: need["available"] - need["needed"], default=MemoryNeed())
+def _forecast(found: ClusterView, wanted: Requirements) -> Forecast:
+    return wanted.forecast(found["workers_ready"], foreign_services=bool(found.get("services_foreign")))
 
 
 def unreachable_message(details: str, hosts: list[HostReport]) -> str:
@@ -223,10 +198,11 @@ def _membership_errors(found: ClusterView, wanted: Requirements) -> Iterator[str
             )
         elif manager["reachable"] or _may_be_voter(manager, found):
             continue
-        elif found["dialect"] == "containers":
+        elif found["dialect"] == "containers" and len(found["voters"]) == 1:
             yield (
-                f"Warren v1.1 and later can have only one manager, but the inventory also lists {manager['name']}: "
-                "give the warren_load_binary that cluster-up started, or take the host out of the group managers."
+                f"The cluster has only one manager, but the inventory also lists {manager['name']}, which does not "
+                "answer: give the warren_load_binary that cluster-up started, or take the host out of the group "
+                "managers."
             )
         else:
             yield (
@@ -289,30 +265,12 @@ def _host_resource_errors(found: ClusterView, wanted: Requirements) -> Iterator[
 
 
 def _memory(found: ClusterView, wanted: Requirements) -> Iterator[str]:
-    there = memory_needed(found, wanted)
-    if there and there["available"] < there["needed"]:
-        count = wanted.containers_by_node(found["workers_ready"])[there["name"]]
+    if problem := shortage(memory_needed(found, wanted), wanted.container_memory):
         yield (
-            f"{there['name']} has {there['available']} MB of memory left, and {count} containers of "
-            f"{wanted.container_memory:g} MB each need {there['needed']} MB. Warren v1.6.0 would place all of them on "
-            "that worker. Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
-            f"the memory that one container of this image needs, including its shim.{_even_spread_hint(found, wanted)}"
+            f"{problem} Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
+            f"the memory that one container of this image needs, including its shim."
+            f"{_forecast(found, wanted).assumption}"
         )
-
-
-def _even_spread_hint(found: ClusterView, wanted: Requirements) -> str:
-    """Return a hint that the containers would fit in memory if spread evenly over the workers, or "" if not."""
-    ready = set(found["workers_ready"])
-    each = math.ceil(wanted.containers / len(ready))
-    hosts = {node: report["host"]["name"] for node, report in worker_nodes(wanted.hosts).items() if node in ready}
-    sharing = Counter(hosts.values())
-    free = [megabytes / sharing[hosts[node]] for node, megabytes in free_memory(wanted.hosts).items() if node in hosts]
-    if each * wanted.container_memory > min(free):
-        return ""
-    return (
-        f" If this version of Warren spreads the containers evenly over its {len(ready)} workers, they fit: in that "
-        "case, set warren_load_container_memory to 0 to skip this check."
-    )
 
 
 def _left_behind(found: ClusterView, own: str | None) -> Iterator[str]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 import typing as t
 from collections.abc import Iterator, Mapping
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import (
     FITTED,
@@ -30,6 +31,7 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.options impor
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import DIMENSIONS, format_load_size
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, heartbeat_errors
+from ansible_collections.warren.load.plugins.module_utils.phases.worker_memory import holder
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, workload
 from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
@@ -213,8 +215,9 @@ class Capacity(Phase):
                 NOTE,
                 f"Memory caps the search at {format_load_size(most, dimension)}: containers of "
                 f"{options['container_memory']:g} MB each may take {MEMORY_SHARE:.0%} of the {memory['available']} MB "
-                f"that are free on {memory['name']}. To search up to {asked}, use -e warren_load_worker_kind=hollow "
-                "or workers with more memory.",
+                f"that are free on {holder(memory)}. To search up to {asked}, use -e warren_load_worker_kind=hollow "
+                "or workers with more memory."
+                + ("" if "share" in memory or options.get("per_node") else f" {PLACEMENT.assumption}"),
             )
         fills_workers = options["real_workers"] and dimension in ("services", "replicas")
         if fills_workers and not options["memory"] and not options["capacity_max"]:
@@ -228,10 +231,14 @@ class Capacity(Phase):
 
 
 def _most_containers(options: Options) -> int | None:
-    """Return how many containers the search may put on one real worker, or None if its memory is unknown."""
-    if memory := options["memory"]:
-        return int(MEMORY_SHARE * memory["available"] / options["container_memory"]) or 1
-    return None
+    """Return how many containers the search may put on real workers, or None if their memory is unknown.
+
+    A global service counts once, although it has a container on every worker.
+    """
+    if not (memory := options["memory"]):
+        return None
+    share = memory.get("workers", 1) if options.get("per_node") else memory.get("share", 1.0)
+    return int(MEMORY_SHARE * memory["available"] / options["container_memory"] / share) or 1
 
 
 def _fixed_load(options: Options) -> str:

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import RECORDS
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils.results.entries import (
     Entry,
@@ -133,11 +134,11 @@ class Hold(Phase):
         yield "Holds", text
         if options["hold"] < MIN_STEADY_SECONDS:
             yield too_short_note("Hold the load for longer (warren_load_hold).", expected=True)
-        if options["churn"] and not options["churn_purge"]:
+        if options["churn"] and not options["churn_purge"] and RECORDS.id not in options.get("fixed", ()):
             yield (
                 NOTE,
-                "If Warren keeps the container records of deleted services, as v1.6.0 does, each replaced service adds "
-                f"{many(options['replicas'], 'record')} to the load (warren_load_churn_purge is false).",
+                f"Each replaced service adds {many(options['replicas'], 'record')} to the load "
+                f"(warren_load_churn_purge is false). {RECORDS.assumption}",
             )
 
     def services_created(self, measurements: Measurements) -> int:

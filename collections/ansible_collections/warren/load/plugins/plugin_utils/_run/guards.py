@@ -8,6 +8,7 @@ from __future__ import annotations
 import collections
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.phases.worker_memory import Forecast
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, many, some
 
 from . import memory_fit
@@ -20,13 +21,14 @@ MIN_INOTIFY_ADVICE = 8192
 
 def warnings(run: Run) -> list[str]:
     """Return a warning for each guard that cannot be applied, and for limits that the load would use up."""
-    placed = memory_fit.load(run).containers_by_node(memory_fit.expected_workers(run))
+    forecast = memory_fit.forecast(run)
+    placed = {node: forecast.containers_on([node]) for node in forecast.workers}
     real = {node: count for node, count in placed.items() if count and count_workers(run.settings, [node]).real}
     return [
         *_unchecked_workers(run, real),
         *_unchecked_managers(run),
         *_unwatched(run),
-        *_inotify(run, real),
+        *_inotify(run, forecast),
         *_postponed(run),
     ]
 
@@ -35,7 +37,7 @@ def _unchecked_workers(run: Run, placed: dict[str, int]) -> Iterator[str]:
     hosts = memory_fit.hosts_of_workers(run)
     if placed and not run.settings["container_memory"]:
         yield "The workers' memory is not checked, because warren_load_container_memory is 0."
-    elif unknown := [node for node in placed if node in hosts and hosts[node]["host"].get("memory_available") is None]:
+    elif unknown := [node for node in placed if node in hosts and hosts[node].get("memory_available") is None]:
         yield f"The memory of {some(unknown, 3)} is not checked, because the host does not tell how much is free."
     if unknown := [node for node in placed if node not in hosts]:
         most = many(max(placed[node] for node in unknown), "container")
@@ -69,17 +71,13 @@ def _unwatched(run: Run) -> Iterator[str]:
         )
 
 
-def _inotify(run: Run, placed: dict[str, int]) -> Iterator[str]:
+def _inotify(run: Run, forecast: Forecast) -> Iterator[str]:
     """Warn if the shims would leave root no inotify instance. containerd only logs that, but other programs fail."""
-    hosts = {node: one["host"] for node, one in memory_fit.hosts_of_workers(run).items() if node in placed}
-    kernels = collections.defaultdict(list)
-    for node in sorted(hosts):
-        kernels[hosts[node].get("machine")].append(node)
-    short = {}
-    for nodes in kernels.values():
+    hosts, short = memory_fit.hosts_of_workers(run), {}
+    for nodes in forecast.by_machine(hosts):
         facts = hosts[nodes[0]]
         if inotify := facts.get("inotify"):
-            containers = inotify["shims"] + sum(placed[node] for node in nodes)
+            containers = inotify["shims"] + forecast.containers_on(nodes)
             if containers + INOTIFY_RESERVE > inotify["limit"]:
                 short["this machine" if run.settings["_embedded"] else facts["name"]] = containers, inotify["limit"]
     if short:

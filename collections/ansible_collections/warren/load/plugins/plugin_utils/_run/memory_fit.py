@@ -6,17 +6,19 @@
 from __future__ import annotations
 
 import math
-import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
 from ansible_collections.warren.load.plugins.module_utils.node.host_report import (
-    HostReport,
+    HostFacts,
     runs_containers,
     worker_nodes,
 )
-from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import (
+from ansible_collections.warren.load.plugins.module_utils.phases.preflight_checks import Requirements
+from ansible_collections.warren.load.plugins.module_utils.phases.worker_memory import (
+    Forecast,
     MemoryNeed,
-    Requirements,
-    tightest_fit,
+    Spread,
+    shortage,
 )
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_settings
 
@@ -36,51 +38,60 @@ def load(run: Run) -> Requirements:
     counted = run.schedule.run["ready_workers"] or settings["nodes"]
     containers = run.most_containers + per_node * (workers - counted)
     return Requirements(
-        workers=workers, containers=containers, container_memory=settings["container_memory"], per_node=per_node
+        workers=workers,
+        containers=containers,
+        container_memory=settings["container_memory"],
+        per_node=per_node,
+        _spread=spread(run),
     )
 
 
-def expected_workers(run: Run) -> list[str]:
-    """Return the node ids of the ready workers, or of those that should be ready if the cluster was not asked."""
-    fleet = [f"{run.settings['hollow_prefix']}{number + 1}" for number in range(run.settings["hollow_workers"])]
-    return list(run.state.preflight.get("workers_ready") or [*run.worker_names, *fleet])
+def spread(run: Run) -> Spread | None:
+    """Return how far to rely on a repaired placement, or None if it is not listed. Our nodes have labels."""
+    if PLACEMENT.id not in run.settings["fixed"]:
+        return None
+    nodes = (one for report in run.state.surveyed.values() for one in report.get("processes", ()))
+    ours = run.settings["_embedded"] or (run.settings["ours"] and all(one.get("labels") for one in nodes))
+    return Spread(trusted=ours, lost=run.fault["count"] if run.fault and run.fault["role"] == "worker" else 0)
 
 
-def hosts_of_workers(run: Run) -> dict[str, HostReport]:
-    """Return what is known of each real worker's host, by node id. Before a start, that is the survey."""
-    found = worker_nodes(run.tested["reports"])
-    if not run.settings["ours"]:
-        return found
-    for name in set(run.settings["worker_hosts"]).difference(run.settings["hollow_hosts"], found):
+def forecast(run: Run) -> Forecast:
+    """Return where the containers will run: on the ready workers, or on the expected ones before preflight."""
+    found, settings = run.state.preflight, run.settings
+    fleet = [f"{settings['hollow_prefix']}{number + 1}" for number in range(settings["hollow_workers"])]
+    workers = found.get("workers_ready") or [*run.worker_names, *fleet]
+    return load(run).forecast(workers, foreign_services=bool(found.get("services_foreign")))
+
+
+def hosts_of_workers(run: Run) -> dict[str, HostFacts]:
+    """Return the facts of each real worker's host, by node id. Before a start, they are those of the survey."""
+    found = {node: report["host"] for node, report in worker_nodes(run.tested["reports"]).items()}
+    to_start = run.settings["worker_hosts"] if run.settings["ours"] else []
+    for name in set(to_start).difference(run.settings["hollow_hosts"], found):
         report = run.state.surveyed.get(name if name in run.state.hosts_to_survey else run.settings["generator"], {})
         if "host" in report:
-            found[name] = t.cast(HostReport, report)
+            found[name], free = report["host"], report["host"].get("memory_available")
+            if free is not None and not any(map(runs_containers, report["processes"])):
+                found[name]["memory_available"] = max(0, free - WORKER_MB)
     return found
 
 
 def need(run: Run) -> MemoryNeed:
     """Return what preflight will find for the worker with the least memory to spare, or {} if that is not known."""
-    free = {
-        node: max(0, available - (0 if any(map(runs_containers, report["processes"])) else WORKER_MB))
-        for node, report in hosts_of_workers(run).items()
-        if (available := report["host"].get("memory_available")) is not None
-    }
-    return {} if run.settings["resume"] else tightest_fit(load(run), expected_workers(run), free)
+    if run.settings["resume"]:
+        return {}
+    return forecast(run).tightest_fit(hosts_of_workers(run), run.settings["container_memory"])
 
 
 def refusal(run: Run) -> str:
     """Return why the load does not fit, with a command that works on these hosts, or "" if it fits."""
     there, settings = need(run), run.settings
-    if not there or there["needed"] <= there["available"]:
-        return ""
     each = settings["container_memory"]
-    problem = (
-        f"{there['name']} has {there['available']} MB of memory left, and {round(there['needed'] / each)} containers "
-        f"of {each:g} MB each (warren_load_container_memory) need {there['needed']} MB. Warren v1.6.0 would place all "
-        "of them on that worker."
-    )
+    if not (problem := shortage(there, each)):
+        return ""
+    problem += f" warren_load_container_memory sets their size.{forecast(run).assumption}"
     if settings["provider"] == "lima":
-        size = f"-e services={math.ceil(there['needed'] / each)} -e replicas=1"
+        size = f"-e services={math.ceil(there['needed'] / each / there.get('share', 1))} -e replicas=1"
         problem += f" hosts-up.yml with {size} tells how to resize its VM."
     services = math.floor(settings["services"] * HEADROOM * there["available"] / there["needed"])
     # A scenario's steps may set their own sizes, which -e services does not change.

@@ -5,6 +5,9 @@
 
 from __future__ import annotations
 
+import math
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import HEARTBEATS, PLACEMENT
 from ansible_collections.warren.load.plugins.module_utils.units import many, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils.results.raft_times import sync_limit_ms
 
@@ -40,15 +43,17 @@ def slow_disk_notes(run: Run) -> list[str]:
     started = (one for watched in run.state.watched.values() for one in watched["samplers"])
     sync, name = max(((ms, name) for one in started for name, ms in one.get("sync_times", {}).items()), default=(0, ""))
     containers = run.settings["containers"]
-    # A global service has a container on each worker. Warren puts all other replicas on one.
-    per_node = run.settings.get("per_node", 0)
-    nodes = run.settings["nodes"] if per_node else 1
-    limit = sync_limit_ms(containers, nodes, containers - per_node * (nodes - 1))
-    if sync <= limit or run.settings["simulated"]:
+    # A global service has a container on each worker.
+    per_node, fixed = run.settings.get("per_node", 0), run.settings.get("fixed", ())
+    nodes = run.settings["nodes"] if per_node or PLACEMENT.id in fixed else 1
+    fullest = math.ceil(containers / nodes) if PLACEMENT.id in fixed else containers - per_node * (nodes - 1)
+    limit = sync_limit_ms(containers, nodes, fullest)
+    if sync <= limit or run.settings["simulated"] or HEARTBEATS.id in fixed:
         return []
     return [
         f"A sync on the disk of {name} takes {quantity(sync, 'ms')}. With {many(containers, 'container')}, "
-        f"v1.6.0 misses heartbeats above {quantity(limit, 'ms')}: use a faster disk, or a smaller load."
+        f"heartbeats are late above {quantity(limit, 'ms')}: use a faster disk, or a smaller load. "
+        f"{HEARTBEATS.assumption}"
     ]
 
 
@@ -70,5 +75,5 @@ def restore_notes(killed: list[str], role: str, restored: bool, error: str, ours
         ]
     why = "exists only for this run"
     if not ours:
-        why = "was not started by these playbooks: restart the node yourself (a manager needs an empty data directory)"
+        why = "was not started by these playbooks: restart the node yourself"
     return [f"{names} {'was' if one else 'were'} not brought back, as the cluster {why}."]

@@ -13,6 +13,7 @@ import collections
 import contextlib
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._common.command_line import with_settings
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
@@ -115,7 +116,7 @@ def _cluster_refusal(run: Run) -> str:
     found = [Difference(node="the sandbox", what=one, ours=True, kept=kept) for one in settings["_other_shape"]]
     found += [one for host in run.state.differences.values() for one in host]
     if not found:
-        return ""
+        return _join_refusal(run)
     nodes = collections.defaultdict(list)
     for one in found:
         nodes[one["what"]].append(one["node"])
@@ -135,6 +136,20 @@ def _cluster_refusal(run: Run) -> str:
         return ""
     binary = {"warren_load_binary": settings["found"].get("binary") or settings["binary"]} if lacks_binary else {}
     return f"{problem} To replace it, which deletes its services and data, run:\n{with_settings(**binary, wipe='true')}"
+
+
+def _join_refusal(run: Run) -> str:
+    """Return a refusal if warren_load_fixed would let managers join a cluster that someone else started."""
+    rows = (one for report in run.state.surveyed.values() for one in rows_at(report, "processes"))
+    managers = [one for one in rows if one["kind"] == "manager"]
+    theirs = [text_at(one, "name") for one in managers if not one.get("labels")]
+    joins = MANAGER_JOIN.id in run.settings["fixed"] and len(managers) < len(run.settings["manager_hosts"])
+    if run.settings["_embedded"] or not (theirs and joins):
+        return ""
+    return (
+        f"These playbooks did not start {some(theirs, 3)}, so they add no manager to its cluster: join the others "
+        "yourself, or take them out of the group managers."
+    )
 
 
 def hosts_to_replace(run: Run) -> list[str]:

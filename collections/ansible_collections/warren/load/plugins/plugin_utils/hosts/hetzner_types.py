@@ -15,7 +15,7 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.node.programs import binary_architecture
 
 from .provider import Facts, Findings, MachineType, Row
-from .suitability import memory_for
+from .suitability import memory_for, on_fullest_worker
 
 MIN_CORES, MIN_MEMORY_MB = 2, 4096
 
@@ -114,7 +114,7 @@ def _fitting(
     ]
     memory: float = MIN_MEMORY_MB
     if role == "worker" and use["real_workers"]:
-        needed = memory_for(use["containers"] + use["per_node"], use["container_memory"])
+        needed = memory_for(on_fullest_worker(use, facts["counts"]["worker"]), use["container_memory"])
         # A load that exceeds every type is refused by suitability.check, which has better advice.
         memory = max(memory, min(needed, max((machine_type(each).memory for each in usable), default=0)))
     requirement = f"{architecture} type with at least {MIN_CORES} vCPUs and {math.ceil(memory / 1024)} GB"

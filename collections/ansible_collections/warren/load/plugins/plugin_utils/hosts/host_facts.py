@@ -11,7 +11,9 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources import dialect_of
+from ansible_collections.warren.load.plugins.plugin_utils.settings.fixed_defects import fixed_defects
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SIMULATOR
 
 if t.TYPE_CHECKING:
@@ -37,8 +39,12 @@ class HostFacts(t.TypedDict):
 
 
 def defaults_to_one_manager(public: Public) -> bool:
-    """Return whether the Warren version to be installed supports only one manager, and no setting asks for more."""
-    if public.given("manager_hosts") is not None or public.get("managers", 1) != 1:
+    """Return whether the build to be installed is assumed to have only one manager, and no setting asks for more."""
+    if (
+        MANAGER_JOIN.id in fixed_defects(public)
+        or public.given("manager_hosts") is not None
+        or public.get("managers", 1) != 1
+    ):
         return False
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
     return bool((dialect_of(binary) or public.get("dialect")) == "containers")

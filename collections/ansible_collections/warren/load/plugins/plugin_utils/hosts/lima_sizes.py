@@ -9,12 +9,13 @@ import dataclasses
 import math
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
 from . import lima_records as records
 from .lima_checks import Wanted, gib, size
 from .provider import IntendedUse
-from .suitability import containers_in, memory_for
+from .suitability import containers_in, memory_for, on_fullest_worker, placement_assumption
 
 MIB, GIB = 1 << 20, 1 << 30
 DEFAULT_MEMORY = 2 * GIB
@@ -66,7 +67,7 @@ class Sizing:
         return [
             f"The load will not fit: Warren places {self._load_on(fullest)} on {fullest.name}, and the {gib(memory)} "
             f"that you gave it hold about {most}. Give it {gib(_whole_gib(self._needed(fullest)))}, or leave out the "
-            f"workers' memory (lima_hosts_memory, lima_hosts_worker), or use {HOLLOW}."
+            f"workers' memory (lima_hosts_memory, lima_hosts_worker), or use {HOLLOW}.{self._assumption}"
         ]
 
     def shortage(self, free: int | None) -> str:
@@ -84,21 +85,29 @@ class Sizing:
         else:
             remedies.insert(0, "choose a smaller load (-e services=… -e replicas=…)")
         fewest = [*[each for each in self.requested if each.role == "manager"][:1], fullest]
-        if self._to_allocate(fewest) <= free:
+        if self._to_allocate(fewest) <= free and PLACEMENT.id not in self.use["fixed"]:
             generators = " -e generators=0" if any(each.role == "generator" for each in self.requested) else ""
             remedies.insert(0, f"ask for fewer VMs (-e managers=1 -e workers=1{generators})")
         return (
             f"{fullest.name} needs {gib(self._memory(fullest))} of memory for {self._load_on(fullest)}, so the VMs "
             f"would take another {gib(self._to_allocate(self.requested))}, but only {gib(free)} are free: "
-            f"{', '.join(remedies[:-1])}, or {remedies[-1]}."
+            f"{', '.join(remedies[:-1])}, or {remedies[-1]}.{self._assumption}"
         )
 
+    @property
+    def _workers(self) -> list[str]:
+        return sorted(each.name for each in self.requested if each.role == "worker")
+
+    @property
+    def _assumption(self) -> str:
+        return placement_assumption(self.use, len(self._workers))
+
     def _containers(self, vm: Wanted) -> int:
-        """Warren places all replicas on the worker whose name sorts first, and global services on every worker."""
+        """Unless placement is repaired, only the worker whose name sorts first gets replicas."""
         if vm.role != "worker" or not (self.use["real_workers"] and self.use["container_memory"]):
             return 0
-        first = min(each.name for each in self.requested if each.role == "worker")
-        return self.use["per_node"] + (self.use["containers"] if vm.name == first else 0)
+        gets_replicas = vm.name == self._workers[0] or PLACEMENT.id in self.use["fixed"]
+        return on_fullest_worker(self.use, len(self._workers)) if gets_replicas else self.use["per_node"]
 
     def _load_on(self, vm: Wanted) -> str:
         return f"{many(self._containers(vm), 'container')} of {self.use['container_memory']:g} MB"

@@ -24,10 +24,11 @@ class IntendedUse(t.TypedDict):
 
     binary: str
     one_manager: bool
+    fixed: list[str]
     dialect: str
     managers: int
     real_workers: bool
-    containers: int  # the replicas of replicated services, which Warren places on one worker
+    containers: int  # the replicas of replicated services
     per_node: int  # the containers that global services add to every worker
     container_memory: float
     seconds: float

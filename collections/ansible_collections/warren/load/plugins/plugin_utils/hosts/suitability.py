@@ -6,10 +6,17 @@
 
 from __future__ import annotations
 
+import math
 import os
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    HEARTBEATS,
+    MANAGER_JOIN,
+    PLACEMENT,
+    assuming,
+)
 from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     ANY,
     ProgramError,
@@ -26,6 +33,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.report.command import GLOBAL_EXAMPLE
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import HEAVY_NODE
 from ansible_collections.warren.load.plugins.plugin_utils.settings import services_file
+from ansible_collections.warren.load.plugins.plugin_utils.settings.fixed_defects import fixed_defects
 from ansible_collections.warren.load.plugins.plugin_utils.settings.topology import SCALES, SIMULATOR
 
 from .expiry import EXPIRY_MARGIN_SECONDS, hours_needed
@@ -52,6 +60,20 @@ def containers_in(memory: float, each: float) -> int:
     return max(0, int((memory * USABLE_SHARE - SYSTEM_MB) / each))
 
 
+def on_fullest_worker(use: IntendedUse, workers: int) -> int:
+    """Return the most containers that one of the workers gets."""
+    return use["per_node"] + math.ceil(use["containers"] / _sharing(use, workers))
+
+
+def placement_assumption(use: IntendedUse, workers: int) -> str:
+    """Return the sentences that follow a message about memory, with a space before them, if placement matters."""
+    return f" {PLACEMENT.assumption}" if use["containers"] and _sharing(use, workers) < workers else ""
+
+
+def _sharing(use: IntendedUse, workers: int) -> int:
+    return max(1, workers) if PLACEMENT.id in use["fixed"] else 1
+
+
 def intended_use(public: Public, read_services: t.Callable[[str], str]) -> IntendedUse:
     """Return the planned cluster and load. The counts of containers are 0 if the settings specify no load."""
     binary = "" if public.get("binary") == SIMULATOR else public.get("binary")
@@ -60,6 +82,7 @@ def intended_use(public: Public, read_services: t.Callable[[str], str]) -> Inten
     return {
         "binary": binary,
         "one_manager": defaults_to_one_manager(public),
+        "fixed": fixed_defects(public),
         "dialect": public.get("dialect"),
         "managers": public.get("managers", 0),
         "real_workers": kind == "real",
@@ -100,12 +123,13 @@ def check(provider: Provider, facts: Facts, cluster_hosts: t.Sequence[Row], miss
     nodes = types["manager"] + (types["worker"] if use["real_workers"] else [])
     dialect = _inspect_binary(use["binary"], {known[name].architecture for name in nodes if name in known}, found)
     if use["one_manager"]:
-        found.lines.append(("Warren", "v1.1 or later, which can have only 1 manager"))
-    else:
+        found.lines.append(("Warren", f"1 manager. {MANAGER_JOIN.assumption}"))
+    elif MANAGER_JOIN.id not in use["fixed"]:
         _check_managers(use["managers"] or len(types["manager"]), dialect or use["dialect"], found)
-    _check_size(use, len(types["worker"]), found)
+    if HEARTBEATS.id not in use["fixed"]:
+        _check_size(use, len(types["worker"]), found)
     if use["real_workers"] and use["container_memory"] and types["worker"]:
-        _check_memory(use, set(types["worker"]), known, found)
+        _check_memory(use, types["worker"], known, found)
     if provider.terminates and use["seconds"] + EXPIRY_MARGIN_SECONDS > facts["hours"] * 3600:
         found.errors.append(
             f"The hosts would terminate after {facts['hours']:.3g} h, before a run of {use['seconds'] / 3600:.3g} h "
@@ -138,73 +162,73 @@ def _inspect_binary(source: str, architectures: t.Collection[str], found: Findin
 def _check_managers(count: int, dialect: str, found: Findings) -> None:
     if count > 1 and dialect == "containers":
         found.errors.append(
-            f"Warren v1.1 and later cannot form a cluster of {count} managers, because `manager join` never succeeds: "
-            "use -e managers=1, or a warren_load_binary from before v1.1."
+            f"Warren cannot form a cluster of {count} managers: use -e managers=1. {MANAGER_JOIN.assumption}"
         )
     elif count > 1 and dialect != "tasks":
         found.lines.append(("Warren", "version not checked (it cannot be read from warren_load_binary)"))
         found.warnings.append(
-            f"Warren v1.6.0 cannot form a cluster of {count} managers: use -e managers=1, unless your Warren is older "
-            "than v1.1."
+            f"Warren may not form a cluster of {count} managers: use -e managers=1. {MANAGER_JOIN.assumption}"
         )
 
 
 def _check_size(use: IntendedUse, workers: int, found: Findings) -> None:
-    """Warn if the load has more containers than Warren v1.6.0 is likely to handle.
+    """Warn if the load has more containers than heartbeats can commit.
 
     If the settings do not specify a load, warn if the number of workers suggests that such a large load is planned.
     """
-    limit = f"with more than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline"
-    remedy = (
-        f"Unless your Warren fixes that, run load-{LARGEST_SCALE}.yml ({CONTAINERS[LARGEST_SCALE]} containers), then "
-        "capacity.yml to find the limit."
+    crowded = PLACEMENT.id not in use["fixed"]
+    reason = (
+        f"above about {HEAVY_NODE} containers, heartbeats may miss their deadline. Run load-{LARGEST_SCALE}.yml "
+        f"({CONTAINERS[LARGEST_SCALE]} containers), then capacity.yml to find the limit."
     )
     containers = use["containers"] + use["per_node"] * max(1, workers)
-    if use["containers"] > HEAVY_NODE:
+    if use["containers"] > HEAVY_NODE and crowded:
         found.warnings.append(
-            f"Warren v1.6.0 is unlikely to hold {use['containers']} containers, however many workers you pay for: it "
-            f"puts them all on one node, and {limit}. {remedy}"
+            f"Warren is unlikely to hold {use['containers']} containers, however many workers you pay for: {reason} "
+            f"{assuming(PLACEMENT, HEARTBEATS)}"
         )
     elif containers > HEAVY_NODE:
         found.warnings.append(
-            f"Warren v1.6.0 may not hold {containers} containers, even with global services: its manager makes one "
-            "Raft commit per container in every heartbeat. Run capacity.yml with fewer services to find the limit."
+            f"Warren may not hold {containers} containers, even on many workers: run capacity.yml with fewer "
+            f"services to find the limit. {HEARTBEATS.assumption}"
         )
-    elif not containers and workers > SCALES[LARGEST_SCALE]["workers"]:
+    elif not containers and workers > SCALES[LARGEST_SCALE]["workers"] and crowded:
         too_large = " or ".join(f"load-{name}.yml" for name, size in CONTAINERS.items() if size > HEAVY_NODE)
         found.warnings.append(
-            f"Warren v1.6.0 is unlikely to hold {too_large}, even with {workers} workers: it puts all containers on "
-            f"one node, and {limit}. {remedy} To load every worker, add -e services_file={GLOBAL_EXAMPLE} "
-            f"-e services={max(1, CONTAINERS[LARGEST_SCALE] // workers)}."
+            f"Warren is unlikely to hold {too_large}, even with {workers} workers: {reason} To load every worker, add "
+            f"-e services_file={GLOBAL_EXAMPLE} -e services={max(1, CONTAINERS[LARGEST_SCALE] // workers)}. "
+            f"{assuming(PLACEMENT, HEARTBEATS)}"
         )
 
 
 def _check_memory(
     use: IntendedUse, types: t.Collection[str], known: t.Mapping[str, MachineType], found: Findings
 ) -> None:
-    """Check that the smallest worker can hold all replicas, which Warren places on one, and the global services."""
-    if unknown := sorted(name for name in types if name not in known):
+    """Check that the smallest worker can hold the most that a worker gets. ``types`` has one entry per worker."""
+    if unknown := sorted(name for name in set(types) if name not in known):
         found.lines.append(("loads", f"not checked: the memory of {', '.join(unknown)} is unknown"))
         return
     smallest = min(types, key=lambda name: known[name].memory)
     each = use["container_memory"]
     most = containers_in(known[smallest].memory, each)
-    fullest = use["containers"] + use["per_node"]
+    fullest, sharing = on_fullest_worker(use, len(types)), _sharing(use, len(types))
     where = f"all {fullest} containers on one worker"
-    if use["per_node"]:
-        where = f"{many(fullest, 'container')} on {'the fullest' if use['containers'] else 'each'} worker"
+    if use["per_node"] or sharing > 1:
+        where = (
+            f"{many(fullest, 'container')} on {'the fullest' if use['containers'] and sharing == 1 else 'each'} worker"
+        )
     if fullest > most:
         needed = memory_for(fullest, each) / 1024
         found.errors.append(
             f"Warren places {where}, and {smallest} has memory for only about {most} containers of {each:g} MB each: "
             f"choose workers with at least {needed:.1f} GB (warren_load_machine_types), or use "
-            "-e warren_load_worker_kind=hollow."
+            f"-e warren_load_worker_kind=hollow.{placement_assumption(use, len(types))}"
         )
     if use["per_node"]:
         found.lines.append(("loads", f"{where}; one {smallest} has memory for about {most}"))
         return
-    fitting = [name for name, size in CONTAINERS.items() if size <= most]
-    others = [name for name, size in CONTAINERS.items() if most < size <= HEAVY_NODE]
+    fitting = [name for name, size in CONTAINERS.items() if size <= most * sharing]
+    others = [name for name, size in CONTAINERS.items() if most * sharing < size <= HEAVY_NODE]
     text = (
         f"real workers have enough memory for {', '.join(fitting) or 'no scale'} (about {most} containers on one "
         f"{smallest})"

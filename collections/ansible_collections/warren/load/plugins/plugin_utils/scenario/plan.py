@@ -10,6 +10,14 @@ import functools
 import typing as t
 from collections.abc import Iterator, Sequence
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    COMMANDS,
+    HEARTBEATS,
+    PLACEMENT,
+    RECORDS,
+    Defect,
+    assuming,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     HEARTBEAT,
     RECONCILER_TICK,
@@ -18,6 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.timers import (
 )
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import samples_needed
 from ansible_collections.warren.load.plugins.module_utils.phases.methods import WRITES, parse_mix
+from ansible_collections.warren.load.plugins.module_utils.phases.worker_memory import holder
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of, timing
 from ansible_collections.warren.load.plugins.plugin_utils._phases.base import NOTE, Remark, Span
@@ -83,10 +92,13 @@ class Plan:
     def _run(self) -> RunOptions:
         return self.schedule.run
 
+    def _assumes(self, defect: Defect) -> bool:
+        return defect.id not in self._run.get("fixed", ())
+
     @property
     def _may_overload(self) -> bool:
-        """Whether heartbeats could overload the manager if Warren puts every container on one node."""
-        costly = self._run["heartbeats"] == "full" and self._run["costs"] != "ideal"
+        """Whether heartbeats could overload the manager."""
+        costly = self._run["heartbeats"] == "full" and self._run["costs"] != "ideal" and self._assumes(HEARTBEATS)
         return bool(self.workers) and costly and self.schedule.demand.records > HEAVY_NODE
 
     def data(self) -> PlanData:
@@ -190,25 +202,26 @@ class Plan:
             found.append(
                 "The services stay because warren_load_keep is set: run cleanup.yml when you no longer need them."
             )
-        elif containers and not run.get("discards_cluster"):
+        elif containers and not run.get("discards_cluster") and self._assumes(RECORDS):
             found.append(
                 Remark(
-                    "If Warren keeps the container records of deleted services, as v1.6.0 does, the run purges the "
-                    f"records that it created (about {containers}) and counts any that remain."
+                    f"At the end, the run purges the records that it created (about {containers}) and counts any that "
+                    f"remain. {RECORDS.assumption}"
                 )
             )
-        if any(kind["own"] for kind in run["kinds_shown"]):
-            found.append(
-                "In v1.6.0 containers get neither the environment nor the command of their service: they run the "
-                "image's default command."
-            )
+        if any(kind["own"] for kind in run["kinds_shown"]) and self._assumes(COMMANDS):
+            found.append(f"The containers will run the image's default command. {COMMANDS.assumption}")
         found += dict.fromkeys(text for label, text in self._step_lines if label == NOTE)
         if not self.workers:
             found.append("No worker is ready: no container will be created, and none will run.")
         elif self._may_overload and (fullest := containers - per_node * (self.workers - 1)) > HEAVY_NODE:
+            if self._assumes(PLACEMENT):
+                where, assumption = f"{fullest} containers on one node", assuming(PLACEMENT, HEARTBEATS)
+            else:
+                where, assumption = f"{containers} containers", HEARTBEATS.assumption
             found.append(
-                f"If Warren puts the {fullest} containers on one node, as v1.6.0 does, the run may time out: with "
-                f"more than about {HEAVY_NODE} containers, that node's heartbeats may miss their deadline."
+                f"With {where}, the run may time out: above about {HEAVY_NODE}, heartbeats may miss their deadline. "
+                f"{assumption}"
             )
         return found + [
             f"{entry['label']} will have {entry['n']} {entry['of']} and needs {entry['needed']} for an upper bound: "
@@ -233,14 +246,14 @@ class Plan:
             "reconciler": RECONCILER_TICK,
         }
         periods = (f"{timer} {number(period / timing.speed_up(run))} s" for timer, period in timers.items())
-        needs = "{needed} MB for containers on {name}, which has {available} MB"
+        needs = "{needed} MB for containers on {0}, which has {available} MB"
         facts = [
             ("Cluster", f"{name}{managers}, {workers}"),
             ("Build", "" if "simulator" in run["marks"] else self.build),
             ("Steps", _format_step_order(self.schedule)),
             ("Image", "" if run["kinds_shown"] else run["image"]),
             *self._step_lines,
-            ("Needs", needs.format(**run["memory"]) if run["memory"] else ""),
+            ("Needs", needs.format(holder(run["memory"]), **run["memory"]) if run["memory"] else ""),
             ("Profiles", _profiles(self.profiling)),
             ("Duration", f"about {span_text(seconds['total'])}: {parts}"),
             ("Assumes", _describe_assumptions(run)),

@@ -72,8 +72,8 @@ argument_specs:
         default: false
       warren_load_managers:
         description: >-
-          Number of managers, V(1), V(3) or V(5). A running sandbox keeps its number. Otherwise the default is 1 since
-          Warren v1.1, and else that of the inventory or the sandbox's scale. Integer, 1 or more.
+          Number of managers, V(1), V(3) or V(5). A running sandbox keeps its number. Otherwise the default is 1 for a
+          Warren with TLS, unless C(warren_load_fixed) has V(manager-join), and else that of the inventory or the sandbox's scale. Integer, 1 or more.
         type: raw
       warren_load_workers:
         description: >-
@@ -100,7 +100,8 @@ argument_specs:
       # Creating hosts
       warren_load_manager_hosts:
         description: >-
-          Number of manager hosts that the playbook C(hosts_up) creates. The default is 1 if C(warren_load_binary) is Warren v1.1 or later.
+          Number of manager hosts that the playbook C(hosts_up) creates. The default is 1 if C(warren_load_binary) uses TLS,
+          unless C(warren_load_fixed) has V(manager-join).
           Integer, 1 or more. Short name C(managers).
         type: raw
         default: 3

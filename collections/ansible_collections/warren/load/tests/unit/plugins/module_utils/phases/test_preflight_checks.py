@@ -110,9 +110,13 @@ def test_a_fit_cluster() -> None:
             "Manager manager-4 (10.0.0.4:8080) does not answer, and the cluster has no such member",
         ),
         (
-            {"managers": [manager(1), {**manager(4), "reachable": False}], "dialect": "containers"},
+            {
+                "managers": [manager(1), {**manager(4), "reachable": False}],
+                "dialect": "containers",
+                "voters": ["manager-1"],
+            },
             {},
-            "Warren v1.1 and later can have only one manager, but the inventory also lists manager-4: ",
+            "The cluster has only one manager, but the inventory also lists manager-4",
         ),
         (
             {},
@@ -180,14 +184,9 @@ def test_memory_of_real_containers() -> None:
     assert memory_needed(cluster(), wanted) == {"name": "worker-1", "needed": 750, "available": 1000}
     (found,) = refusals(cluster(), dataclasses.replace(wanted, container_memory=10.0))
     assert found.startswith("worker-1 has 1000 MB of memory left, and 150 containers of 10 MB each need ")
-    assert "need 1500 MB. Warren v1.6.0 would place all of them on that worker. " in found
+    assert "need 1500 MB. " in found
+    assert found.endswith("add placement to warren_load_fixed.")
     assert "Lower warren_load_services or warren_load_replicas, or set warren_load_container_mem" in found
-    assert "spreads" not in found  # half of them are too many for worker-2
-    roomy = dataclasses.replace(wanted, container_memory=10.0, hosts=[hosts[0], worker("worker-2", 1000)])
-    assert (
-        "If this version of Warren spreads the containers evenly over its 2 workers, they fit"
-        in refusals(cluster(), roomy)[0]
-    )
     # Without the first, the second gets them all.
     alone = cluster(workers_ready=["worker-2"])
     assert refusals(alone, dataclasses.replace(wanted, workers=1))[0].startswith("worker-2 has 100 MB")
@@ -295,3 +294,30 @@ def test_who_answers_where_nobody_leads() -> None:
         no_leader_message(seen, 15)
         == "no manager reported a leader within 15 s, and of the cluster's 3 managers, manager-1 answered"
     )
+
+
+@pytest.mark.parametrize(
+    ("spread", "foreign", "machine", "refusal"),
+    [
+        ({}, [], "", ""),
+        ({"lost": 1}, [], "", "w0 has 1000 MB of memory left, and 125 containers"),
+        ({"trusted": False}, [], "", "Despite warren_load_fixed"),
+        ({}, ["shop"], "", "Despite warren_load_fixed"),
+        ({}, [], "laptop", "The machine that 5 workers share has 1000 MB of memory left, and 500 containers"),
+    ],
+)
+def test_a_load_that_fits_five_workers_but_not_one(spread, foreign, machine, refusal):
+    names = [f"w{number}" for number in range(5)]
+    hosts = [worker(name, 1000) for name in names]
+    for one in hosts:
+        one["host"]["machine"] = machine or one["host"]["name"]
+    wanted = Requirements(
+        workers=5,
+        hosts=hosts,
+        containers=500,
+        container_memory=10,
+        allow_foreign=True,
+        _spread={"trusted": True, "lost": 0} | spread,
+    )
+    found = refusals(cluster(workers_ready=names, services_foreign=foreign), wanted)
+    assert [refusal in one for one in found] == [True] * bool(refusal)

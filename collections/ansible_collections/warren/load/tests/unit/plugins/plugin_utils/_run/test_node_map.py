@@ -140,3 +140,8 @@ def test_unrecorded_containers_are_removed_only_if_they_can_be_nobody_elses(insp
 
 def test_a_hybrid_manager_is_one_program_to_check():
     assert builds.coverage([report(BOSS, HYBRID | {"program": {"sha256": "ab"}})], 2)["unchecked_nodes"] == 0
+
+
+def test_no_fixed_defect_relaxes_the_memory_check_of_a_cluster_that_we_did_not_start(inspected):
+    run = inspected(report(BOSS, HYBRID), report(HAND, WORKER), fixed="placement").run()
+    assert memory_fit.need(run)["needed"] == 150 * 8

@@ -149,3 +149,21 @@ def test_missing_programs_are_named_with_the_command_that_installs_them(monkeypa
     monkeypatch.setattr(sandbox_network.shutil, "which", {"ip": "/ip", "nsenter": "/n", "apt-get": "/a"}.get)
     (error,) = sandbox_network.machine_errors()
     assert error.endswith("containerd, ctr and runc: run `sudo apt-get install --no-remove containerd runc`.")
+
+
+def test_no_fixed_defect_adds_managers_to_a_running_cluster(run, binary):
+    started = {"labels": {"binary": "/w", "dialect": "containers", "managers": "1"}}
+    hosts = {"cluster": {"_embedded": False, "sandbox": False}}
+    _tasks, refusal = decided(run(STEPS, hosts, binary=binary, managers=3, fixed="manager-join"), started)
+    assert "runs with warren_load_managers=1 instead of 3" in refusal
+
+
+@pytest.mark.parametrize(
+    ("fixed", "named"), [("", "placement or heartbeats"), ("placement", "heartbeats"), ("heartbeats", "")]
+)
+def test_the_plan_warns_only_of_what_it_assumes(run, binary, fixed, named):
+    tasks, _refusal = decided(run(STEPS, binary=binary, scale="large", fixed=fixed))
+    tasks("begin")
+    tasks("prepare")
+    warnings = [note for note in tasks.run().state.plan["notes"] if "may time out" in note]
+    assert [note.endswith(f"add {named} to warren_load_fixed.") for note in warnings] == [True] * bool(named)

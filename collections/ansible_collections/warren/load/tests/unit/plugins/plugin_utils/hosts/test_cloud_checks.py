@@ -143,7 +143,9 @@ def test_several_managers_need_an_old_warren(provider, tmp_path):
         assert "of 3 managers" in refusal(provider, warren_load_managers=3, warren_load_binary=binary)
         adapted = plan(provider, warren_load_binary=binary)
         assert (adapted["errors"], adapted["missing"]["manager"]) == ([], 1)
-        assert "v1.1 or later, which can have only 1 manager" in adapted["text"]
+        assert "manager-join" in adapted["text"]
+        repaired = plan(provider, warren_load_binary=binary, warren_load_fixed="manager-join")
+        assert (repaired["errors"], repaired["missing"]["manager"]) == ([], 3)
     assert "3 managers" in refusal(provider, managers=3, warren_load_dialect="containers")
     assert plan(provider, warren_load_binary=old)["missing"]["manager"] == 3
     for values in (
@@ -157,7 +159,7 @@ def test_several_managers_need_an_old_warren(provider, tmp_path):
         assert "version not checked" not in found["text"]
     assert "version not checked" in plan(provider)["text"]
     (warning,) = plan(provider)["warnings"]
-    assert "v1.6.0 cannot form a cluster of 3 managers: use -e managers=1" in warning
+    assert "may not form a cluster of 3 managers: use -e managers=1" in warning
 
 
 @pytest.mark.parametrize("provider", ["aws", "hetzner"])
@@ -177,8 +179,8 @@ def test_a_size_that_warren_1_6_cannot_hold_is_a_warning(provider, size, expecte
     found = plan(provider, managers=1, warren_load_worker_kind="hollow", **size)
     assert (found["errors"], len(found["warnings"])) == ([], int(expected is not None))
     for warning in found["warnings"]:
-        assert f"Warren v1.6.0 is unlikely to hold {expected}" in warning
-        assert "run load-medium.yml (600 containers), then capacity.yml" in warning
+        assert f"Warren is unlikely to hold {expected}" in warning
+        assert "Run load-medium.yml (600 containers), then capacity.yml" in warning
 
 
 def test_own_hosts_in_another_region_are_a_refusal_and_those_of_others_a_warning():
@@ -308,7 +310,7 @@ def test_global_services_need_memory_on_each_worker_and_load_the_manager_with_al
     assert (fitting["errors"], fitting["warnings"]) == ([], [])
     assert "10 containers on each worker; one t3.medium has memory for about 423" in fitting["text"]
     (warning,) = plan(services=100, **cluster)["warnings"]
-    assert "may not hold 10000 containers, even with global services" in warning
+    assert "may not hold 10000 containers, even on many workers" in warning
     assert "places 424 containers on each worker" in refusal(services=424, **cluster)
     (tmp_path / "mixed.yml").write_text("- {mode: global}\n- {replicas: 10}", encoding="utf-8")
     cluster["services_file"] = str(tmp_path / "mixed.yml")
@@ -317,7 +319,7 @@ def test_global_services_need_memory_on_each_worker_and_load_the_manager_with_al
 
 def test_many_workers_without_a_load_are_offered_global_services():
     (warning,) = plan(managers=1, workers=100)["warnings"]
-    assert warning.endswith(f"To load every worker, add -e services_file={GLOBAL_EXAMPLE} -e services=6.")
+    assert f"To load every worker, add -e services_file={GLOBAL_EXAMPLE} -e services=6." in warning
 
 
 def test_the_smallest_worker_counts_even_if_it_exists():

@@ -111,3 +111,8 @@ def test_running_vms_need_only_the_memory_that_they_grow_by():
     sized = sizing(scale="medium", existing=dict.fromkeys(NAMES, (2, "Running")))
     assert sized.shortage(4 * GIB) == ""
     assert "another 4 GiB, but only 3 GiB are free" in sized.shortage(3 * GIB)
+
+
+def test_with_placement_fixed_the_workers_share_the_load():
+    assert gibs(sizing(scale="medium"))[3:] == [6, 2]
+    assert gibs(sizing(scale="medium", fixed="placement"))[3:] == [3, 3]

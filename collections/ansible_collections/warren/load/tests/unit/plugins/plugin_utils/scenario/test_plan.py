@@ -177,7 +177,7 @@ def test_notes():
     def notes(**changes):
         return " ".join(make_plan(options(**changes))["notes"])
 
-    assert "Warren keeps the container records of deleted services" in notes()
+    assert "add records to warren_load_fixed" in notes()
     assert "run cleanup.yml" in notes(keep=True)
     assert "No worker is ready" in notes(workers=0)
     assert "heartbeats may miss their deadline" in notes(services=1000)
@@ -318,7 +318,7 @@ def test_a_soak_says_how_long_and_what_it_replaces():
     short = make_plan(options(scenario="soak", hold=60))["notes"]
     assert any("needs 300 s of steady load" in note for note in short)
     kept = make_plan(options(scenario="soak", churn=10, churn_purge=False))["notes"]
-    assert any("each replaced service adds 3 records" in note for note in kept)
+    assert any("Each replaced service adds 3 records" in note for note in kept)
 
 
 def test_leak_detection_repeats_its_load():

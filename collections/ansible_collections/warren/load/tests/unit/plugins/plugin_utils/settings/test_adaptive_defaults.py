@@ -12,6 +12,7 @@ import pytest
 from ansible.parsing.dataloader import DataLoader
 from ansible.template import Templar
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import program_sources
 from ansible_collections.warren.load.plugins.plugin_utils.series import request
@@ -65,7 +66,7 @@ def derive(tmp_path, monkeypatch):
 def test_every_scale_gets_the_managers_that_the_program_can_have(derive, programs, scale):
     new, old = (derive(scale=scale, replicas=3, binary=programs[dialect]) for dialect in ("containers", "tasks"))
     assert (new["errors"], new["manager_hosts"]) == ([], ["manager-1"])
-    assert new["_notes"] == ["Using 1 manager instead of 3: Warren v1.1 and later can have only one."]
+    assert new["_notes"] == [f"Using 1 manager instead of 3. {MANAGER_JOIN.assumption}"]
     assert (old["errors"], len(old["manager_hosts"]), old["_notes"]) == ([], 3, [])
 
 

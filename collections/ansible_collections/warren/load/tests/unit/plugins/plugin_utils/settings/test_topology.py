@@ -83,7 +83,7 @@ def test_a_sandbox_that_is_to_be_replaced_gives_no_defaults() -> None:
 
 def test_three_managers_in_containers_are_refused() -> None:
     (sentence,) = facts({"warren_load_managers": 3, "warren_load_dialect": "containers"})["errors"]
-    assert "manager join" in sentence
+    assert "add manager-join to warren_load_fixed" in sentence
     real = {"manager-1": {"binary_program": {"dialect": "containers"}}}
     for managers, errors in ((3, [sentence]), (1, [])):
         values = {"warren_load_managers": managers, "warren_load_binary": "/warren"}
@@ -232,3 +232,17 @@ def test_hollow_workers_see_the_files_of_a_generator_in_a_namespace() -> None:
 def test_a_manager_sends_no_load_beside_a_dedicated_generator(listed: list[str], sending: list[str]) -> None:
     groups = {"managers": ["m1", "m2"], "generators": listed, "all": ["m1", "m2", "g1", "g2"]}
     assert facts({"warren_load_sandbox": False}, groups=groups)["generators"] == sending
+
+
+def test_fixed_defects_lift_assumptions_but_change_no_simulated_manager():
+    given = {"warren_load_managers": 3, "warren_load_dialect": "containers"}
+    found = facts(given | {"warren_load_fixed": "stop-reports, manager-join,placement"})
+    assert (found["errors"], found["fixed"]) == ([], ["placement", "stop-reports", "manager-join"])
+    assert found["_flags"]["manager"] == facts(given)["_flags"]["manager"]
+    assert "--repair stop-reports" in " ".join(found["_flags"]["hollow"])
+
+
+@pytest.mark.parametrize(("given", "remedy"), [("Placment", "write placement for"), ("all", "choose from placement,")])
+def test_an_unknown_defect_is_refused(given, remedy):
+    (error,) = facts({"warren_load_fixed": given})["errors"]
+    assert remedy in error

@@ -1,0 +1,104 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Predict how many containers each worker gets, and whether its memory holds them. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import collections
+import dataclasses
+import math
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping, Sequence
+
+    from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostFacts
+
+
+class MemoryNeed(t.TypedDict, total=False):
+    """The memory needed by the containers and the memory available on one worker, in MB. Empty if unknown."""
+
+    name: str
+    needed: int
+    available: int
+    workers: int  # how many workers with containers share that memory, if several do
+    share: float  # their share of all replicas, if the replicas are spread
+
+
+class Spread(t.TypedDict):
+    """That a build is said to spread its replicas."""
+
+    trusted: bool  # false if the user's own workloads would suffer, were that wrong
+    lost: int  # how many workers a fault takes away
+
+
+@dataclasses.dataclass(frozen=True)
+class Forecast:
+    """Where the ``replicas`` will run. Each worker also gets ``per_node`` containers of global services."""
+
+    workers: Sequence[str]
+    replicas: int
+    per_node: int
+    spread: Spread | None
+
+    def share_of(self, nodes: Sequence[str]) -> float:
+        """Return the largest share of the replicas that these nodes may get together."""
+        # v1.6.0 puts all replicas on the ready node whose id sorts first.
+        if min(self.workers) in nodes and not (self.spread and self.spread["trusted"]):
+            return 1.0
+        return min(1.0, len(nodes) / max(1, len(self.workers) - self.spread["lost"])) if self.spread else 0.0
+
+    def containers_on(self, nodes: Sequence[str]) -> int:
+        return math.ceil(round(self.share_of(nodes) * self.replicas, 6)) + self.per_node * len(nodes)
+
+    def by_machine(self, hosts: Mapping[str, HostFacts]) -> list[list[str]]:
+        """Group the workers that get containers by their kernel. Namespace hosts, for one, share its memory."""
+        machines = collections.defaultdict(list)
+        for node in sorted(hosts.keys() & self.workers):
+            if self.per_node or self.share_of([node]):
+                machines[hosts[node].get("machine", node)].append(node)
+        return list(machines.values())
+
+    def tightest_fit(self, hosts: Mapping[str, HostFacts], each: float) -> MemoryNeed:
+        """Return the need on the machine that containers of ``each`` MB fill first. ``hosts`` is by node id."""
+        needs = []
+        for nodes in self.by_machine(hosts) if each else ():
+            if (free := hosts[nodes[0]].get("memory_available")) is not None:
+                need = MemoryNeed(name=nodes[0], needed=round(self.containers_on(nodes) * each), available=free)
+                if len(nodes) > 1:
+                    need["workers"] = len(nodes)
+                if self.spread:
+                    need["share"] = self.share_of(nodes)
+                needs.append(need)
+        return min(needs, key=lambda one: one["available"] / max(1, one["needed"]), default=MemoryNeed())
+
+    @property
+    def assumption(self) -> str:
+        """The sentences on placement that follow a refusal, with a space before them, if placement matters."""
+        if not self.replicas or len(self.workers) == 1 or (self.spread and self.spread["trusted"]):
+            return ""
+        if not self.spread:
+            return f" {PLACEMENT.assumption}"
+        return (
+            f" Despite warren_load_fixed, this assumes that {PLACEMENT.symptom}, because these playbooks did not "
+            "start the cluster, or it has services of your own."
+        )
+
+
+def holder(need: MemoryNeed) -> str:
+    """Name the worker or the machine whose memory is meant."""
+    return f"the machine that {need['workers']} workers share" if "workers" in need else need["name"]
+
+
+def shortage(need: MemoryNeed, each: float) -> str:
+    """Return a sentence if the containers do not fit, or else ""."""
+    if not need or need["needed"] <= need["available"]:
+        return ""
+    where = holder(need).capitalize() if "workers" in need else need["name"]
+    return (
+        f"{where} has {need['available']} MB of memory left, and {round(need['needed'] / each)} containers of "
+        f"{each:g} MB each need {need['needed']} MB."
+    )
