@@ -34,6 +34,11 @@ options:
       workers, because real workers cannot pull such an image.
     type: bool
     default: false
+  _own_registry:
+    description: Private to the collection. The registry of the image archive runs, so its images get a new tag.
+    type: bool
+    default: false
+    version_added: 0.6.0
   interval:
     description: Seconds between polls. The interval is lengthened if polling would take more than a tenth of the time.
     type: float
@@ -112,6 +117,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.runner import A
 ARGUMENTS: Arguments = {
     "image": {"type": "str", "default": ""},
     "retag": {"type": "bool", "default": False},
+    "_own_registry": {"type": "bool", "default": False},
     "interval": {"type": "float", "default": 0.1},
     "stop_timeout": {"type": "float", "default": 30.0},
 }

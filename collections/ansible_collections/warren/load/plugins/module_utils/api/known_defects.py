@@ -11,6 +11,8 @@ from __future__ import annotations
 
 import typing as t
 
+IMITATED_WORKER = "v1.6.0's worker"
+
 
 class Defect(t.NamedTuple):
     id: str
@@ -20,6 +22,16 @@ class Defect(t.NamedTuple):
     """The anchor in docs/known-defects.md."""
     switch: t.Literal["simulator", "hollow", ""] = ""
     """The stand-in that imitates the defect and can do without it. warren_load_repairs takes these ids."""
+
+    @property
+    def link(self) -> str:
+        """The sentence that may follow a finding in which the run saw this defect."""
+        return f"Known in v1.6.0: docs/known-defects.md#{self.section}."
+
+    @property
+    def imitation(self) -> str:
+        """The sentences that follow a finding about what hollow workers did because they imitate this defect."""
+        return f"They imitate {IMITATED_WORKER}. If yours is repaired, add {self.id} to warren_load_fixed."
 
     @property
     def assumption(self) -> str:
@@ -66,3 +78,10 @@ FAILOVER = Defect("failover", "workers do not follow a new leader", "leader-chan
 DEFECTS = {one.id: one for one in list(globals().values()) if isinstance(one, Defect)}
 OF_THE_SIMULATOR = tuple(name for name, defect in DEFECTS.items() if defect.switch == "simulator")
 OF_HOLLOW_WORKERS = tuple(name for name, defect in DEFECTS.items() if defect.switch == "hollow")
+
+
+def hollow_repairs(repairs: t.Sequence[str], fixed: t.Sequence[str]) -> list[str]:
+    """Return the defects that hollow workers do without, given warren_load_repairs and warren_load_fixed."""
+    own = [name for name in dict.fromkeys([*repairs, *fixed]) if name in OF_HOLLOW_WORKERS]
+    # Such a build may delete the records at once, and rely on its workers to stop what has no record.
+    return own + [ORPHANS.id] * (ORPHANS.id in fixed or RECORDS.id in fixed)

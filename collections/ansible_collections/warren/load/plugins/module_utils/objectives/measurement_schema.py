@@ -379,6 +379,7 @@ _FAILOVER = Fields(
         "reads": Each(Leaf("s")),
     }
 )
+_FATES = Fields({name: Leaf("records") for name in ("untouched", "marked", "undecided", "removed")})
 _HELD_KEYS = ("process", "kind", "host", "what", "unit", "grew", "fills", "before", "after", "per_service")
 _LEAKS = Fields(
     {
@@ -544,6 +545,7 @@ MEASUREMENTS = Fields(
                 "replies": _REPLIES,
                 "records_left": Leaf("records"),
                 "orphans": Leaf("records"),
+                "fates": _FATES,
                 "running": Leaf("records"),
                 "states": _COUNTS,
             }
@@ -671,6 +673,7 @@ MEASUREMENTS = Fields(
                         "slow": Leaf("services"),
                         "records_left": Leaf("records"),
                         "records_purged": Leaf("records"),
+                        "fates": _FATES,
                         "left_per_service": Leaf("records"),
                         "create_time": _distribution("ms"),
                         "to_running": _distribution("s"),
@@ -760,6 +763,7 @@ MEASUREMENTS = Fields(
                 "containers_purged": Leaf("records"),
                 "containers_removed_by_warren": Leaf("records"),
                 "containers_left_behind": Leaf("records"),
+                "fates": _FATES,
                 "containers_left": Leaf("records"),
                 "containers_discarded": Leaf("records"),
                 "invariants": _INVARIANTS,
@@ -787,6 +791,7 @@ MEASUREMENTS = Fields(
                 "pid": Leaf(),
                 "manager": Leaf(),
                 "mode": Leaf(),
+                "repairs": Items(Leaf()),
                 "quiet": Leaf(),
                 "clock_factor": Leaf("1"),
                 "states": _COUNTS,

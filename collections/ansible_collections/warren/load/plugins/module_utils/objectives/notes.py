@@ -79,6 +79,8 @@ def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured, limit
         return f"{reason}; needs about {missing} more {row.samples}" if missing > 0 else reason
     ends = [quantity(end, row.unit) if end is not None else "?" for end in (measured.low, measured.high)]
     reason = f"the interval {ends[0]} to {ends[1]} spans the limit of {shown}"
+    if row.statistic == "slope" and row.samples == "services":  # a fit over rounds, to which that rule does not apply
+        return f"{reason}; more rounds, or more services in each, narrow it"
     towards = measured.high if limit > measured.value else measured.low
     known = (measured.value, limit, measured.value if towards is None else towards)
     if row.statistic in _LOG_SCALE and min(known) > 0:
@@ -86,9 +88,7 @@ def _inconclusive_note(row: Row, judgement: Judgement, measured: Measured, limit
     value, threshold, end = known
     distance, width = abs(threshold - value), abs(end - value)
     if not count or not width or distance * 30 < width:
-        return (
-            f"{reason}; the value is too close to the limit, so more {row.samples} will not help" if count else reason
-        )
+        return f"{reason}; even 900 times as many {row.samples} may not decide it" if count else reason
     wanted = math.ceil(count * (width / distance) ** 2 * 1.1)
     more = _round_up(max(wanted - count, 1))
     return f"{reason}; needs about {more} more {row.samples}"

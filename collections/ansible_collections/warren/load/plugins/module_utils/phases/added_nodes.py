@@ -127,7 +127,7 @@ async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) 
         silent = await retries(lambda: _silent_hollow_nodes(cluster, options)) if options.hollow_prefix else set()
         removal = await remove(cluster, (silent | set(options.stopped)).__contains__, REMOVAL_TIMEOUT)
     if left := sorted(removal.left):
-        why = "a load test's services still have containers there" if removal.loaded else "Warren keeps their records"
+        why = "a load test's services still have containers there" if removal.loaded else "Warren kept their records"
         raise ValueError(f"the cluster still lists {many(len(left), 'node')} ({some(left)}), as {why}: run cleanup.yml")
     if removal.displaced and options.fail_if_displaced:
         raise ValueError(failure_text(sorted(removal.displaced)))

@@ -212,9 +212,8 @@ def explain_missing(
     ][:MAX_NODES]
     if nodes and not ready:
         found.append(
-            f"None of {many(len(nodes), 'node')} is ready: a worker always reports to the same manager, and only the "
-            "leader accepts heartbeats, so all workers are lost when the leader changes; playbook cluster-up restarts "
-            "them."
+            f"None of {many(len(nodes), 'node')} is ready: if the workers have lost the leader, playbook cluster-up "
+            "reconnects them."
         )
     return found + _describe_failures(failed)
 
@@ -235,7 +234,7 @@ def describe_skipped_nodes(skipped: Iterable[Slot]) -> list[str]:
 def _describe_unscheduled(count: int, ready: list[str] | None, silent: float) -> str:
     what = f"{many(count, 'container')} without a record"
     if ready == []:
-        return f"{what}: no worker is ready, and Warren creates no containers without one."
+        return f"{what}: no worker is ready."
     if silent > SCHEDULER_BUSY_SECONDS:
         return f"{what}: the scheduler has created none for {silent:.0f} s."
     return f"{what}: the scheduler was still creating them."
@@ -268,10 +267,7 @@ def _describe_failures(failed: list[ContainerRecord]) -> list[str]:
     if silent:
         images = sorted({one.image for one in failed if not one.error.split() and one.image})
         of = f" of {images[0]}" if len(images) == 1 else ""
-        found.append(
-            f"{many(silent, 'container')}{of} failed without an error message: Warren logs the reason only on the "
-            "worker."
-        )
+        found.append(f"{many(silent, 'container')}{of} failed without an error message: see the worker's log.")
     return found
 
 

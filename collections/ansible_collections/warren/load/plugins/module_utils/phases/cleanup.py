@@ -29,6 +29,7 @@ from . import added_nodes, withdrawal
 from .container_ids import service_histories
 from .excuses import History
 from .final_checks import FinalChecks
+from .leftovers import UNDECIDED, UNTOUCHED, count_fates
 from .observing import check_positive, check_run_id, is_running
 from .purge import FAST_POLL_INTERVAL as HURRY
 from .purge import (
@@ -162,11 +163,13 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
     reporter.event("cleaned", services_left=left["services_left"], containers_left=left["containers_left"])
     # Whether deleted services leave container records behind is unknown until Warren's reconciler has run.
     unknown = options.discard and cleanup.leftovers.waiting and cleanup.leftovers.left_behind
+    fates = (UNDECIDED if unknown and one == UNTOUCHED else one for one in cleanup.leftovers.fates().values())
     return {
         **found,
         **left,
         "services_vanished": vanished,
         "containers_left_behind": cleanup.leftovers.left_behind if counting and not unknown else None,
+        **({"fates": count_fates(fates)} if counting else {}),
         "duration": time.monotonic() - started,
         **cleanup.deletes.measurements(),
         **(checks.measurements() if counting else {}),

@@ -24,6 +24,7 @@ from ansible_collections.warren.load.plugins.module_utils.stats.summaries import
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
 from .fault_marks import read_episodes
+from .leftovers import MARKED, REMOVED, UNDECIDED, UNTOUCHED, count_fates, removal_time
 from .observing import Observer, check_positive, check_run_id, is_running, ready_workers
 from .placement import Sizes, size_of
 from .record_watch import Changes, watched_records
@@ -123,6 +124,8 @@ class _Hold:
         self.rest: set[str] = set()
         # Maps each leftover container record's id to when its service was deleted. Used only if purging is off.
         self.orphans: dict[str, float] = {}
+        self.marked: set[str] = set()  # those of them that Warren has marked for shutdown
+        self.fates: collections.Counter[str] = collections.Counter()  # of the deleted services' other records
         self.removal = 0.0  # the longest time in seconds that Warren took to remove an orphaned record
         self.purge_time = 0.0  # duration of the last purge, in seconds
         self.looks = self.failed_looks = 0
@@ -132,7 +135,7 @@ class _Hold:
         self.records_most = 0
         self.rows: list[dict[str, t.Any]] = []
         self.cycles = self.late = self.slow = 0
-        self.deleted = self.created = self.failed = self.left = self.purged = 0
+        self.deleted = self.created = self.failed = self.purged = 0
         self.to_running: collections.deque[float] = collections.deque(maxlen=MAX_SAMPLES)
         self.create_time: collections.deque[float] = collections.deque(maxlen=MAX_SAMPLES)
 
@@ -208,6 +211,8 @@ class _Hold:
         counted = _count_running(self._ran.values(), sizes, nodes)
         for gone in orphans - {one.id for one in ours}:
             self.removal = max(self.removal, now - self.orphans.pop(gone))
+            self.fates[REMOVED] += 1
+        self.marked = (self.marked - orphans) | (orphans & _marked(ours))
         short = wanted = ran = 0
         for name, replicas in live.items():
             if name not in self.live:
@@ -314,7 +319,7 @@ class _Hold:
         self._reporter.event("churn", services=names)
         purge = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
         # Purge immediately if an earlier cycle has shown that Warren does not remove the records itself.
-        purge.leftovers.waiting = not self.left
+        purge.leftovers.waiting = not (self.fates[UNTOUCHED] or self.fates[MARKED])
         await self._delete(purge, names)
         await self._create_replacements()
 
@@ -330,6 +335,8 @@ class _Hold:
             await self._purge(purge)
         else:
             self.orphans |= {one.id: time.monotonic() for one in _orphans(purge) if one.id not in self.orphans}
+            self.marked |= _marked(_orphans(purge))
+            self.fates[REMOVED] += len(purge.leftovers.removed_by_warren)
         left = {purge.services[service_id].name for service_id in purge.services_left}
         self.gone = [name for name in names if name not in left]
         self.deleted += len(self.gone)
@@ -349,11 +356,8 @@ class _Hold:
             await purge.run()
         self.purge_time = time.monotonic() - began
         self.leaving.update(dict.fromkeys(names, began + min(self.purge_time, PURGE_GRACE)))
-        removed = purge.leftovers.removed_by_warren
-        self.left += sum(
-            one.id not in removed and one.service_id not in purge.services_left and one.service_name not in self.rest
-            for one in purge.containers.values()
-        )
+        fates = purge.leftovers.fates()
+        self.fates.update(fates[one] for one in fates if purge.containers[one].service_name not in self.rest)
         self.purged += purge.purged
 
     async def _create_replacements(self) -> None:
@@ -387,12 +391,16 @@ class _Hold:
 
     # --- results ------------------------------------------------------------------------------------------------------
 
+    def _fate(self, orphan: str) -> str:
+        """Judge a record that is still there. Warren gets twice the longest time that it has taken to remove one."""
+        fate, allowed = (MARKED, removal_time(self.removal)) if orphan in self.marked else (UNTOUCHED, 2 * self.removal)
+        return fate if time.monotonic() - self.orphans[orphan] >= allowed else UNDECIDED
+
     def churned(self) -> dict[str, t.Any] | None:
         if not self._options.churn:
             return None
-        # Warren may remove a deleted service's records late.
-        # A deleted service's record counts as left behind after twice the longest time Warren has taken to remove one.
-        left = self.left + sum(time.monotonic() - since >= 2 * self.removal for since in self.orphans.values())
+        fates = count_fates([*self.fates.elements(), *map(self._fate, self.orphans)])
+        left = fates[UNTOUCHED] + fates[MARKED]
         return {
             "percent": self._options.churn,
             "interval": self._options.churn_interval,
@@ -404,6 +412,7 @@ class _Hold:
             "failed": self.failed,
             "slow": self.slow,
             "records_left": left,
+            "fates": fates,
             "records_purged": self.purged,
             "left_per_service": number(left / self.deleted if self.deleted else None, "records", self.deleted),
             "create_time": summary(self.create_time, "ms"),
@@ -417,6 +426,10 @@ def _count_running(places: Iterable[tuple[str, str]], sizes: Sizes, nodes: set[s
     found = collections.Counter(name for name, _node in places if sizes.get(name) is not None)
     found.update(name for name, node in set(places) if sizes.get(name, 0) is None and node in nodes)
     return found
+
+
+def _marked(records: Iterable[ContainerRecord]) -> set[str]:
+    return {one.id for one in records if one.desired_state != "running"}
 
 
 def _orphans(purge: Cleanup) -> list[ContainerRecord]:

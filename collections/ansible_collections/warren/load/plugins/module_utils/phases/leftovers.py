@@ -8,6 +8,9 @@ immediate purge would hide which of these happens. So the purge starts with a si
 state shows that the reconciler has run, whatever its period. Records that this pass did not touch were left behind.
 
 No canary is needed if Warren has touched none of the records of services that were deleted long ago.
+
+A Warren that answers the deletes by marking the records for shutdown gets time to remove them. A few marked records
+among untouched ones come from scale-downs and failures, and are neither waited for nor held against Warren.
 """
 
 from __future__ import annotations
@@ -15,6 +18,7 @@ from __future__ import annotations
 import math
 import time
 import typing as t
+from collections import Counter
 
 if t.TYPE_CHECKING:
     from .messages import ContainerRecord
@@ -24,7 +28,23 @@ if t.TYPE_CHECKING:
 CANARY_TIMEOUT = 60.0
 # If a record disappears within this many seconds of its service's deletion, assume that Warren removed it.
 PROMPT_REMOVAL_TIME = 10.0
-MAX_REMOVAL_TIME = 45.0  # if Warren removes a deleted service's records at all, it does so within this many seconds
+MAX_REMOVAL_TIME = 45.0  # the seconds that Warren gets to remove a record, unless the run has seen that it is slower
+
+# What became of a record of a deleted service, without our help.
+UNTOUCHED = "untouched"  # Warren still wanted it to run
+MARKED = "marked"  # it was marked for shutdown, and stayed although Warren had time to remove it
+UNDECIDED = "undecided"  # the run did not wait long enough to tell
+REMOVED = "removed"
+FATES = (UNTOUCHED, MARKED, UNDECIDED, REMOVED)
+
+
+def removal_time(slowest: float) -> float:
+    """Return the seconds that Warren gets to remove a marked record, given the longest that it has needed so far."""
+    return max(MAX_REMOVAL_TIME, 2 * slowest)
+
+
+def count_fates(fates: t.Iterable[str]) -> dict[str, int]:
+    return dict.fromkeys(FATES, 0) | Counter(fates)
 
 
 class Leftovers:
@@ -38,17 +58,20 @@ class Leftovers:
     def __init__(self, deleted: t.Mapping[str, float] | None = None) -> None:
         self.waiting = True
         self.discarding = False
+        self.patience = math.inf  # the most seconds to wait for Warren's next removal, if a deadline limits that
         self._deleted_earlier = deleted or {}
         self._canary: str | None = None
         self._reconciler_ran = False  # whether an earlier poll showed that Warren's reconciler has run
         self._warren_active = False  # whether Warren stopped or removed any records between the last two polls
+        self._slowest = 0.0  # the seconds from the delete until Warren last stopped or removed a record
         self._deleted_at: float | None = None
+        self._fates: dict[str, str] = {}  # each record's state when it was last seen before its purge
         self._present: dict[str, ContainerRecord] = {}
         self._seen: dict[str, bool] = {}  # whether each record's desired state was "running" when last seen
         self._orphaned: set[str] = set()  # records whose service was already gone before the first delete
         self._in_use: set[str] = set()  # records that must not be purged, because their service still exists
         self._reported: set[str] = set()
-        self._stopped: set[str] = set()  # records that Warren stopped by itself
+        self._stopped: set[str] = set()  # records that Warren marked for shutdown once their service was gone
         self._vanished: set[str] = set()  # records that disappeared without being purged
 
     def record_delete(self) -> None:
@@ -70,7 +93,7 @@ class Leftovers:
 
     def observe(self, records: dict[str, ContainerRecord], services: set[str]) -> None:
         """Update the state from a poll: the container records by id, and the ids of the services that still exist."""
-        handled = len(self._handled)
+        steps = len(self._stopped) + len(self._vanished)
         self._vanished -= records.keys()  # a lagging follower may omit a record that later reappears
         for one in records.values():
             before = self._seen.get(one.id)
@@ -82,20 +105,28 @@ class Leftovers:
                 # A record first seen now was created just before the delete, so assume its desired state was "running".
                 before = True
             stopped = before and not _should_run(one) and one.actual_state != "failed"
-            if stopped and one.id not in self._reported:
+            if stopped and one.id not in self._reported and one.service_id not in services:
                 self._stopped.add(one.id)
         soon = self._since_delete() < PROMPT_REMOVAL_TIME
         for gone in self._present.keys() - records.keys():
             if gone not in self._reported or (soon and self._seen[gone]):
                 self._vanished.add(gone)
-        self._warren_active = len(self._handled) > handled
+        self._warren_active = len(self._stopped) + len(self._vanished) > steps
+        if self._deleted_at is not None:
+            self._slowest = self._since_delete() if self._warren_active else self._slowest
+            marked = MARKED if self._since_delete() >= removal_time(self._slowest) else UNDECIDED
+            for name in records.keys() - self._reported - self._orphaned:
+                self._fates[name] = UNTOUCHED if _should_run(records[name]) else marked
         self._present = dict(records)
         self._in_use = {one.id for one in records.values() if one.service_id in services}
         self._seen.update((name, _should_run(one)) for name, one in records.items())
 
     @property
-    def _handled(self) -> set[str]:
-        return self._stopped | self._vanished
+    def being_removed(self) -> bool:
+        """Whether Warren has marked most records for shutdown because of the deletes, and still has time for some."""
+        left = Counter(self._fates.get(one) for one in self._present.keys() - self._in_use - self._reported)
+        patient = self._since_delete() - self._slowest < self.patience
+        return patient and left[UNDECIDED] > 0 and len(self._stopped) > left[UNTOUCHED]
 
     def to_purge(self) -> list[ContainerRecord]:
         """Return the records that may be purged now. Call this once per poll."""
@@ -108,29 +139,36 @@ class Leftovers:
             passed = canary is None or not _should_run(canary)
             # After Warren reacts to the trial purge, wait one more poll in case its reconciler has not finished.
             done = (self._reconciler_ran and not self._warren_active) or self._since_delete() >= CANARY_TIMEOUT
-            self.waiting = self._canary is not None and not done
+            self.waiting = (self._canary is not None and not done) or self.being_removed
             self._reconciler_ran = passed
         if self.discarding:
             records = [one for one in records if one.id == self._canary]
         elif self.waiting:
-            early = self._handled | self._orphaned | {self._canary}
+            early = self._orphaned | {self._canary}
             records = [one for one in records if one.id in early]
         self._reported.update(one.id for one in records)
         return records
 
+    def fates(self) -> dict[str, str]:
+        """Return what became of each record of the services that were deleted just now, by id."""
+        ids = self._seen.keys() - self._orphaned - self._in_use
+        found = {one: REMOVED if one in self._vanished else self._fates.get(one, UNDECIDED) for one in ids}
+        others = {fate for one, fate in found.items() if one != self._canary}
+        if self._canary in ids - self._vanished and UNTOUCHED not in others and (self._stopped or self._vanished):
+            # The trial purge came before Warren could act, so only the other records tell what it would have done.
+            gone = others == {REMOVED} and self._canary not in self._present
+            found[str(self._canary)] = REMOVED if gone else UNDECIDED
+        return found
+
     @property
     def removed_by_warren(self) -> set[str]:
-        """The ids of the records that no longer exist, and that Warren removed or stopped by itself."""
-        handled = self._handled
-        if self._canary and handled and self._seen.keys() - self._orphaned - self._in_use - handled == {self._canary}:
-            # If Warren removed all other records, assume that it would also have removed the trial-purged one.
-            handled.add(self._canary)
-        return handled - self._present.keys()
+        """The ids of the records that Warren removed by itself."""
+        return self._vanished | {one for one, fate in self.fates().items() if fate == REMOVED}
 
     @property
     def left_behind(self) -> int:
-        """The number of records of the deleted services that had to be purged or still exist."""
-        return len(self._seen.keys() - self._orphaned - self._in_use - self.removed_by_warren)
+        """The number of records of the deleted services that Warren left untouched, or did not remove in time."""
+        return sum(fate in (UNTOUCHED, MARKED) for fate in self.fates().values())
 
 
 def _should_run(record: ContainerRecord) -> bool:

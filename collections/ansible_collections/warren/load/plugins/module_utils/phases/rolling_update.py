@@ -20,6 +20,12 @@ if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 
 SUFFIX = "-next"
+OWN_REGISTRY = ("127.0.0.1:5000/", "localhost:5000/")
+
+
+def has_second_tag(image: str) -> bool:
+    """Return whether the registry of the image archive, if it runs, also serves this image under another tag."""
+    return image.startswith(OWN_REGISTRY) and "@" not in image
 
 
 @dataclasses.dataclass(frozen=True)
@@ -31,6 +37,7 @@ class Options:
     retag: bool = False
     interval: float = 0.1
     stop_timeout: float = 30.0
+    _own_registry: bool = False
 
     def __post_init__(self) -> None:
         check_run_id(self.run_id)
@@ -38,7 +45,7 @@ class Options:
 
     def image_after(self, current: str) -> str:
         """Return the image to update a service to, given its ``current`` image."""
-        if self.image or not self.retag:
+        if self.image or not (self.retag or (self._own_registry and has_second_tag(current))):
             return self.image or current
         name = current.partition("@")[0]
         name += "" if ":" in name.rpartition("/")[2] else ":latest"

@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 import time
 import typing as t
 from collections import Counter
@@ -17,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cl
 from ansible_collections.warren.load.plugins.module_utils.units import clock
 
 from .final_checks import FinalChecks
+from .leftovers import MARKED, UNTOUCHED, count_fates
 from .observing import Observer, check_positive, check_run_id, is_running
 
 if t.TYPE_CHECKING:
@@ -68,20 +70,27 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
                 break  # all deletes were acknowledged, so do not repeat them, even if a service is still listed
     observer = Observer(cluster, leader_only=True, time_left=reporter.time_left)
     end = time.monotonic() + options.seconds
-    while (left := end - time.monotonic()) > 0 and not reporter.stopped():
+    cleanup.leftovers.patience = math.inf  # no purge follows
+    while ((left := end - time.monotonic()) > 0 or cleanup.leftovers.being_removed) and not reporter.stopped():
+        text = f"{len(cleanup.services_left)} services and {len(cleanup.containers_left)} container records left"
+        done = options.seconds - max(0.0, left)
+        reporter.progress(int(done), int(options.seconds), "s", f"{clock(done)} of {clock(options.seconds)}, {text}")
+        await reporter.pause(min(options.interval, max(0.05, left) if left > 0 else RETRY_PAUSE))
         try:
             await cleanup.look()
         except WarrenError as error:
             cleanup.retries.failed(error)
-        text = f"{len(cleanup.services_left)} services and {len(cleanup.containers_left)} container records left"
-        done = options.seconds - left
-        reporter.progress(int(done), int(options.seconds), "s", f"{clock(done)} of {clock(options.seconds)}, {text}")
-        await reporter.pause(min(options.interval, max(0.05, left)))
     if reporter.stopped():
         reporter.end_early()
     listed = await cleanup.retries(observer.services)
     services, left = {one.id for one in listed}, sum(options.owns(one.name) for one in listed)
     records = [one for one in await cleanup.retries(observer.containers) if options.owns(one.service_name)]
+    cleanup.leftovers.observe({one.id: one for one in records}, services)
+    orphans = {
+        one.id: UNTOUCHED if one.desired_state == "running" else MARKED
+        for one in records
+        if one.service_id not in services
+    }
     deleted = len(cleanup.services) - left
     text = f"{deleted} services deleted, {len(records)} container records left"
     reporter.progress(int(options.seconds), int(options.seconds), "s", text, now=True)
@@ -91,7 +100,8 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
         "deleted": deleted,
         "services_left": left,
         "records_left": len(records),
-        "orphans": sum(one.service_id not in services for one in records),
+        "orphans": len(orphans),
+        "fates": count_fates((orphans | cleanup.leftovers.fates()).values()),
         "running": sum(is_running(one) for one in records),
         "states": dict(Counter(one.actual_state for one in records).most_common()),
         **cleanup.deletes.measurements(),

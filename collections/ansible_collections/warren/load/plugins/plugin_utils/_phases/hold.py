@@ -52,7 +52,7 @@ def _section(document: Results) -> Iterator[Entry]:
     if churn := tree_at(held, "churn"):
         text = f"{churn['deleted']} deleted, {churn['created']} created in {churn['cycles']} cycles"
         yield fact("Services Replaced", text + (f", {churn['failed']} failed" if churn["failed"] else ""))
-        yield fact("Records Left Behind", f"{churn['records_left']}, {churn['records_purged']} of them purged")
+        yield fact("Records Left Behind", f"{churn['records_left']}; the run purged {churn['records_purged']}")
         yield from percentiles("Create Time", churn["create_time"], "p50 p95 max")
         yield from percentiles("Create to Running", churn["to_running"], "p50 p95 max")
     for name, key, unit in (

@@ -8,8 +8,8 @@ from __future__ import annotations
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.images import image_name_error
 from ansible_collections.warren.load.plugins.module_utils.api.rollouts import UPDATE, unsupported_message
-from ansible_collections.warren.load.plugins.module_utils.phases.rolling_update import SUFFIX
-from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.module_utils.phases.rolling_update import SUFFIX, has_second_tag
+from ansible_collections.warren.load.plugins.module_utils.units import many, some
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
@@ -28,7 +28,7 @@ class RollingUpdate(Rollout):
 
     def arguments(self, options: Options) -> Arguments:
         own = {"image": options["update_image"], "retag": rollout_options(options)["retag"]}
-        return super().arguments(options) | own
+        return super().arguments(options) | own | {"_own_registry": rollout_options(options)["own_registry"]}
 
     def deadline(self, options: Options) -> float:
         """Return a deadline that is long enough even if Warren stops and replaces one replica at a time."""
@@ -48,7 +48,8 @@ class RollingUpdate(Rollout):
         hollow = bool(settings.get("sandbox")) and not settings.get("container_hosts")
         if image and not hollow and (wrong := image_name_error(image, "update_image")):
             raise StepError(wrong, "update_image")
-        return {"update_image": image, "retag": hollow}
+        served = bool(settings.get("ours") and settings.get("image_archive"))
+        return {"update_image": image, "retag": hollow, "own_registry": served}
 
     def estimate(self, options: Options) -> Span:
         """Estimate the update's duration. At best Warren replaces all replicas at once, and at worst one at a time."""
@@ -57,13 +58,18 @@ class RollingUpdate(Rollout):
         return 0.0, min(longest, self.deadline(options))
 
     def describe(self, options: Options) -> Lines:
-        retag = rollout_options(options)["retag"]
-        default = f"a made-up tag ({SUFFIX}) of their image" if retag else "their current image"
+        own = rollout_options(options)
+        images = [] if own["retag"] else options["images"]
+        same = [one for one in images if not (own["own_registry"] and has_second_tag(one))]
+        default = f"a new tag ({SUFFIX}) of their image" + " where possible" * bool(same)
+        if same and same == images:
+            default = "their current image"
         image = options["update_image"] or default
         yield "Updates", f"all services at once, {many(options['containers'], 'container')}, to {image}"
-        if not (options["update_image"] or retag):
+        if same and not options["update_image"]:
             yield (
                 NOTE,
-                "The rolling update redeploys the same image, since the workers may be unable to pull another. The run "
-                "assumes that Warren still replaces the replicas. To change the image, set warren_load_update_image.",
+                f"The rolling update redeploys {some(same, 2)} unchanged, since the workers may be unable to pull "
+                "another image. The run assumes that Warren still replaces the replicas. To change the image, set "
+                "warren_load_update_image.",
             )

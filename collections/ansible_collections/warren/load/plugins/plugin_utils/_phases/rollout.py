@@ -39,6 +39,7 @@ class RolloutOptions(Options):  # pylint: disable=duplicate-bases
     containers_created: int
     most_replicas: int
     retag: bool  # whether the rolling update switches to a dummy tag of the current image
+    own_registry: bool  # whether the workers can pull from the registry of the image archive
 
 
 def rollout_options(options: Options) -> RolloutOptions:

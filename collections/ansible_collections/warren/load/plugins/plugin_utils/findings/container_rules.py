@@ -9,6 +9,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import PLACEMENT
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     SCHEDULER_TICK,
 )
@@ -142,7 +143,7 @@ def placement(evidence: Evidence) -> Iterator[Finding]:
     most = nodes[name]
     if most == total:
         sentence = f"{total} of {total} containers were placed on one of {ready} nodes"
-        yield Finding("placement", "warning", sentence, "Known in v1.6.0: docs/known-defects.md#placement.")
+        yield Finding("placement", "warning", sentence, PLACEMENT.link)
     elif most > math.ceil(total / ready) and (most >= 2 * total / ready or most > 0.6 * total):
         sentence = f"{most} of {total} containers were placed on {name}, one of {ready} nodes"
         yield Finding("placement", "warning", sentence)
@@ -165,7 +166,7 @@ def scheduling(evidence: Evidence) -> Iterator[Finding]:
             "scheduler-period",
             "warning" if changed and measured > usual else "note",
             f"The scheduler ran every {number(measured)} s",
-            f"In v1.6.0 it runs every {number(usual)} s." if changed and evidence.clock_factor == 1 else "",
+            f"The plan assumed {number(usual)} s." if changed and evidence.clock_factor == 1 else "",
         )
     if (rate := evidence.value("await.scheduler.rate")) and (took := evidence.value("await.scheduler.duration")):
         sentence = f"The scheduler placed the load in {number(took)} s, at {number(rate / 60)} containers a second"

@@ -12,6 +12,11 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    FORGOTTEN_CONTAINERS,
+    PLACEMENT,
+    RECORDS,
+)
 from ansible_collections.warren.load.plugins.module_utils.node import journald
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
 
@@ -20,12 +25,13 @@ from .diagnosis_input import ClusterInfo, HostEvidence, Process, SymptomMatch
 BUSY_CPU_PERCENT = 90.0  # a manager that uses at least this percentage of a core may be the bottleneck
 MIN_FREE_DISK_BYTES = 1 << 30  # bytes below which a disk counts as full
 MEMORY_LIMITS = {"manager": 512 << 20, "worker": 256 << 20}  # critical limits in bytes, from Warren's guide
-HEARTBEAT_TIMEOUT = 30.0  # seconds without a heartbeat after which Warren marks a node down
+HEARTBEAT_TIMEOUT = 30.0  # seconds without a heartbeat after which a node is reported, even if it is listed as ready
 MAX_CLOCK_SKEW = 5.0  # seconds that a heartbeat's timestamp may lie in the future
 CRASH_LOOP_AGE = 60.0  # a container that exits within this many seconds counts towards a crash loop
 CRASH_LOOP_COUNT = 3
 MANY_STOPPED_CONTAINERS = 10  # report a host with at least this many stopped containers
 MAX_NAMES = 5  # the maximum number of names in a message
+_RESTART = "Start the manager with cluster-up. Only if that fails, run cluster-down -e wipe=true first"
 
 
 @dataclasses.dataclass(frozen=True)
@@ -149,19 +155,13 @@ def check_managers_running(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         signs = row.get("signs", {})
         remedy = "Start it with cluster-up"
         if "bootstrap" in signs:
-            remedy = "Warren cannot start on a used data directory: run cluster-down -e wipe=true, then cluster-up"
+            remedy = "It refused to start on a used data directory: run cluster-down -e wipe=true, then cluster-up"
         elif "in_use" in signs:
-            remedy = (
-                "Another program uses one of the manager's ports (Warren then exits with code 0): stop that program, "
-                "then run cluster-up"
-            )
+            remedy = "Another program uses one of the manager's ports: stop that program, then run cluster-up"
         elif "disk" in signs:
-            remedy = "Free disk space on the host, then run cluster-down -e wipe=true and cluster-up"
+            remedy = f"Free disk space on the host. {_RESTART}"
         elif "panic" in signs:
-            remedy = (
-                "The manager's log has the stack trace. To create a new cluster, run cluster-down -e wipe=true, then "
-                "cluster-up"
-            )
+            remedy = f"The manager's log has the stack trace. {_RESTART}"
         stopped.setdefault(remedy, {})[host] = _exit_evidence(row)
     for remedy, known in stopped.items():
         several = "{count} managers are not running: {who}."
@@ -251,8 +251,7 @@ def check_leader(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         },
         "{who} lost and regained the leadership repeatedly.",
         "{count} managers lost and regained the leadership repeatedly: {who}.",
-        "Give the managers idle CPUs, a fast disk and a fast network. cluster-up reconnects hollow workers to the new "
-        "leader.",
+        "Give the managers idle CPUs, a fast disk and a fast network.",
     )
 
 
@@ -330,9 +329,9 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         yield Finding(
             "nodes",
             f"{_names(each['name'] for each in late)} sent no heartbeat for too long.",
-            f"The oldest heartbeat is {max(ages, default=0):.0f} s old; the limit is {HEARTBEAT_TIMEOUT:.0f} s.",
-            "Look for heartbeat errors in the workers' logs. If the leader has changed, restart the workers "
-            "(cluster-down, cluster-up).",
+            f"The oldest heartbeat is {max(ages, default=0):.0f} s old, and Warren lists "
+            f"{many(sum(each['status'] == 'down' for each in late), 'node')} as down.",
+            _heartbeat_remedy(picture),
         )
     ahead = [each["name"] for each in cluster["node_list"] if (each["heartbeat_age"] or 0) < -MAX_CLOCK_SKEW]
     if ahead:
@@ -346,7 +345,7 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         yield Finding(
             "scheduler",
             f"There are {cluster['services']} services and no ready worker, so no container is placed.",
-            "The scheduler creates no container records without a ready node.",
+            f"The cluster lists {many(len(cluster['node_list']), 'node')}.",
             "See the workers above.",
         )
     counts = [sum(each["containers"].values()) for each in cluster["node_list"]]
@@ -355,14 +354,14 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "placement",
             f"All {sum(counts)} containers are on one node.",
             f"The cluster has {len(counts)} nodes.",
-            "Check how the scheduler breaks ties. Known in v1.6.0: docs/known-defects.md#placement.",
+            f"Check how the scheduler breaks ties. {PLACEMENT.link}",
         )
     if cluster.get("orphans"):
         yield Finding(
             "orphans",
             f"{cluster['orphans']} container records belong to services that are deleted.",
-            "Known in v1.6.0: docs/known-defects.md#deleted-services.",
-            "The playbook `cleanup` removes them.",
+            "ListContainers still returns them.",
+            f"Warren may still be removing them. If they stay, the playbook `cleanup` removes them. {RECORDS.link}",
         )
     ended = cluster.get("ended", {})
     explained = False
@@ -409,8 +408,17 @@ def check_scheduling(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             "workers",
             f"Heartbeats of {_names(name for name, _sign in beats)} failed.",
             f"{beats[0][0]}, {beats[0][1]['count']} times: {_format_symptom(beats[0][1])}",
-            "If the leader has changed, restart the workers (cluster-down, cluster-up); otherwise the leader is slow.",
+            _heartbeat_remedy(picture),
         )
+
+
+def _heartbeat_remedy(picture: ClusterSnapshot) -> str:
+    if picture.symptom_matches("not_leader", "worker"):
+        return "Workers logged that their manager is not the leader: run cluster-up to connect them to the leader."
+    return (
+        "Look for heartbeat errors in the workers' logs. If the workers cannot reach the leader, cluster-up reconnects "
+        "them; if their calls time out, the leader may be slow."
+    )
 
 
 def _container_age(line: str, ended: dict[str, float]) -> float | None:
@@ -450,8 +458,7 @@ def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         },
         "Stopped containers pile up on {who}.",
         "Stopped containers pile up on {count} hosts: {who}.",
-        "The playbook `cleanup` removes the containers of load tests. "
-        "Known in v1.6.0: docs/known-defects.md#forgotten-containers.",
+        f"The playbook `cleanup` removes the containers of load tests. {FORGOTTEN_CONTAINERS.link}",
     )
     unknown, missing = {}, {}
     own = {host: [nodes[name] for name in picture.node_ids(host) if name in nodes] for host in seen}
@@ -476,7 +483,7 @@ def check_container_records(picture: ClusterSnapshot) -> t.Iterator[Finding]:
         "{who} runs containers of which Warren has no record.",
         "{count} hosts run containers of which Warren has no record: {who}.",
         "The playbook `cleanup` removes the containers of load tests; add -e orphans=remove to remove all unknown "
-        "containers. Known in v1.6.0: docs/known-defects.md#forgotten-containers.",
+        f"containers. {FORGOTTEN_CONTAINERS.link}",
     )
     yield from _grouped_finding(
         "containers",
@@ -503,8 +510,7 @@ def check_endpoints(picture: ClusterSnapshot) -> t.Iterator[Finding]:
             },
             f"{{who}} serves no profiles or metrics on port {port}.",
             f"{{count}} {kind}s serve no profiles or metrics on port {port}: {{who}}.",
-            "Another program may be using the port, which Warren does not report. Workers need --enable-pprof; "
-            "cluster-up sets that flag.",
+            "Another program may be using the port. Workers need --enable-pprof; cluster-up sets that flag.",
         )
     managing = {host for host, _row in picture.expected_processes("manager")}
     yield from _grouped_finding(

@@ -123,9 +123,10 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
 
 def _leaked_records(evidence: Evidence) -> Iterator[Finding]:
     failing = tree_at(evidence.measurements, "failing")
-    if count_at(failing, "leaked"):
+    if leaked := count_at(failing, "leaked"):
+        did = "hollow workers left" if evidence.count("hollow.limits.forgotten_stops") >= leaked else "leaked"
         sentence = (
-            f"Warren replaced {read(failing, 'replacements')} failing containers a minute, and leaked "
+            f"Warren replaced {read(failing, 'replacements')} failing containers a minute, and {did} "
             f"{read(failing, 'leak_rate')} of their records a minute"
         )
         yield Finding("failed-records", "problem", sentence, describe_reply_limit(failing))

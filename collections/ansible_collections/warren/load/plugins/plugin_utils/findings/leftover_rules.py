@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FORGOTTEN_CONTAINERS, RECORDS
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     read,
@@ -16,6 +17,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
     texts_at,
     tree_at,
 )
+from ansible_collections.warren.load.plugins.plugin_utils.results.record_fates import Fates, record_fates
 
 from .evidence import MAX_HOSTS_NAMED, Evidence, Finding
 
@@ -27,8 +29,17 @@ _LEAKED = {
     "containers": "running for each service that was deleted",
     "containers_known": "in containerd for each service that was deleted",
 }
-_WHY_RECORDS = "Known in v1.6.0: docs/known-defects.md#deleted-services."
 _WHY_DATABASE = "Leftover container records may explain the growth."
+
+
+def _why_left(left: int, fates: Fates) -> str:
+    """Explain ``left`` records of deleted services by what the run saw of them."""
+    reasons = (
+        (left - fates.marked - fates.forgotten, RECORDS.link),
+        (fates.marked, f"Warren marked {fates.marked} for shutdown, but had not removed them when the wait ended."),
+        (fates.forgotten, f"Warren marked {fates.forgotten} for shutdown, but hollow workers did not report the stop."),
+    )
+    return " ".join(text for count, text in reasons if count > 0)
 
 
 def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
@@ -48,7 +59,7 @@ def hold_phase_problems(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"{many(deleted, 'service')} that {'was' if deleted == 1 else 'were'} replaced left "
             f"{many(left, 'container record')} behind{rest}",
-            _WHY_RECORDS,
+            _why_left(left, record_fates(evidence.measurements, "hold.churn")),
         )
     if churn["late"]:
         cycles = evidence.format_count("hold.churn.cycles", "churn cycle")
@@ -67,12 +78,14 @@ def service_leaks(evidence: Evidence) -> Iterator[Finding]:
     if each:
         running = evidence.count("leaks.still_running")
         still = f", and {running} of them still have the desired state running" if running else ""
+        left, fates = round(each * churned), record_fates(evidence.measurements, "settle")
+        who = "Hollow workers left" if fates.forgotten == left else "Warren leaks"
         yield Finding(
             "leaked-records",
             "problem",
-            f"Warren leaks container records: {churned} services were deleted and {round(each * churned)} of their "
+            f"{who} container records: {churned} services were deleted and {left} of their "
             f"records remained, {number(each)} per service{still}",
-            _WHY_RECORDS,
+            _why_left(left, fates),
         )
     elif each == 0:
         yield Finding("no-leaked-records", "note", f"{churned} deleted services left no container record behind")
@@ -103,7 +116,7 @@ def containers_left(evidence: Evidence) -> Iterator[Finding]:
             "warning",
             f"Warren left {many(running + stopped, 'container')} of the run on the hosts: {running} were running, "
             f"{stopped} had exited; {removed} {'was' if removed == 1 else 'were'} removed",
-            "Known in v1.6.0: docs/known-defects.md#forgotten-containers.",
+            FORGOTTEN_CONTAINERS.link,
         )
     for row in evidence.table("containers.silent")[:MAX_HOSTS_NAMED]:
         lasted = "until the end of the run" if row["seconds"] is None else f"for {read(row, 'seconds')} s"
@@ -131,7 +144,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             stayed = f"{evidence.format_count('settle.services_left', 'service')} and {records} of deleted services"
         yield Finding("kept", "note", f"{stayed} stayed on the cluster because warren_load_keep is set")
         return
-    purged, left = evidence.count("cleanup.containers_purged"), evidence.count("cleanup.containers_left")
+    left = evidence.count("cleanup.containers_left")
     if services := evidence.count("cleanup.services_left"):
         yield Finding("services-left", "problem", f"{many(services, 'service')} of the run could not be deleted")
     stuck = evidence.count("cleanup.stuck")
@@ -140,7 +153,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "records-stuck",
             "problem",
             f"{many(stuck, 'container record')} of the run could not be removed, and their node is gone",
-            "Known in v1.6.0: docs/known-defects.md#deleted-services.",
+            RECORDS.link,
         )
     if left > stuck:
         why = "; ".join(texts_at(evidence.measurements, "cleanup.why_left"))
@@ -155,17 +168,24 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
     if orphans and not evidence.get("leaks"):
         sentence = f"Cleanup found {many(orphans, 'container record')} whose service had been deleted earlier"
         yield Finding("orphans", "note", sentence)
-    duration = evidence.value("cleanup.duration")
+    yield from _cleaned_records(evidence)
+
+
+def _cleaned_records(evidence: Evidence) -> Iterator[Finding]:
+    """Report who removed the records of the services that the cleanup deleted."""
+    purged, duration = evidence.count("cleanup.containers_purged"), evidence.value("cleanup.duration")
     within = f" in {number(duration)} s" if duration is not None else ""
+    fates = record_fates(evidence.measurements, "cleanup")
     if behind := evidence.count("cleanup.containers_left_behind"):
         discarded = evidence.value("cleanup.containers_discarded") is not None
         fate = "they went away with the cluster" if discarded else f"the run removed {purged}{within}"
-        sentence = f"DeleteService left {many(behind, 'container record')} behind; {fate}"
-        yield Finding("records-purged", "note", sentence, _WHY_RECORDS)
+        who = "Hollow workers" if fates.forgotten == behind else "DeleteService"
+        sentence = f"{who} left {many(behind, 'container record')} behind; {fate}"
+        yield Finding("records-purged", "note", sentence, _why_left(behind, fates))
     elif purged:
         yield Finding("records-purged", "note", f"The cleanup removed {many(purged, 'container record')}{within}")
     if removed := evidence.count("cleanup.containers_removed_by_warren"):
-        sentence = f"Warren itself removed or stopped {many(removed, 'container record')} of the deleted services"
+        sentence = f"Warren itself removed {many(removed, 'container record')} of the deleted services"
         yield Finding("records-removed", "note", sentence)
 
 

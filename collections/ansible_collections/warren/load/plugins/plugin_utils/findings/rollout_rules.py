@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ROLLING_UPDATE
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     counts_at,
@@ -50,7 +51,7 @@ def downtime(evidence: Evidence) -> Iterator[Finding]:
         seen, possible = value_at(one, "services_down"), value_at(one, "services_down.high")
         services, resolution = many(int(require(one, "services")), "service"), read(one, "resolution")
         if seen:
-            known = " Known in v1.6.0: docs/known-defects.md#rolling-updates." if "images" in one else ""
+            known = f" {ROLLING_UPDATE.link}" if "images" in one else ""
             yield Finding(
                 f"downtime-{key}",
                 "problem",
@@ -77,6 +78,8 @@ def not_stopped(evidence: Evidence) -> Iterator[Finding]:
     severity, because = "warning", "Either their workers did not stop them, or the workers did not report it."
     if evidence.count("retired.observed"):
         severity, because = "note", "The workers that could be observed did stop them, but did not report it."
+        if evidence.count("hollow.limits.forgotten_stops"):
+            because = "Hollow workers did stop them, but forgot to report it."
     for key, one in rollouts(evidence.measurements).items():
         if one["not_stopped"] and not one["unconverged"]:
             yield Finding(

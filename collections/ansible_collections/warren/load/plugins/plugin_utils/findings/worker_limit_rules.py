@@ -1,28 +1,30 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""Findings about the limits of Warren's worker that hollow workers ran into. PRIVATE to the collection."""
+"""Findings about what hollow workers caused by imitating v1.6.0's worker. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 import typing as t
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import (
-    MAX_REPLY_BYTES,
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    ORPHANS,
     RECONNECT,
     REPLY_SIZE,
     STOP_REPORTS,
+    Defect,
 )
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 
 from .evidence import Evidence, Finding
 
 
 class _Limit(t.NamedTuple):
-    """A limit's repair, the id prefixes of the objectives that it can fail, and their families (report/causes.py)."""
+    """A defect, the id prefixes of the objectives that it can fail, and their families (objectives/causes.py)."""
 
-    repair: str
+    defect: Defect
     objectives: tuple[str, ...]
     families: str
 
@@ -47,29 +49,34 @@ def limits(evidence: Evidence) -> Iterator[Finding]:
             evidence,
             _REPLY_SIZE,
             f"Hollow workers rejected the reply to {many(rejected, 'poll')} as larger than {MAX_REPLY_BYTES >> 20} "
-            "MiB, like Warren's worker, which then starts and stops no container",
+            "MiB, and meanwhile started and stopped no container",
         )
     if forgotten := evidence.count("hollow.limits.forgotten_stops"):
+        # Records that Warren never marked for shutdown fail the leak objectives with any worker.
+        untouched = evidence.count("settle.fates.untouched")
         yield _finding(
             evidence,
-            _STOP_REPORTS,
-            f"Hollow workers forgot {many(forgotten, 'stopped container')} before a heartbeat reported the stop, like "
-            "Warren's worker; Warren never deletes such a record",
+            _STOP_REPORTS._replace(objectives=("failed-records",)) if untouched else _STOP_REPORTS,
+            f"Hollow workers forgot {many(forgotten, 'stopped container')} before a heartbeat reported the stop",
         )
+    # The run's own purge takes records away too, so the count alone says nothing about Warren.
+    by_warren = any(map(evidence.count, ("retired.not_stopped", "settle.fates.removed", "hold.churn.fates.removed")))
+    if by_warren and (kept := evidence.count("hollow.limits.kept_without_record")):
+        sentence = f"Hollow workers went on running {many(kept, 'container')} that Warren no longer listed"
+        yield _finding(evidence, _Limit(ORPHANS, (), ""), sentence)
     if slow := evidence.count("hollow.limits.slow_reconnects"):
         waited = evidence.count("hollow.limits.seconds_waited") / slow / evidence.clock_factor
         yield _finding(
             evidence,
             _RECONNECT,
-            f"Before {many(slow, 'successful reconnect')}, hollow workers backed off for {number(waited)} s on "
-            "average, like Warren's worker",
+            f"Before {many(slow, 'successful reconnect')}, hollow workers backed off for {number(waited)} s on average",
         )
 
 
 def _finding(evidence: Evidence, limit: _Limit, sentence: str) -> Finding:
-    because = f"If you have repaired that in the worker, add {limit.repair} to warren_load_repairs."
+    because = limit.defect.imitation
     if command := evidence.real_workers_command:
         because += f" To confirm it, repeat the run on hosts with real workers (docs/hosts.md): {command}"
     if not any(str(name).startswith(limit.objectives) for name in evidence.missed):
-        return Finding(f"worker-limit-{limit.repair}", "warning", sentence, because)
-    return Finding(f"cause-{limit.families}-{limit.repair}", "problem", sentence, because)
+        return Finding(f"worker-limit-{limit.defect.id}", "warning", sentence, because)
+    return Finding(f"cause-{limit.families}-{limit.defect.id}", "problem", sentence, because)

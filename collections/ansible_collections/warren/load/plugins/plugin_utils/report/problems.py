@@ -77,7 +77,7 @@ _NEXT_STEPS = {
     "invalid": "Run again on an idle host, or give the generator a host of its own.",
     "inconclusive": (
         "Run again with more samples: raise warren_load_latency_calls for latency, warren_load_services for creates "
-        "and containers, or warren_load_hold for growth."
+        "and containers, warren_load_rounds for leaks, or warren_load_hold for growth."
     ),
 }
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import IMITATED_WORKER, hollow_repairs
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
-from ansible_collections.warren.load.plugins.module_utils.units import dimension, many, number, quantity, some
+from ansible_collections.warren.load.plugins.module_utils.units import all_of, dimension, many, number, quantity, some
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import display_path as shown
 from ansible_collections.warren.load.plugins.plugin_utils._common.wording import highest_rate_text, rate_text
 from ansible_collections.warren.load.plugins.plugin_utils._phases import standalone_phase
@@ -161,15 +162,25 @@ def limit_text(entry: Judgement, level: str) -> str:
 
 def mark_sentence(mark: str, document: Results) -> str:
     """Return the sentence that explains one of a run's marks."""
+    if mark != "hollow":
+        return MARK_SENTENCES.get(mark, mark)
     ready, hollow = (document["environment"].get(name) for name in ("workers_ready", "hollow_workers"))
-    if mark == "hollow" and isinstance(ready, int) and isinstance(hollow, int) and 0 < hollow < ready:
-        return f"Hollow workers ({hollow} of {ready}) report containers but run none."
-    if mark == "hollow" and _starts_real_managers(document["run"]):
-        return (
-            "The workers are hollow, so Warren's worker code did not run. To test it, add "
-            "-e warren_load_worker_kind=real."
-        )
-    return MARK_SENTENCES.get(mark, mark)
+    imitate = f"imitate {_imitated_worker(document)}"
+    if isinstance(ready, int) and isinstance(hollow, int) and 0 < hollow < ready:
+        return f"Hollow workers ({hollow} of {ready}) run no containers, and {imitate}."
+    if _starts_real_managers(document["run"]):
+        return f"The workers are hollow, and {imitate}. To test your build's, add -e warren_load_worker_kind=real."
+    return f"The workers are hollow: they run no containers, and {imitate}."
+
+
+def _imitated_worker(document: Results) -> str:
+    """Name the worker that the hollow ones imitate, by their own statistics or else by the run's settings."""
+    own, settings = tree_at(document, "measurements.hollow"), tree_at(document, "run.settings")
+    asked = hollow_repairs(texts_at(settings, "repairs"), texts_at(settings, "fixed"))
+    lifted = texts_at(own, "repairs") if "repairs" in own else asked
+    without = f" without the defect{'s' * (len(lifted) > 1)} {all_of(lifted)}" if lifted else ""
+    changes = own.get("mode", settings.get("heartbeats")) == "changes"
+    return IMITATED_WORKER + without + ", but report only changes" * changes
 
 
 def _starts_real_managers(run: Mapping[str, object]) -> bool:

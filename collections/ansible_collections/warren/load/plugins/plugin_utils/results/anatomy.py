@@ -49,8 +49,8 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     Return [] if the run never waited for its containers, or did so in several rounds.
 
     In each row, ``low`` and ``high`` are bounds on the mean, or None if it is unknown. ``timer`` is the period of the
-    Warren timer that the stage waits for, if any. The scheduler's period is measured. The workers' periods are assumed
-    to be Warren's defaults.
+    Warren timer that the stage waits for, if any. The scheduler's period is measured. The workers' periods are known
+    only for hollow workers.
     """
 
     def mean(path: str) -> float | None:
@@ -63,10 +63,11 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     commit /= 1e3
     factor = value_of(environment.get("clock_factor")) or 1.0
     period = value_at(measurements, "latency.probes.scheduler_period")
+    process = mean("containers.create_to_process")
+    hollow = "hollow" in texts_at(run, "marks") and process is None  # hollow workers start no process
     timers = {
         "scheduler tick": period or 0.0,
-        "worker poll": WORKER_POLL / factor,
-        "heartbeat": HEARTBEAT / factor,
+        **({"worker poll": WORKER_POLL / factor, "heartbeat": HEARTBEAT / factor} if hollow else {}),
         "look": value_of(waited.get(WORST_RESOLUTION) or waited.get("create_to_running_resolution")) or 0.0,
     }
     found: dict[str, Span] = {"commit": (commit, commit)}
@@ -83,15 +84,13 @@ def anatomy(measurements: Measurements, run: Measurements, environment: Row) -> 
     total = mean("await.create_to_running")
     if placed and waited.get("settled") and total is not None:
         left = (total - scheduling - commit, total - scheduling)
-        process = mean("containers.create_to_process")
         if process is not None:
             apart = _clock_uncertainty(environment)
             begun = (process - scheduling - commit - apart, process - scheduling + apart)
             reported = (total - process - apart, total - process + apart)
-            found |= _split_bounds(begun, {"worker poll": timers["worker poll"], "start": math.inf})
-            found |= _split_bounds(reported, {name: timers[name] for name in ("heartbeat", "look")})
+            found |= _split_bounds(begun, {"worker poll": math.inf, "start": math.inf})
+            found |= _split_bounds(reported, {"heartbeat": math.inf, "look": timers["look"]})
         else:
-            hollow = "hollow" in texts_at(run, "marks")  # simulated (hollow) workers start no process
             others = [name for name in STEPS[3:] if not (hollow and name == "start")]
             found |= _split_bounds(left, {name: timers.get(name, math.inf) for name in others})
     rows: list[AnatomyRow] = []

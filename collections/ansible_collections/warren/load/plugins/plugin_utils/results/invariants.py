@@ -56,8 +56,9 @@ def describe_reply_limit(failing: Measurements) -> str:
     seconds = value_at(failing, "reply_limit_in")
     if seconds is None:
         return ""
-    limit = f"the records of {failing['fullest_node']} exceed the 4 MiB that a worker of v1.6.0 accepts in a poll"
+    limit = f"the records of {failing['fullest_node']} exceed 4 MiB, gRPC's default limit for a reply"
     if not seconds:
-        return f"Already {limit}, so it gets no more work."
+        return f"Already {limit}; a worker with that limit gets no more work."
     per, unit = (86400, "days") if seconds >= 172800 else (3600, "h") if seconds >= 7200 else (60, "min")
-    return f"In about {number(float(f'{seconds / per:.2g}'))} {unit}, {limit}; it then gets no more work."
+    rounded = number(float(f"{seconds / per:.2g}"))
+    return f"In about {rounded} {unit}, {limit}; a worker with that limit then gets no more work."

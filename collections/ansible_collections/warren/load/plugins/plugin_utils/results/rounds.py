@@ -85,6 +85,8 @@ def _measurements(rounds: list[Row]) -> Row:
     if deletes := _subtrees(rounds, "delete_time"):
         found["delete_time"] = _worst(deletes)
     if "orphans" in found:  # a settle step's leftover counts are already cumulative, so do not add them up
+        if fates := _subtrees(rounds, "fates"):
+            found["fates"] = fates[-1] | {"removed": _total(fates, "removed")}
         return found | {name: _total(rounds, name) for name in ("deleted", "duration")}
     for name in found:
         if name in ADDED:

@@ -12,7 +12,11 @@ import os
 import typing as t
 from dataclasses import replace
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import OF_HOLLOW_WORKERS, OF_THE_SIMULATOR
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    OF_HOLLOW_WORKERS,
+    OF_THE_SIMULATOR,
+    hollow_repairs,
+)
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 
 from . import fault_plans, folders, inventory, load_plan, processes
@@ -301,12 +305,7 @@ def node_flags(facts: Settings) -> dict[str, list[str]]:
     manager += [word for name in facts["defects"] for word in ("--defect", name)]
     manager += [word for name in facts["repairs"] if name not in OF_HOLLOW_WORKERS for word in ("--repair", name)]
     hollow = [*both, "--heartbeats", facts["heartbeats"], "--server-name", facts["tls_name"]]
-    hollow += [
-        word
-        for name in dict.fromkeys([*facts["repairs"], *facts["fixed"]])
-        if name in OF_HOLLOW_WORKERS
-        for word in ("--repair", name)
-    ]
+    hollow += [word for name in hollow_repairs(facts["repairs"], facts["fixed"]) for word in ("--repair", name)]
     # Nothing really runs in the sandbox or on the simulator, so hollow workers take any service there.
     hollow += [] if facts["sandbox"] or facts["simulated"] else ["--load-only"]
     hollow += ["--managers", facts["raft_map"]] if facts["raft_map"] else []

@@ -421,9 +421,9 @@ argument_specs:
         default: double
       warren_load_update_image:
         description: >-
-          Image that a rolling update deploys. The name must include the registry. By default each service is redeployed
-          with its current image. In a sandbox with only hollow workers, the current image is given a new, fictitious
-          tag.
+          Image that a rolling update deploys. The name must include the registry. By default an image from the
+          image archive gets a new tag, as does any image in a sandbox with only hollow workers. Other services are
+          redeployed with their current image.
         type: str
       # Capacity search
       warren_load_capacity_dimension:

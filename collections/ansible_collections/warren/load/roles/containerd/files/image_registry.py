@@ -61,6 +61,7 @@ COMPRESSIONS = {
 ATTACHMENT_MARKS = {"vnd.docker.reference.type", "io.containerd.manifest.subject"}
 # What Docker and Podman put before a short name, in order of precedence.
 IMPLIED_PREFIXES = ("", "localhost/", "docker.io/library/", "docker.io/")
+UPDATE_SUFFIX = "-next"  # a rolling update adds this to a tag, or removes it, to give the same image a new name
 
 Descriptor = dict[str, Any]
 
@@ -126,9 +127,14 @@ class Images:
         """Resolve a tag or digest to the digest of a manifest. Return "" if it names no image, or more than one.
 
         A name may leave out leading parts, such as the registry. If the archive has only one image, any tag matches it.
+        An unknown tag is also tried with UPDATE_SUFFIX removed or added.
         """
         if ":" in reference:
             return reference if reference in self._manifests else ""
+        other = reference.removesuffix(UPDATE_SUFFIX) + UPDATE_SUFFIX * (not reference.endswith(UPDATE_SUFFIX))
+        return self._tagged(repository, reference) or self._tagged(repository, other)
+
+    def _tagged(self, repository: str, reference: str) -> str:
         wanted = f"{repository}:{reference}"
         candidates = (
             *([prefix + wanted] for prefix in IMPLIED_PREFIXES),

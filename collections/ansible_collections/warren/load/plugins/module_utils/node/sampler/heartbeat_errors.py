@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: GPL-3.0-or-later
 """Finds out when a worker's heartbeats failed, from its log.
 
-Warren prints these errors without a time. The systemd journal adds one, so it is read after the run. A log file has to
-be followed while it grows.
+Warren may print these errors without a time. The systemd journal adds one, so it is read after the run. A log file has
+to be followed while it grows.
 
 PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
 """
@@ -19,9 +19,21 @@ from typing import IO
 from ansible_collections.warren.load.plugins.module_utils.node import journald
 
 METRIC = "heartbeats_failed"  # the number of errors since the sampler started
-ERROR = b"Heartbeat error: "
-JOURNAL_ENTRY = re.compile(rb"(\d+\.\d+) [^:]*: " + ERROR)
+# A line that speaks of a heartbeat and of a failure, in any order and format. A count of 0 or an empty error is none.
+ERROR = re.compile(
+    rb"(?i)^(?=.*(?<![a-z0-9/-])(?:send)?heart[ -]?beat)(?=.*(?<![a-z])(?<!\b0 )(?<!\bno )"
+    rb"(?:err|errors?|fail(?:ed|ures?|ing|s)?|cannot|could not|unable|timed out|missed|rejected|refused|exceeded)"
+    rb"(?![a-z])(?!\"?[=:] ?(?:0\b|<?nil|null|\"\")))"
+)
+COLOUR = re.compile(rb"\x1b\[[0-9;]*m")
+JOURNAL_ENTRY = re.compile(rb"(\d+\.\d+) [^:]*: (.*)")
+MAX_LINE = 1000  # the bytes of a line that are examined
 CHUNK = 1 << 20
+
+
+def is_error(line: bytes) -> bool:
+    line = line[:MAX_LINE].lower()
+    return b"beat" in line and bool(ERROR.match(COLOUR.sub(b"", line)))
 
 
 class Follower:
@@ -61,14 +73,15 @@ class Follower:
     def _read(self, stream: IO[bytes]) -> None:
         while chunk := stream.read(CHUNK):
             lines, _newline, rest = (self._rest + chunk.replace(b"\0", b"")).rpartition(b"\n")
-            self.count += (b"\n" + lines).count(b"\n" + ERROR)
-            self._rest = rest[: len(ERROR)]
+            self.count += sum(map(is_error, lines.split(b"\n")))
+            self._rest = rest[:MAX_LINE]
 
 
 def from_journal(location: str, cursor: str) -> dict[float, float | None]:
     """Return ``{Unix time: errors so far}`` for the journal's entries after ``cursor``, as far as they can be read."""
     found: dict[float, float | None] = {}
     with contextlib.suppress(OSError), journald.open_log(location, cursor, with_times=True) as stream:
-        for count, entry in enumerate(filter(None, map(JOURNAL_ENTRY.match, stream)), 1):
+        errors = (entry for entry in map(JOURNAL_ENTRY.match, stream) if entry and is_error(entry[2]))
+        for count, entry in enumerate(errors, 1):
             found[float(entry[1])] = count
     return found

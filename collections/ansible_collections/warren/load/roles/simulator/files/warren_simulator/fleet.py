@@ -4,13 +4,15 @@
 
 """A fleet: the calls, timers and statistics of the hollow workers that one process hosts.
 
-If its registration is rejected, a real worker exits. A fleet retries, and switches to the leader if it knows the
-leader's API address. After that it never fails over, like a real worker.
+If its registration is rejected, a real worker exits. A fleet retries for a while, and switches to the leader if it
+knows the leader's API address. After that it stays with its manager, like v1.6.0's worker, unless it has the repair
+`failover`.
 """
 
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import dataclasses
 import errno
 import json
@@ -26,11 +28,13 @@ from pathlib import Path
 import grpc
 
 from ansible_collections.warren.load.plugins.module_utils import hollow_log
+from ansible_collections.warren.load.plugins.module_utils.api import asyncio_compat
 from ansible_collections.warren.load.plugins.module_utils.api.call_times import CallTimes
-from ansible_collections.warren.load.plugins.module_utils.api.channel import Resolved, Security, resolve
+from ansible_collections.warren.load.plugins.module_utils.api.channel import Resolved, Security
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client, detect_dialect
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
+    DeadlineExceeded,
     NotLeader,
     WarrenError,
     classify,
@@ -38,18 +42,16 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     is_transient,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.hollow_nodes import HOLLOW_LABEL
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FAILOVER, RECONNECT, REPLY_SIZE
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, WORKER_POLL
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import (
-    MAX_REPLY_BYTES,
-    RECONNECT,
-    REPLY_SIZE,
-)
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES
 from ansible_collections.warren.load.plugins.module_utils.files import replacing
 
 from .connection import Connection
 from .foreign import ForeignReplicas
 from .hollow import Behaviour, HollowWorker
+from .leader_search import LeaderSearch
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -63,6 +65,8 @@ LATE_FRACTION = 0.1  # a timer counts as late if it is delayed by more than this
 QUIET_TIMEOUT = 60.0  # real seconds after which quiet mode expires
 STATS_INTERVAL = 1.0  # real seconds between writes of the stats file
 REGISTER_PAUSE = 0.5
+REGISTER_PATIENCE = 11.0  # real seconds without a new registration after which a fleet gives up; outlasts an election
+SEARCH_PAUSE = 0.2  # minimum real seconds between two searches for the leader
 MAX_CONCURRENT_REGISTRATIONS = 16
 MAX_ERROR_MESSAGES = 50  # maximum distinct error messages to count; further ones are counted as "other errors"
 OTHER_FILES = 64  # the open files that a fleet needs besides its workers' connections
@@ -87,7 +91,7 @@ class Counts:
 class FleetOptions:
     """The settings of a fleet of hollow workers: their ids, the manager they register with, and their behaviour.
 
-    ``managers`` maps Raft addresses to API addresses, to find the leader when a follower rejects a registration.
+    ``managers`` maps Raft addresses to API addresses, to find the leader.
     """
 
     node_ids: tuple[str, ...]
@@ -102,7 +106,6 @@ class FleetOptions:
     stats_file: str | None = None
     seed: int = 0
     address: str = "localhost"  # real workers register as "localhost" whatever their actual address
-    register_for: float | None = None  # seconds to keep retrying a registration; None retries forever
     until_eof: bool = False  # stop when the pipe on standard input is closed
 
 
@@ -138,10 +141,17 @@ class Fleet:
         self._address = options.manager
         self._stop = asyncio.Event()
         self._switch_lock = asyncio.Lock()
+        self._search = LeaderSearch(options.managers, options.security)
+        self._next_search = 0.0  # as a time.monotonic() value
+        self._has_choice = bool(set(options.managers.values()) - {options.manager})
+        self._follows = self._has_choice and FAILOVER.id in options.behaviour.repairs
+        self._call_failed = asyncio.Event()
+        self._stranded_calls = 0  # calls that failed while the workers would not try another manager
+        self._refusal: WarrenError | None = None  # the last answer to a registration since one succeeded
+        self._last_registration = 0.0  # as a time.monotonic() value
         self._foreign = ForeignReplicas(say)
-        self._client: Client
         # Keep old clients open after switching to the leader, because they may still have registrations in flight.
-        self._old_clients: list[Client] = []
+        self._clients: dict[str, Client] = {}  # by API address
         self._resolved: Resolved
         self._connections: dict[str, Connection] = {}  # by node id
         self._unswept: set[str] = set()  # the ids of the workers that have not polled since quiet mode ended
@@ -176,12 +186,13 @@ class Fleet:
         Raises WarrenError only during startup.
         """
         _allow_open_files(len(self.workers))
-        dialect = await self._connect(self.options.dialect)
+        dialect = await self._connect(self._address, self.options.dialect)
         tasks = [asyncio.create_task(self._stats_loop())] if self.options.stats_file else []
         try:
             await self._register_all(dialect)
             if not self._stop.is_set():
                 tasks += self._start_timers()
+                tasks += [asyncio.create_task(self._follow_leader())] if self._follows else []
                 self.say(f"Hollow workers are running: {len(self.registered)} registered with {self._address}.")
             tasks.append(asyncio.create_task(self._wait_for_stop()))
             # Wait for stop(), or for a background task to fail (on a full disk, for example) and raise its error.
@@ -194,33 +205,48 @@ class Fleet:
             await asyncio.gather(*tasks, return_exceptions=True)
             for connection in self._connections.values():
                 await connection.close()
-            for client in (self._client, *self._old_clients):
+            for client in self._clients.values():
                 await client.close()
+            await self._search.close()
         self.write_stats()
 
     async def _wait_for_stop(self) -> None:
         await self._stop.wait()
 
-    async def _connect(self, dialect: str) -> Dialect:
-        resolved = await asyncio.to_thread(resolve, self._address, self.options.security)
-        detected = await detect_dialect(self._address, resolved) if dialect == "auto" else Dialect(dialect)
-        self._client = Client(self._address, resolved, detected, name="hollow workers")
-        self._resolved = resolved
+    async def _connect(self, address: str, dialect: str) -> Dialect:
+        resolved = await self._search.resolved(address)
+        detected = await detect_dialect(address, resolved) if dialect == "auto" else Dialect(dialect)
+        if address not in self._clients:
+            self._clients[address] = Client(address, resolved, detected, name="hollow workers")
+        self._address, self._resolved = address, resolved
         return detected
+
+    @property
+    def _client(self) -> Client:
+        return self._clients[self._address]
 
     async def _register_all(self, dialect: Dialect) -> None:
         semaphore = asyncio.Semaphore(MAX_CONCURRENT_REGISTRATIONS)
+        self._last_registration = time.monotonic()
         tasks = [asyncio.create_task(self._register(worker, semaphore, dialect)) for worker in self.workers]
-        stopped = asyncio.create_task(self._stop.wait())
+        registrations = asyncio.gather(*tasks)
         try:
-            registrations = asyncio.gather(*tasks)
-            await asyncio.wait((registrations, stopped), return_when=asyncio.FIRST_COMPLETED)
-            if registrations.done():
-                registrations.result()
+            while not self._stop.is_set():
+                await asyncio.wait((registrations,), timeout=REGISTER_PAUSE / 2)
+                if registrations.done():
+                    registrations.result()
+                    return
+                self._check_progress()
         finally:
-            for task in (*tasks, stopped):
+            for task in tasks:
                 task.cancel()
-            await asyncio.gather(*tasks, stopped, return_exceptions=True)
+            await asyncio.gather(registrations, *tasks, return_exceptions=True)
+
+    def _check_progress(self) -> None:
+        """Raise Warren's answer once registrations have stalled. A manager that took some and refuses none is busy."""
+        if time.monotonic() - self._last_registration > REGISTER_PATIENCE and (self._refusal or not self.registered):
+            silence = f"{self._address} did not answer for {REGISTER_PATIENCE:g} s"
+            raise self._refusal or classify("DEADLINE_EXCEEDED", silence, "RegisterNode")
 
     async def _register(self, worker: HollowWorker, semaphore: asyncio.Semaphore, dialect: Dialect) -> None:
         # A RegisterNode request without resources crashes the manager.
@@ -233,7 +259,6 @@ class Fleet:
         request = message("RegisterNodeRequest")(
             id=worker.node_id, role="worker", address=self.options.address, resources=resources, labels=labels
         ).SerializeToString()
-        deadline = None if self.options.register_for is None else time.monotonic() + self.options.register_for
         async with semaphore:
             while True:
                 address = self._address
@@ -242,43 +267,50 @@ class Fleet:
                 except grpc.RpcError as rpc_error:
                     error = from_rpc(rpc_error, "RegisterNode")
                     self._count_error(error)
-                    if deadline is not None and time.monotonic() + REGISTER_PAUSE > deadline:
-                        raise error from rpc_error
-                    if not (
-                        isinstance(error, NotLeader)
-                        and await self._switch_to_leader(error.raft_address, address, dialect)
-                    ):
-                        await asyncio.sleep(REGISTER_PAUSE)
+                    if not isinstance(error, DeadlineExceeded):
+                        self._refusal = error
+                    named = error.raft_address if isinstance(error, NotLeader) else None
+                    await self._switch_to_leader(address, named)
+                    await asyncio.sleep(REGISTER_PAUSE)
                 else:
+                    self._refusal, self._last_registration = None, time.monotonic()
                     await self._open_connection(worker, dialect)
                     self.registered.append(worker.node_id)
                     return
 
     async def _open_connection(self, worker: HollowWorker, dialect: Dialect) -> None:
         """Connect now, so that the manager holds every connection before a run starts to watch its resources."""
-        eager = RECONNECT in worker.behaviour.repairs
+        eager = RECONNECT.id in worker.behaviour.repairs
         address, resolved = self._client.address, self._resolved
         connection = Connection(address, resolved, dialect, self.options.clock_factor, eager=eager)
         self._connections[worker.node_id] = connection
         await connection.connect()
 
-    async def _switch_to_leader(self, raft_address: str | None, refused_by: str, dialect: Dialect) -> bool:
-        """Reconnect the fleet to the leader at ``raft_address``. Return False if it is unknown or unreachable."""
+    async def _switch_to_leader(self, failed: str, raft_address: str | None = None) -> None:
+        """Leave the manager ``failed`` for the leader, if there is one. ``raft_address`` is the leader that it named."""
         async with self._switch_lock:
-            if self._address != refused_by:
-                return True  # another worker has already switched the fleet to a new manager
-            target = self.options.managers.get(raft_address or "", refused_by)
-            if target == refused_by:
-                return False
-            previous, self._address = self._client, target
-            try:
-                await self._connect(dialect.value)
-            except WarrenError as error:
-                self._address = refused_by
-                self._count_error(error)
-                return False
-            self._old_clients.append(previous)
-            return True
+            if not self._has_choice or self._address != failed or time.monotonic() < self._next_search:
+                return
+            if leader := self.options.managers.get(raft_address or "") or await self._search.find():
+                try:
+                    await self._connect(leader, self._client.dialect.value)
+                except WarrenError as error:
+                    self._count_error(error)
+            self._next_search = time.monotonic() + SEARCH_PAUSE
+
+    async def _follow_leader(self) -> None:
+        """Look for the leader after a failed call, and once per heartbeat: no call fails if followers forward."""
+        while True:
+            with contextlib.suppress(TimeoutError):
+                async with asyncio_compat.timeout(HEARTBEAT / self.options.clock_factor):
+                    await self._call_failed.wait()
+            before = self._address
+            if self._call_failed.is_set() or not await self._search.find(before):
+                await self._switch_to_leader(before)
+            self._call_failed.clear()
+            if self._address != before:
+                self.say(f"Hollow workers follow the leader to {self._address}.")
+            await asyncio.sleep(SEARCH_PAUSE)
 
     def _start_timers(self) -> list[asyncio.Task[None]]:
         tasks = []
@@ -321,10 +353,14 @@ class Fleet:
     async def _call(self, method: str, request: bytes, kind: str, node_id: str) -> bytes | None:
         counts: Counts = getattr(self, kind)
         counts.sent += 1
-        started = time.monotonic()
+        started, connection = time.monotonic(), self._connections[node_id]
+        if connection.address != self._address:  # each worker moves on its own timer, which spreads the handshakes
+            connection.move(self._address, self._resolved)
         try:
-            reply = await self._connections[node_id].call(method, request, self._deadline)
+            reply = await connection.call(method, request, self._deadline)
         except WarrenError as error:
+            self._call_failed.set()
+            self._stranded_calls += self._has_choice and not self._follows
             self.times.add_failure(method, error)
             counts.failed += 1
             if error.code == "DEADLINE_EXCEEDED":
@@ -347,7 +383,7 @@ class Fleet:
         reply = await self._call("ListContainers", worker.poll_request, "polls", worker.node_id)
         if reply is None:
             return
-        if len(reply) > MAX_REPLY_BYTES and REPLY_SIZE not in worker.behaviour.repairs:
+        if len(reply) > MAX_REPLY_BYTES and REPLY_SIZE.id not in worker.behaviour.repairs:
             # The manager has answered and refused nothing, so ``times`` counts the call as answered.
             self.polls.failed += 1
             self._count_error(classify("RESOURCE_EXHAUSTED", TOO_LARGE, "ListContainers"))
@@ -396,10 +432,13 @@ class Fleet:
             "limits": {
                 "rejected_replies": sum(worker.rejected_replies for worker in self.workers),
                 "forgotten_stops": sum(worker.forgotten_stops for worker in self.workers),
+                "kept_without_record": sum(worker.kept_without_record for worker in self.workers),
+                "stranded_calls": self._stranded_calls,
                 "slow_reconnects": sum(one.slow_reconnects for one in self._connections.values()),
                 "seconds_waited": round(sum(one.seconds_waited for one in self._connections.values())),
             },
             "mode": self.options.behaviour.heartbeats,
+            "repairs": sorted(self.options.behaviour.repairs),
             "quiet": self.quiet,
             "clock_factor": self.options.clock_factor,
             "errors": self.errors,
@@ -450,7 +489,7 @@ def run_fleet(
 ) -> None:
     """Run a fleet in the foreground until SIGTERM or SIGINT. SIGUSR1 turns quiet mode on; SIGUSR2 turns it off.
 
-    Raises WarrenError if the manager is unreachable or incompatible at startup.
+    Raises WarrenError if the manager is unreachable or incompatible at startup, or does not register the workers.
     """
 
     async def main() -> None:

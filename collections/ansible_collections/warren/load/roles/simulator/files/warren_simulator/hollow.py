@@ -9,7 +9,7 @@ It keeps them as Warren's worker does (pkg/worker/worker.go), bugs included:
 - A stopped container is forgotten after 2 s, whether or not a heartbeat has reported it. Heartbeats are 5 s apart, so
   60 % of these records are never deleted. With the repair `stop-reports`, every stop is reported until acknowledged.
 - A record's desired state is the only instruction. A container whose record is gone, or is said to have failed, keeps
-  running and is still reported.
+  running and is still reported. With the repair `orphans`, a container whose record is gone is dropped.
 
 Only the load test's cleanup gets a kinder worker: a container is dropped at once if its record carries the cleanup's
 mark, or has disappeared during a cleanup.
@@ -23,13 +23,10 @@ import random
 import typing as t
 from collections import Counter
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ORPHANS, STOP_REPORTS
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import is_foreign, run_id_of_failing
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import (
-    PURGE_MARK,
-    STOP_REPORTS,
-    STOPPED_RETENTION,
-)
+from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import PURGE_MARK, STOPPED_RETENTION
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterable
@@ -100,6 +97,7 @@ class LocalContainer:
     reported: bool = False
     exits: bool = False
     due: float | None = None
+    unlisted: bool = False  # whether it has been counted as running without a record
 
 
 class HollowWorker:
@@ -117,9 +115,10 @@ class HollowWorker:
         self.rejected_replies = 0
         self.on_change: Callable[[str, bool], None] | None = None  # gets a container's id, and whether it runs now
         self.forgotten_stops = 0  # stopped containers that were forgotten before any heartbeat carried them
+        self.kept_without_record = 0
         self.poll_request: bytes = message("ListContainersRequest")(node_id=node_id).SerializeToString()
         self._random = random.Random(f"{seed}/{node_id}")
-        self._leaks_shutdowns = STOP_REPORTS not in behaviour.repairs or "leaked-shutdown" in behaviour.defects
+        self._leaks_shutdowns = STOP_REPORTS.id not in behaviour.repairs or "leaked-shutdown" in behaviour.defects
         self._due: list[tuple[float, str]] = []  # heap of (due time, container id) of the containers' next changes
         self._last_reply: bytes | None = None
         self._empty_beat = EncodedHeartbeat(message("HeartbeatRequest")(node_id=node_id).SerializeToString(), {})
@@ -149,10 +148,17 @@ class HollowWorker:
                     self._start(record.id, record.image, now)
                 elif record.desired_state == "shutdown":
                     self._stop(record.id, held, record.actual_state, now)
-            if sweep:
-                for container_id in self.held.keys() - {record.id for record in records}:
-                    self._forget(container_id)
+            for container_id in self.held.keys() - {record.id for record in records}:
+                self._lose_record(container_id, sweep=sweep)
         self.advance(now)
+
+    def _lose_record(self, container_id: str, *, sweep: bool) -> None:
+        held = self.held[container_id]
+        if sweep or ORPHANS.id in self.behaviour.repairs:
+            self._forget(container_id)
+        elif held.state == RUNNING and not (held.stopping or held.unlisted):
+            held.unlisted = True
+            self.kept_without_record += 1
 
     def reject(self, reply: bytes, now: float) -> None:
         """Ignore a ListContainersResponse that is too large, except for purged records and foreign containers."""
@@ -264,13 +270,13 @@ class HollowWorker:
         """Return the heartbeats to send now.
 
         `full` mode returns one heartbeat with all container states, and `changes` mode returns the unreported states in
-        chunks. If ``quiet`` is set, return one heartbeat with only the containers of failing services, so that a purge
-        of other services does not change how fast they are replaced.
+        chunks. If ``quiet`` is set, return one heartbeat with only the stopped containers and those of failing
+        services, so that a purge of other records does not change how fast Warren removes and replaces these.
         """
         if not self.held:
             return [self._empty_beat]
         if quiet:
-            return [self._encode_beat(container_id for container_id, held in self.held.items() if held.exits)]
+            return [self._encode_beat(name for name, held in self.held.items() if held.exits or held.stopped)]
         if self.behaviour.heartbeats == "full":
             if self._full_beat is None:
                 self._full_beat = self._encode_beat(self.held)

@@ -17,12 +17,12 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import Res
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ORPHANS
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import WORKER_REPAIRS
 
 from . import tokens
 from .containers import SOCKET, Containerd, ContainerWorker, CtrError
-from .fleet import REGISTER_DEADLINE, FleetOptions, run_fleet
+from .fleet import FleetOptions, run_fleet
 from .hollow import DEFECTS, Behaviour
 
 if t.TYPE_CHECKING:
@@ -93,10 +93,19 @@ def _add_common_flags(parser: argparse.ArgumentParser) -> None:
     add(
         "--repair",
         action="append",
-        choices=WORKER_REPAIRS,
+        choices=(*WORKER_REPAIRS, ORPHANS.id),
         default=[],
         help="a limit of real workers to lift; repeatable",
     )
+    add(
+        "--managers",
+        type=_parse_manager_map,
+        default={},
+        metavar="RAFT=API,…",
+        help="where to look for the leader: to register, and with --repair failover also afterwards",
+    )
+    add("--client-cert-file", metavar="PATH", help="PEM file of the certificate to present to the managers")
+    add("--client-key-file", metavar="PATH", help="PEM file of that certificate's key")
     add("--load-only", action="store_true", help="hand back the replicas of services that no load test created")
     add("--stats-file", metavar="PATH", help="JSON file for the workers' status, written once a second")
 
@@ -111,13 +120,6 @@ def add_fleet_flags(parser: argparse.ArgumentParser) -> None:
     add("--address", default="localhost", help="the address that the workers register with")
     add("--first", type=_parse_count, default=1, metavar="N", help="number of the first worker")
     add("--prefix", default="worker-", help="prefix of the workers' ids")
-    add(
-        "--managers",
-        type=_parse_manager_map,
-        default={},
-        metavar="RAFT=API,…",
-        help="where to register if the manager is not the leader",
-    )
     add("--ca-file", metavar="PATH", help="PEM file of the cluster's CA; without it the first certificate is trusted")
     add("--server-name", default="localhost", help="name that the manager's certificate must carry")
     add("--until-eof", action="store_true", help="stop when the pipe on standard input is closed")
@@ -168,7 +170,13 @@ def start_fleet(arguments: argparse.Namespace) -> int:
         address=arguments.address,
         manager=arguments.manager,
         managers=arguments.managers,
-        security=Security(mode=mode, ca_file=arguments.ca_file, server_name=arguments.server_name),
+        security=Security(
+            mode=mode,
+            ca_file=arguments.ca_file,
+            server_name=arguments.server_name,
+            client_cert_file=arguments.client_cert_file,
+            client_key_file=arguments.client_key_file,
+        ),
         dialect=arguments.dialect,
         behaviour=_behaviour(arguments),
         clock_factor=arguments.clock_factor,
@@ -201,6 +209,8 @@ async def _request_certificate(address: str, resolved: Resolved, node_id: str, t
 
 def _worker_security(arguments: argparse.Namespace) -> Security:
     """Return the worker's TLS settings. If a certificate is needed and none is saved, request one from the manager."""
+    if arguments.client_cert_file or arguments.client_key_file:
+        return Security(client_cert_file=arguments.client_cert_file, client_key_file=arguments.client_key_file)
     # Like a real worker's first connection, this connection does not verify the server's certificate.
     resolved = resolve(arguments.manager, Security())
     if not resolved.tls:
@@ -261,6 +271,7 @@ def start_worker(arguments: argparse.Namespace) -> int:
         options = FleetOptions(
             node_ids=(arguments.node_id,),
             manager=arguments.manager,
+            managers=arguments.managers,
             security=_worker_security(arguments),
             dialect=arguments.dialect,
             behaviour=_behaviour(arguments),
@@ -268,7 +279,6 @@ def start_worker(arguments: argparse.Namespace) -> int:
             cpu_cores=arguments.cpu,
             memory_bytes=arguments.memory << 30,
             stats_file=arguments.stats_file,
-            register_for=REGISTER_DEADLINE,
         )
         run_fleet(options, say, workers)
     except WarrenError as error:
