@@ -14,7 +14,16 @@ import time
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.tests.support.worlds import Fleet, Process, World, follower_of, simulator
+from ansible_collections.warren.load.tests.support.worlds import (
+    READY,
+    TOKEN,
+    Fleet,
+    Process,
+    World,
+    follower_of,
+    refusal,
+    simulator,
+)
 
 
 def nodes(world: World) -> dict[str, str]:
@@ -154,3 +163,47 @@ def test_one_worker_by_warrens_own_command(world: World) -> None:
     finally:
         worker.stop(signal.SIGKILL)
         world.api.write("RemoveNode", id="one")
+
+
+def test_a_manager_that_demands_client_certificates(tmp_path) -> None:
+    world = World(simulator(Dialect.CONTAINERS, 10.0, "--defect", "client-certificates"))
+    with contextlib.ExitStack() as stack:
+        stack.callback(world.stop)
+        manager = world.first.start("cluster", "init", *world.program.init_flags)
+        manager.wait_for(READY)
+        assert refusal(lambda: world.api.call("manager-1", "ListNodes")).code == "UNAUTHENTICATED"
+        issued = world.api.call("manager-1", "RequestCertificate", token=TOKEN.findall(manager.stdout)[0][1])
+        flags = ["--manager", world.first.api_address]
+        for name, content in (("cert", issued.certificate), ("key", issued.private_key)):
+            (tmp_path / name).write_bytes(content)
+            flags += [f"--client-{name}-file", str(tmp_path / name)]
+        for name, ready in (("hollow-workers", "Hollow workers are running"), ("worker", "Worker is running.")):
+            argv = [*world.program.argv, name, "start", "--node-id", name, *flags]
+            worker = Process(name, argv, world.program.environ(tmp_path), tmp_path / name)
+            stack.callback(worker.stop)
+            worker.wait_for(ready)
+        assert (manager.stop(), manager.stderr) == (0, "")
+
+
+def test_with_failover_a_fleet_follows_the_leader_after_a_pause_and_a_kill() -> None:
+    with World(simulator(Dialect.TASKS)) as world:
+        addresses = ",".join(f"{node.raft_address}={node.api_address}" for node in world.nodes.values())
+        with world.fleet(2, "--managers", addresses, "--repair", "failover") as fleet:
+            fleet.wait_registered()
+
+            def answered() -> int:
+                return sum(fleet.stats().get("rpcs", {}).get("Heartbeat", {}).get("answered", {}).values())
+
+            def lose_leader(how: int) -> None:
+                old = next(one for one in world.nodes.values() if one.api_address == fleet.stats()["manager"])
+                old.process.signal(how)
+                world.eventually(lambda: fleet.stats()["manager"] != old.api_address, 200, "the fleet moves")
+                before = answered()
+                world.eventually(lambda: answered() > before + 2, 200, "heartbeats are answered")
+                old.process.signal(signal.SIGCONT)
+
+            world.eventually(answered, 100, "the first heartbeat")
+            lose_leader(signal.SIGSTOP)
+            lose_leader(signal.SIGKILL)
+            assert (fleet.stop(), fleet.process.stderr) == (0, "")
+            assert fleet.stats()["limits"]["stranded_calls"] == 0

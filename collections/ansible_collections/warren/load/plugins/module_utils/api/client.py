@@ -6,12 +6,13 @@
 
 from __future__ import annotations
 
+import contextlib
 import typing as t
 
 from . import call_times
 from .channel import GRPC_IMPORT_ERROR, Resolved, open_channel
 from .dialect import Dialect
-from .errors import Unimplemented, classify, from_rpc
+from .errors import NotFound, Unimplemented, classify, from_rpc, is_already_deleted
 from .lean_client import LeanClient
 from .schema import METHODS, PROTOBUF_IMPORT_ERROR, message
 
@@ -88,7 +89,9 @@ class Client:
             try:
                 reply = await self._calls[method](request, timeout=timeout)
             except grpc.RpcError as error:
-                raise from_rpc(error, method) from error
+                if not is_already_deleted(failure := from_rpc(error, method)):
+                    raise failure from error
+                reply = b""
         return decode_reply(method, reply)
 
     def raw(self, method: str) -> t.Any:
@@ -119,7 +122,8 @@ async def detect_dialect(address: str, resolved: Resolved, timeout: float = CALL
     async with Client(address, resolved, Dialect.CONTAINERS) as client:
         try:
             # Filter by a node id that does not exist, so that the reply is empty however many containers there are.
-            with call_times.recording():  # discard the stats of this call, which is expected to fail
+            # Discard the stats of this call, which is expected to fail.
+            with call_times.recording(), contextlib.suppress(NotFound):
                 await client.call("ListContainers", message("ListContainersRequest")(node_id="-"), timeout)
         except Unimplemented:
             return Dialect.TASKS

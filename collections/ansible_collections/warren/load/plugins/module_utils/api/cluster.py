@@ -17,11 +17,13 @@ from .channel import GRPC_IMPORT_ERROR, PLAINTEXT, Resolved, Security, resolve, 
 from .client import CALL_TIMEOUT, Client, detect_dialect
 from .dialect import Dialect
 from .errors import (
+    AlreadyExists,
     DeadlineExceeded,
     NoLeader,
     NotFound,
     NotLeader,
     OutcomeUnknown,
+    Rejected,
     UnlistedLeader,
     Unreachable,
     WarrenError,
@@ -240,8 +242,9 @@ class Cluster:
         others = [name for name in self.managers if name not in self._node_ids]
         answers = dict(zip(others, await asyncio.gather(*map(self._accepts_writes, others)), strict=True))
         if accepting := [name for name in others if answers[name]]:
-            self._record(accepting[0], info.leader_id, info.leader_addr)
-            return accepting[0]
+            if len(accepting) == 1:  # otherwise followers forward writes, and any of them will do
+                self._record(accepting[0], info.leader_id, info.leader_addr)
+            return str(info.leader_id) if info.leader_id in accepting else accepting[0]
         # A manager that does not answer may be a leader that has just died. Only the inventory can tell.
         for name in (name for name in others if answers[name] is None):
             if name == info.leader_id or self.managers[name].raft_address == info.leader_addr:
@@ -324,7 +327,7 @@ class Cluster:
                 attempts += 1
                 sent_at = time.monotonic()
                 left = max(0.1, end - time.monotonic())
-                return Answer(await client.call(method, request, min(timeout, left)), name, attempts, redirects)
+                return Answer(await self._send(client, method, request, min(timeout, left)), name, attempts, redirects)
             except NotLeader as error:
                 redirects += 1
                 last: WarrenError = error
@@ -349,6 +352,15 @@ class Cluster:
             if self._leader is None:
                 await asyncio.sleep(RETRY_PAUSE)
 
+    async def _send(self, client: Client, method: str, request: t.Any, timeout: float) -> t.Any:
+        """Send a write once. A FAILED_PRECONDITION from a manager that does not lead is raised as NotLeader."""
+        try:
+            return await client.call(method, request, timeout)
+        except Rejected as error:
+            if error.code == "FAILED_PRECONDITION" and (await self.leader(timeout))[0] != client.name:
+                raise NotLeader(error.details, error.code, method) from error
+            raise
+
     async def _leader_client(self, end: float) -> tuple[str, Client]:
         if self._leader is not None:
             return self._leader, await self.reach(self._leader)
@@ -359,6 +371,7 @@ class Cluster:
 
         If the outcome of the request is unknown, first make sure that it can no longer take effect: wait for Warren's
         enqueue timeout, then commit a no-op write. Then look up the service by name, and retry only if it is missing.
+        A name that is taken is looked up too, because an earlier attempt has taken it.
         """
         end = time.monotonic() + deadline_s
         attempts = 0
@@ -366,17 +379,20 @@ class Cluster:
             try:
                 answer = await self.write("CreateService", request, max(0.1, end - time.monotonic()))
                 return Created("created", answer.response.service, attempts + answer.attempts, None)
-            except OutcomeUnknown as error:
+            except (OutcomeUnknown, AlreadyExists) as error:
                 attempts += error.attempts
                 unknown = error
             except WarrenError as error:
                 return Created("failed", None, attempts + error.attempts, error)
+            sent_at = unknown.sent_at if isinstance(unknown, OutcomeUnknown) else -math.inf
             try:
-                service = await self._find_service_after_barrier(request.name, unknown.sent_at, end)
+                service = await self._find_service_after_barrier(request.name, sent_at, end)
             except WarrenError:
                 return Created("ambiguous", None, attempts, unknown)
             if service is not None:
                 return Created("found", service, attempts, unknown)
+            if isinstance(unknown, AlreadyExists):
+                return Created("failed", None, attempts, unknown)
 
     async def _find_service_after_barrier(self, name: str, sent_at: float, end: float) -> t.Any:
         """Find out whether a CreateService call with an unknown outcome succeeded. Return the service, or None.
@@ -389,6 +405,7 @@ class Cluster:
             raise OutcomeUnknown("the deadline passed before the outcome was known", method="CreateService")
         await asyncio.sleep(max(0.0, wait))
         # Write barrier: deleting a nonexistent service changes nothing, but is acknowledged after all earlier writes.
+        self._leader = None  # a former leader may forward the barrier, and then answer the lookup from stale data
         barrier = message("DeleteServiceRequest")(id=f"barrier-{name}")
         answer = await self.write("DeleteService", barrier, max(0.1, end - time.monotonic()))
         try:

@@ -4,7 +4,9 @@
 
 """Typed errors for failed Warren calls, classified by gRPC status code and error text.
 
-Warren's handlers return plain Go errors, so nearly every error has code UNKNOWN and only the text tells them apart.
+The handlers of v1.6.0 return plain Go errors, so nearly every error has code UNKNOWN and only the text tells them
+apart. A proper status code means the same whatever its text. gRPC has no code for a change of leader, so texts about
+the leadership count under every code.
 """
 
 from __future__ import annotations
@@ -108,11 +110,15 @@ class DeadlineExceeded(WarrenError):
 
 
 class PermissionDenied(WarrenError):
-    """The server denied the call, as it does for writes on its read-only Unix socket."""
+    """The server denied the call: it needs a client certificate, or is a write on the read-only Unix socket."""
 
 
 class Rejected(WarrenError):
     """The server rejected the call for a reason that has no specific error class. Carries Warren's error text."""
+
+
+class AlreadyExists(Rejected):
+    """The name is taken. v1.6.0 allows several services of one name."""
 
 
 class SecurityError(WarrenError):
@@ -122,14 +128,17 @@ class SecurityError(WarrenError):
         return self.details
 
 
-_NOT_LEADER = re.compile(r"not the leader, current leader is at: (\S*)")
+_ADDRESS = re.compile(r"(?:\[[\w:.%]+\]|(?<![\w.-])[\w.-]+):\d+")
 # Error texts after which a write's outcome is unknown: lost leadership, an enqueue timeout, or a Raft shutdown.
 _UNKNOWN_OUTCOME = ("leadership lost while committing log", "timed out enqueuing operation", "raft is already shutdown")
 # gRPC error texts that mean the connection broke during a call, or a proxy could not reach its backend.
 _RESET = "rst_stream"
 _STREAM_LOST = ("stream removed", _RESET, "no status received", "http2 header with status: 5")
-_NO_LEADER = ("no leader elected yet",)
-_FOLLOWER = ("node is not the leader", "not leader, forward to leader", "leadership transfer in progress")
+_NO_LEADER = re.compile(r"\bno (\w+ )?leader\b|\belection (is )?in progress")
+_FOLLOWER = re.compile(
+    r"\bnot (the |a )?(raft |cluster |current )?leader\b|\bis a follower|leadership transfer in progress"
+)
+_ABOUT_LEADERS = re.compile(r"\b(leader|follower|election)")
 _INVALID_TOKEN = ("invalid token", "invalid join token")
 _NOT_FOUND = re.compile(r"\b(service|node|container|task|secret|volume|ingress|certificate) not found\b")
 _NOT_IMPLEMENTED = ("not yet implemented",)
@@ -140,7 +149,6 @@ _GRPC_REFUSED = re.compile(
 )
 _NEVER_SENT = (
     "failed to connect to all addresses",
-    _REFUSED,
     "name resolution",
     "dns resolution",
     f"{_RESET} with error code 7",
@@ -152,49 +160,77 @@ _TRANSPORT = re.compile(
     re.IGNORECASE,
 )
 _MESSAGE = re.compile(r"(?:\w+: )?(.*) \(([A-Z_]+)\)")
+_KINDS_BY_CODE: dict[str, type[WarrenError]] = {
+    "CANCELLED": OutcomeUnknown,
+    "ABORTED": OutcomeUnknown,
+    "NOT_FOUND": NotFound,
+    "ALREADY_EXISTS": AlreadyExists,
+    "RESOURCE_EXHAUSTED": ReplyTooLarge,
+    "UNIMPLEMENTED": Unimplemented,
+    "PERMISSION_DENIED": PermissionDenied,
+    "UNAUTHENTICATED": PermissionDenied,
+}
+_TAKE_A_TOKEN = ("RequestCertificate", "JoinCluster")
+_DELETES = ("DeleteService", "DeleteSecret", "DeleteVolume", "RemoveNode")  # v1.6.0 acknowledges these for any id
 
 
-def _classify_text(details: str, method: str) -> WarrenError:
-    match = _NOT_LEADER.search(details)
-    if match:
-        return NotLeader(details, method=method, raft_address=match.group(1) or None)
-    if any(text in details for text in _UNKNOWN_OUTCOME) or any(text in details.lower() for text in _STREAM_LOST):
-        return OutcomeUnknown(details, method=method)
-    kinds: tuple[tuple[type[WarrenError], tuple[str, ...]], ...] = (
-        (NoLeader, _NO_LEADER),
-        (NotLeader, _FOLLOWER),
-        (InvalidToken, _INVALID_TOKEN),
-        (Unimplemented, _NOT_IMPLEMENTED),
-    )
-    for kind, texts in kinds:
-        if any(text in details for text in texts):
-            return kind(details, method=method)
-    if _NOT_FOUND.search(details):
-        return NotFound(details, method=method)
-    return Rejected(details, method=method)
+def _leadership_kind(code: str, text: str) -> type[WarrenError] | None:
+    if any(words in text for words in _UNKNOWN_OUTCOME):
+        return OutcomeUnknown
+    if _NO_LEADER.search(text):
+        return NoLeader
+    # FAILED_PRECONDITION itself says that nothing was written, so any wording will do.
+    return NotLeader if (_ABOUT_LEADERS if code == "FAILED_PRECONDITION" else _FOLLOWER).search(text) else None
+
+
+def _kind(code: str, text: str) -> type[WarrenError]:
+    """Return the class of an error. ``text`` is in lower case."""
+    if code == "DEADLINE_EXCEEDED":
+        return DeadlineExceeded
+    if kind := _leadership_kind(code, text):
+        return kind
+    if code == "UNAVAILABLE":
+        return Unreachable
+    if any(words in text for words in (_STREAM_LOST if code == "UNKNOWN" else (_RESET,))):
+        return OutcomeUnknown
+    return _KINDS_BY_CODE.get(code) or _kind_by_text(code, text)
+
+
+def _kind_by_text(code: str, text: str) -> type[WarrenError]:
+    if any(words in text for words in _INVALID_TOKEN):
+        return InvalidToken
+    if any(words in text for words in _NOT_IMPLEMENTED):
+        return Unimplemented
+    if _NOT_FOUND.search(text):
+        return NotFound
+    return OutcomeUnknown if code == "INTERNAL" else Rejected  # a broken stream or a failed commit may have written
+
+
+def _unreachable(details: str, method: str) -> Unreachable:
+    if refusal := _GRPC_REFUSED.fullmatch(details):
+        details = f"{_REFUSED} by {urllib.parse.unquote(refusal[1])}"
+    text = details.lower()
+    # A manager that forwards a call may quote the refusal of its own connection to the leader.
+    never_sent = text.startswith(_REFUSED) or any(words in text for words in _NEVER_SENT)
+    return Unreachable(details, method=method, sent=not never_sent, refused=never_sent and _REFUSED in text)
 
 
 def classify(code: str, details: str, method: str = "") -> WarrenError:
     """Return the typed error for a gRPC status. ``code`` is its name (``"UNKNOWN"``), ``details`` the server's text."""
     details = untrusted.sanitise_line(details[:MAX_ERROR_LENGTH])
-    if code == "UNKNOWN":
-        return _classify_text(details, method)
-    if code == "UNAVAILABLE":
-        if refusal := _GRPC_REFUSED.fullmatch(details):
-            details = f"{_REFUSED} by {urllib.parse.unquote(refusal[1])}"
-        never_sent = any(text in details.lower() for text in _NEVER_SENT)
-        return Unreachable(details, code, method, sent=not never_sent, refused=_REFUSED in details.lower())
-    if code != "DEADLINE_EXCEEDED" and _RESET in details.lower():
-        return OutcomeUnknown(details, code, method)
-    kinds: dict[str, type[WarrenError]] = {
-        "DEADLINE_EXCEEDED": DeadlineExceeded,
-        "CANCELLED": OutcomeUnknown,
-        "INTERNAL": OutcomeUnknown,  # Warren never sends this code; it means a broken stream or an unreadable reply
-        "RESOURCE_EXHAUSTED": ReplyTooLarge,
-        "UNIMPLEMENTED": Unimplemented,
-        "PERMISSION_DENIED": PermissionDenied,
-    }
-    return kinds.get(code, Rejected)(details, code, method)
+    kind = _kind(code, details.lower())
+    if kind is Unreachable:
+        return _unreachable(details, method)
+    if kind is NotLeader:
+        return NotLeader(details, code, method, next(reversed(_ADDRESS.findall(details)), None))
+    if kind is PermissionDenied and method in _TAKE_A_TOKEN:
+        kind = InvalidToken
+    return kind(details, code, method)
+
+
+def is_already_deleted(error: WarrenError) -> bool:
+    """Return whether a delete found nothing to delete. Both clients take that for a success with an empty reply."""
+    return isinstance(error, NotFound) and error.method in _DELETES
 
 
 def from_message(text: str) -> WarrenError | None:
@@ -207,12 +243,14 @@ def from_message(text: str) -> WarrenError | None:
 
 
 def is_from_handler(text: str) -> bool:
-    """Return whether ``text`` is an INTERNAL or UNAVAILABLE error that Warren's RPC handler itself returned.
+    """Return whether ``text`` is an INTERNAL, UNAVAILABLE or ABORTED error with which a handler refused a call.
 
-    Return False if the error was caused by a broken connection, which produces the same two status codes.
+    Return False for a broken connection or a change of leader, which produce the same status codes.
     """
     error = from_message(text)
-    return error is not None and error.code in ("INTERNAL", "UNAVAILABLE") and not _TRANSPORT.search(error.details)
+    if error is None or error.code not in ("INTERNAL", "UNAVAILABLE", "ABORTED"):
+        return False
+    return not (_TRANSPORT.search(error.details) or _leadership_kind(error.code, error.details.lower()))
 
 
 def from_rpc(error: t.Any, method: str = "") -> WarrenError:

@@ -21,7 +21,7 @@ import urllib.parse
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 
 from .call import Call, Request
-from .errors import Unreachable, WarrenError, classify, too_large
+from .errors import Unreachable, WarrenError, classify, is_already_deleted, too_large
 
 if t.TYPE_CHECKING:
     from collections import deque
@@ -414,7 +414,9 @@ class Connection(asyncio.Protocol):
         else:
             known = "UNKNOWN" if status.isdecimal() else "INTERNAL"
             code = CODES[int(status)] if status.isdecimal() and int(status) < len(CODES) else known
-            call.end(classify(code, urllib.parse.unquote(trailers.get("grpc-message", "")), call.method))
+            error = classify(code, urllib.parse.unquote(trailers.get("grpc-message", "")), call.method)
+            call.reply = b""
+            call.end(None if is_already_deleted(error) else error)
 
     # --- handling received frames
 

@@ -172,6 +172,14 @@ class LeanClient:
         self._connection, self._opening, self._connect_error = None, None, ""
         self._reconnect()
 
+    def move(self, address: str, resolved: Resolved) -> None:
+        """Send further calls to another manager, and fail the calls in flight."""
+        self.address, self._resolved = address, resolved
+        self._context = _shared_tls_context(resolved) if resolved.tls else None
+        self.reconnect()
+        for connection in self._connections:
+            connection.end("the connection was closed")
+
     def _reconnect(self) -> None:
         if self._opening is None or self._opening.done():
             self._opening = asyncio.ensure_future(self._reopen())

@@ -1,15 +1,12 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The limits that hollow workers share with real ones, and the repairs that lift them. PRIVATE to the collection."""
+"""The limits that hollow workers share with real ones. PRIVATE to the collection."""
 
 from __future__ import annotations
 
 MAX_REPLY_BYTES = 4 << 20  # gRPC's default limit on a received message, which Warren's worker keeps
 STOPPED_RETENTION = 2.0  # seconds after which the worker forgets a stopped container, whether reported or not
-
-REPLY_SIZE, STOP_REPORTS, RECONNECT = "reply-size", "stop-reports", "reconnect"
-WORKER_REPAIRS = (REPLY_SIZE, STOP_REPORTS, RECONNECT)
 
 # The runtime id that the cleanup writes into each record that it purges. Hollow workers stop reporting such a
 # container, also those that the cleanup cannot signal. Warren's worker does not read the field.

@@ -19,7 +19,7 @@ import contextlib
 import dataclasses
 import typing as t
 
-from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
+from ansible_collections.warren.load.plugins.module_utils.api.errors import AlreadyExists, WarrenError
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import claim_name, run_id_of_claim
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.engine.loop import Stop
@@ -109,6 +109,11 @@ class Claimant:
     async def take(self, cluster: Cluster, now: float, retries: Retries) -> None:
         """Claim the cluster, and delete any claims left by finished runs. Raises Claimed or WarrenError."""
         created = await cluster.create_service(self._request(), DEADLINE)
+        if isinstance(created.error, AlreadyExists) and created.service and created.service.env != self._request().env:
+            # Where names are unique, a resumed run must first remove the claim that names its former owner.
+            self.check(claims_among([created.service]), now)
+            await release(cluster, [created.service.id], retries)
+            created = await cluster.create_service(self._request(), DEADLINE)
         if created.service is None:
             raise created.error or WarrenError("the cluster could not be claimed")
         claims = claims_among(await retries(Observer(cluster, leader_only=True).services))

@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import asyncio
 import contextlib
+import copy
 import time
 import typing as t
 
@@ -217,7 +218,9 @@ async def _call(leader: Client, read: _Read, attempts: int = ATTEMPTS) -> Sequen
 
 
 def _fields(record: object) -> Fields:
-    return {field.name: value for field, value in t.cast("Message", record).ListFields()}
+    known = copy.deepcopy(t.cast("Message", record))
+    known.DiscardUnknownFields()  # nested messages would be compared with theirs
+    return {field.name: value for field, value in known.ListFields()}
 
 
 def _find(records: Sequence[object] | None, target: Fields) -> Fields:

@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import dataclasses
 
-from ansible_collections.warren.load.plugins.module_utils.api.manager_repairs import REPAIRS
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import OF_THE_SIMULATOR
 
 # Maps each defect's name to (default value of its parameter, description).
 DEFECTS: dict[str, tuple[float, str]] = {
@@ -72,6 +72,7 @@ DEFECTS: dict[str, tuple[float, str]] = {
     "node-limit": (50, "all heartbeats miss their deadline beyond this many nodes"),
     "rate-limit": (500, "ListServices answers this many calls a second, and the others queue"),
     "no-leader": (0, "this manager never knows a leader"),
+    "client-certificates": (0, "every RPC but RequestCertificate demands a client certificate"),
     "join-quorum-loss": (0, "a `manager join` of dialect containers reaches the leader before it fails"),
 }
 
@@ -120,7 +121,8 @@ def parse_defects(texts: list[str], repairs: list[str]) -> Defects:
             raise ValueError(f"--defect {text}: the rate must be more than 0")
         if name.endswith("-tick") and not switches[name] > 0:
             raise ValueError(f"--defect {text}: the period must be more than 0")
-    unknown = sorted(set(repairs) - REPAIRS.keys())
+    unknown = sorted(set(repairs) - set(OF_THE_SIMULATOR))
     if unknown:
-        raise ValueError(f"--repair {unknown[0]}: there is no such repair; choose from {', '.join(sorted(REPAIRS))}")
+        known = ", ".join(sorted(OF_THE_SIMULATOR))
+        raise ValueError(f"--repair {unknown[0]}: there is no such repair; choose from {known}")
     return Defects(switches, frozenset(repairs))

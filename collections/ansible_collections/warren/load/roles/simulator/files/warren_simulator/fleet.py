@@ -287,7 +287,7 @@ class Fleet:
         await connection.connect()
 
     async def _switch_to_leader(self, failed: str, raft_address: str | None = None) -> None:
-        """Leave the manager ``failed`` for the leader, if there is one. ``raft_address`` is the leader that it named."""
+        """Leave the manager ``failed`` for the leader, if there is one. ``raft_address`` is the one that it named."""
         async with self._switch_lock:
             if not self._has_choice or self._address != failed or time.monotonic() < self._next_search:
                 return

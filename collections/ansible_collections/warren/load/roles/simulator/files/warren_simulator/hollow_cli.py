@@ -17,7 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.channel import Res
 from ansible_collections.warren.load.plugins.module_utils.api.client import Client
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import ORPHANS
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import OF_HOLLOW_WORKERS, ORPHANS
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 
 from . import tokens
@@ -93,7 +93,7 @@ def _add_common_flags(parser: argparse.ArgumentParser) -> None:
     add(
         "--repair",
         action="append",
-        choices=(*WORKER_REPAIRS, ORPHANS.id),
+        choices=(*OF_HOLLOW_WORKERS, ORPHANS.id),
         default=[],
         help="a limit of real workers to lift; repeatable",
     )

@@ -13,7 +13,7 @@ import os
 
 from ansible_collections.warren.load.plugins.module_utils.api.channel import split_address
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
-from ansible_collections.warren.load.plugins.module_utils.api.manager_repairs import REPAIRS
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import OF_THE_SIMULATOR
 
 from . import tokens
 from .costs import COST_MODELS
@@ -64,7 +64,7 @@ def _add_manager_flags(parser: argparse.ArgumentParser, *, number: int) -> None:
         "--defect", action="append", default=[], metavar="NAME[=N]", help=f"repeatable: {', '.join(sorted(DEFECTS))}"
     )
     simulator.add_argument(
-        "--repair", action="append", default=[], metavar="NAME", help=f"repeatable: {', '.join(sorted(REPAIRS))}"
+        "--repair", action="append", default=[], metavar="NAME", help=f"repeatable: {', '.join(OF_THE_SIMULATOR)}"
     )
     simulator.add_argument(
         "--raft-key-file",
@@ -110,6 +110,9 @@ def manager_options(arguments: argparse.Namespace) -> ManagerOptions:
         raise ValueError('required flag(s) "token" not set')
     if not 0.01 <= arguments.clock_factor <= 1000:
         raise ValueError(f"--clock-factor {arguments.clock_factor:g} is not between 0.01 and 1000")
+    defects = parse_defects(arguments.defect, arguments.repair)
+    if "client-certificates" in defects and arguments.dialect != Dialect.CONTAINERS.value:
+        raise ValueError("--defect client-certificates needs TLS: use the dialect containers")
     return ManagerOptions(
         node_id=arguments.node_id,
         bind_addr=arguments.bind_addr,
@@ -119,7 +122,7 @@ def manager_options(arguments: argparse.Namespace) -> ManagerOptions:
         dialect=Dialect(arguments.dialect),
         clock_factor=arguments.clock_factor,
         costs=arguments.costs,
-        defects=parse_defects(arguments.defect, arguments.repair),
+        defects=defects,
         leader=leader,
         token=token,
         manager_only=getattr(arguments, "manager_only", False),

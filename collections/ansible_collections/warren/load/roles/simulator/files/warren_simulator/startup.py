@@ -34,6 +34,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.errors import Warr
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 
 from . import certificates, http_server, metrics
+from .certificate_gate import CertificateGate
 from .manager import Manager, say
 from .options import ManagerOptions, add_init_flags, add_join_flags, manager_options
 from .raft import KeyFileError, make_key, read_key
@@ -146,8 +147,13 @@ async def _serve_api(manager: Manager, identity: certificates.Identity | None) -
             ("grpc.max_send_message_length", -1),
         )
     )
-    server.add_generic_rpc_handlers((Api(Service(manager), manager.dialect),))
+    api = Api(Service(manager), manager.dialect)
+    server.add_generic_rpc_handlers((api,))
     address = manager.options.api_addr
+    if "client-certificates" in manager.defects:
+        gate = CertificateGate(server, api)
+        await gate.start(address, certificates.folder("manager", manager.options.node_id))
+        return gate
     try:
         if identity is None:
             server.add_insecure_port(address)

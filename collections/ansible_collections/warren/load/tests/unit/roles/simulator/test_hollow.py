@@ -23,6 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.api import http2
 from ansible_collections.warren.load.plugins.module_utils.api.call import Request
 from ansible_collections.warren.load.plugins.module_utils.api.channel import PLAINTEXT
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import failing_name, service_name
 from ansible_collections.warren.load.plugins.module_utils.api.schema import message
 from ansible_collections.warren.load.plugins.module_utils.api.worker_limits import MAX_REPLY_BYTES, PURGE_MARK
@@ -308,6 +309,7 @@ class Manager:
         self.calls = []
         self.refusals = list(refusals)
         self.hangs = False
+        self.leader = ""
         self.peers = set()
         self.address = "127.0.0.1:0"
         self.records = reply(("a", "running", "pending"))
@@ -316,7 +318,7 @@ class Manager:
         self.server = grpc.aio.server()
         handlers = {
             name: grpc.unary_unary_rpc_method_handler(self._handler(name))
-            for name in ("RegisterNode", "Heartbeat", "ListTasks")
+            for name in ("RegisterNode", "Heartbeat", "ListTasks", "GetClusterInfo")
         }
         self.server.add_generic_rpc_handlers((grpc.method_handlers_generic_handler("warren.v1.WarrenAPI", handlers),))
         self.address = f"127.0.0.1:{self.server.add_insecure_port(self.address)}"
@@ -329,8 +331,10 @@ class Manager:
     def _handler(self, name):
         async def handle(request, context):
             self.calls.append((name, request))
-            if name == "RegisterNode" and self.refusals:
-                await context.abort(grpc.StatusCode.UNKNOWN, self.refusals.pop(0))
+            if name == "RegisterNode" and self.refusals and (text := self.refusals.pop(0)):
+                await context.abort(grpc.StatusCode.UNKNOWN, text)
+            if name == "GetClusterInfo":
+                return message("GetClusterInfoResponse")(leader_addr=self.leader).SerializeToString()
             if name == "Heartbeat":
                 self.peers.add(context.peer())
             if name == "Heartbeat" and self.hangs:
@@ -421,6 +425,51 @@ def test_a_registration_waits_for_a_leader(monkeypatch):
     stats = asyncio.run(scenario())
     assert stats["errors"] == {"RegisterNode: no leader elected yet (UNKNOWN)": 3}
     assert stats["registered"] == 1
+
+
+@pytest.mark.parametrize("accepted", [0, 1])
+def test_a_fleet_that_cannot_register_gives_warrens_answer(accepted, monkeypatch):
+    monkeypatch.setattr(fleet_module, "REGISTER_PATIENCE", 1.0)
+
+    async def scenario():
+        async with Manager([""] * accepted + ["the cluster is full"] * 1000) as manager:
+            await drive(manager, lambda _fleet: False, node_ids=("w-1", "w-2"))[0]()
+
+    with pytest.raises(Rejected, match="RegisterNode: the cluster is full"):
+        asyncio.run(scenario())
+
+
+def test_slow_but_steady_registrations_outlast_the_patience(monkeypatch):
+    monkeypatch.setattr(fleet_module, "REGISTER_PATIENCE", 2.0)
+    monkeypatch.setattr(fleet_module, "REGISTER_PAUSE", 0.1)
+    monkeypatch.setattr(fleet_module, "MAX_CONCURRENT_REGISTRATIONS", 1)
+
+    async def scenario():
+        async with Manager(["busy", ""] * 25) as manager:
+            return await drive(manager, lambda fleet: fleet.polls.sent, node_ids=tuple(map(str, range(25))))[0]()
+
+    assert asyncio.run(scenario())["registered"] == 25
+
+
+@pytest.mark.parametrize(
+    ("refusals", "repairs", "moves"), [([], ["failover"], True), ([], [], False), (["go away"] * 100, [], True)]
+)
+def test_a_fleet_leaves_a_follower_that_names_no_leader(refusals, repairs, moves):
+    """A follower without refusals stands for one that forwards."""
+
+    async def scenario():
+        async with Manager() as leader, Manager(refusals) as follower:
+            leader.leader = follower.leader = "127.0.0.1:2"
+            run, _said = drive(
+                follower,
+                lambda _fleet: len((leader if moves else follower).of("Heartbeat")) > 10,
+                node_ids=("w-1",),
+                managers={"127.0.0.1:1": follower.address, "127.0.0.1:2": leader.address},
+                behaviour=Behaviour(repairs=frozenset(repairs)),
+            )
+            return (await run())["manager"] == leader.address
+
+    assert asyncio.run(scenario()) is moves
 
 
 def test_missed_deadlines_are_counted(monkeypatch):
@@ -535,8 +584,6 @@ def test_a_stats_file_that_cannot_be_written_ends_the_fleet(tmp_path):
 
 
 def test_texts_of_errors_do_not_grow_without_end():
-    from ansible_collections.warren.load.plugins.module_utils.api.errors import Rejected
-
     async def count():
         fleet = Fleet(FleetOptions(node_ids=(), manager="127.0.0.1:1"))
         for number in range(fleet_module.MAX_ERROR_MESSAGES + 30):

@@ -32,9 +32,9 @@ RAFT = {1: "10.0.0.1:7946", 2: "10.0.0.2:7946"}
 Scenario = t.Callable[[Cluster, ScriptedManager, ScriptedManager], t.Awaitable[None]]
 
 
-def _refuse(text: str) -> t.Callable[[t.Any], t.Any]:
+def _refuse(text: str, code: str = "UNKNOWN") -> t.Callable[[t.Any], t.Any]:
     def answer(_request: t.Any) -> t.Any:
-        raise WarrenError(text)
+        raise WarrenError(text, code)
 
     return answer
 
@@ -261,5 +261,41 @@ def test_a_missing_service_is_not_found() -> None:
     async def scenario(cluster: Cluster, _follower: ScriptedManager, _leader: ScriptedManager) -> None:
         with pytest.raises(NotFound):
             await cluster.read("GetService", message("GetServiceRequest")(name="x"))
+
+    _two_managers(scenario)
+
+
+def test_deleting_what_is_absent_succeeds_with_both_clients() -> None:
+    async def scenario(cluster: Cluster, _follower: ScriptedManager, leader: ScriptedManager) -> None:
+        leader.handlers["DeleteService"] = leader.handlers["GetService"] = _refuse("gone", "NOT_FOUND")
+        assert (await cluster.write("DeleteService")).manager == "manager-2"
+        async with cluster.clients["manager-2"].lean() as lean:
+            assert await lean.raw("DeleteService", 10)(b"") == b""
+            with pytest.raises(NotFound):
+                await lean.raw("GetService", 10)(b"")
+
+    _two_managers(scenario)
+
+
+@pytest.mark.parametrize("status", ["found", "failed"])
+def test_a_name_that_is_taken_is_looked_up(status: str) -> None:
+    async def scenario(cluster: Cluster, _follower: ScriptedManager, leader: ScriptedManager) -> None:
+        leader.handlers["CreateService"] = _refuse("taken", "ALREADY_EXISTS")
+        if status == "found":
+            leader.handlers["GetService"] = lambda _request: message("GetServiceResponse")(service={"id": "9"})
+        assert (await cluster.create_service(_request())).status == status
+        assert _count(leader, "CreateService") == 1
+
+    _two_managers(scenario)
+
+
+def test_a_failed_precondition_is_a_redirect_only_from_a_follower() -> None:
+    async def scenario(cluster: Cluster, follower: ScriptedManager, leader: ScriptedManager) -> None:
+        follower.handlers["CreateService"] = _refuse("read-only", "FAILED_PRECONDITION")
+        cluster._leader = "manager-1"
+        assert (await cluster.write("CreateService", _request())).manager == "manager-2"
+        leader.handlers["CreateService"] = follower.handlers["CreateService"]
+        with pytest.raises(Rejected):
+            await cluster.write("CreateService", _request())
 
     _two_managers(scenario)

@@ -80,3 +80,35 @@ def test_a_refused_connection_has_a_short_message(target, address):
     last = f"UNKNOWN: {target}: Failed to connect to remote host: Connection refused"
     error = errors.classify("UNAVAILABLE", f"failed to connect to all addresses; last error: {last}")
     assert (error.details, error.sent, error.refused) == (f"connection refused by {address}", False, True)
+
+
+@pytest.mark.parametrize("code", ["FAILED_PRECONDITION", "UNAVAILABLE", "INTERNAL", "ABORTED"])
+@pytest.mark.parametrize(("text", "kind"), TEXTS[:7])
+def test_texts_about_the_leadership_keep_their_meaning_under_any_code(code, text, kind):
+    error = errors.classify(code, text, "CreateService")
+    assert (error.__class__, error.code) == (kind, code)
+    assert not errors.is_from_handler(str(error))
+
+
+@pytest.mark.parametrize(
+    ("code", "text", "method", "kind"),
+    [
+        ("NOT_FOUND", "nothing here", "GetService", errors.NotFound),
+        ("INTERNAL", "failed to get secret: secret not found: s", "GetSecretByName", errors.NotFound),
+        ("UNAUTHENTICATED", "credential rejected", "RequestCertificate", errors.InvalidToken),
+        ("PERMISSION_DENIED", "wrong role", "JoinCluster", errors.InvalidToken),
+        ("UNAUTHENTICATED", "client certificate not found", "DeleteService", errors.PermissionDenied),
+        ("FAILED_PRECONDITION", "only the Leader takes writes", "Heartbeat", errors.NotLeader),
+        ("FAILED_PRECONDITION", "cannot roll back", "RollbackService", errors.Rejected),
+        ("UNAVAILABLE", "this manager is a follower", "Heartbeat", errors.NotLeader),
+        ("UNAVAILABLE", "election in progress", "Heartbeat", errors.NoLeader),
+        ("ABORTED", "deposed", "CreateService", errors.OutcomeUnknown),
+    ],
+)
+def test_proper_codes(code, text, method, kind):
+    assert errors.classify(code, text, method).__class__ is kind
+
+
+def test_a_follower_that_cannot_reach_the_leader_has_not_refused_our_connection():
+    error = errors.classify("UNAVAILABLE", "cannot relay: dial tcp 10.0.0.1:8080: connect: connection refused")
+    assert (error.sent, error.refused) == (True, False)
