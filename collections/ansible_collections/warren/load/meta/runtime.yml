@@ -3,7 +3,9 @@ requires_ansible: ">=2.19.0"
 action_groups:
   # One `module_defaults: {group/warren.load.load: {...}}` sets managers, TLS and timeouts for all of them.
   load:
+    - _admit
     - _join_token
+    - _joined
     - _remove_nodes
     - cleanup
     - cluster_info
@@ -42,8 +44,10 @@ plugin_routing:
     throughput: {action_plugin: warren.load._phase}
     # end
     # Modules that run on a cluster's hosts, and need no action of their own
+    _admit: {action_plugin: warren.load._framed}
     _edits: {action_plugin: warren.load._framed}
     _join_token: {action_plugin: warren.load._framed}
+    _joined: {action_plugin: warren.load._framed}
     _kill_step: {action_plugin: warren.load._framed}
     _remove_nodes: {action_plugin: warren.load._framed}
     _round_host: {action_plugin: warren.load._framed}

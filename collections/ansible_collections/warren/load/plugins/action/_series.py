@@ -97,7 +97,7 @@ class ActionModule(ControllerAction):
         scenario = text_at(variables, "warren_load_scenario_file")
         public = public_variables(self._templar, self._loader, task_vars)
         limit = request.manager_count_override(
-            programs.values(), public.given("managers"), Path(cluster["programs_dir"])
+            programs.values(), public.given("managers"), Path(cluster["programs_dir"]), cluster["fixed"]
         )
         variables |= limit
         seen = (task_vars | limit, self._templar, self._loader)
@@ -120,7 +120,7 @@ class ActionModule(ControllerAction):
         for line in _plan(series, scenario or cluster["scenario_file"] or playbook, obstacles):
             display.say(line)
         if limit:
-            display.say("both programs get 1 manager, because one of them cannot have more")
+            display.say("both programs get 1 manager, because one of them is assumed not to run with more")
         if self._task.check_mode:
             return {"changed": False, "green": True}
 

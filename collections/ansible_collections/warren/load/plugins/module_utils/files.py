@@ -47,3 +47,12 @@ def locked(path: str | Path) -> Iterator[None]:
     with open(os.open(path, os.O_WRONLY | os.O_CREAT, 0o600), "wb") as file:
         fcntl.flock(file, fcntl.LOCK_EX)
         yield
+
+
+# The client certificate and key that a cluster issued to us. The file exists only if the cluster demands one.
+ISSUED_CERTIFICATE = "warren-load-client.pem"
+
+
+def is_issued_certificate(path: str | None) -> bool:
+    """Return whether ``path`` names the client certificate that we request ourselves, and not one of the user's."""
+    return os.path.basename(path or "") == ISSUED_CERTIFICATE

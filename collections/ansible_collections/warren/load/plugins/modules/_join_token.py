@@ -9,7 +9,7 @@ from __future__ import annotations
 
 DOCUMENTATION = r"""
 module: _join_token
-short_description: Ask the leader for a new join token for workers
+short_description: Ask the leader for a new join token
 version_added: 0.3.0
 author: warren.load contributors (@warren-load)
 description:
@@ -19,6 +19,19 @@ extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
   - warren.load.connection
+options:
+  role:
+    description: What the token lets a node join as.
+    type: str
+    choices: [manager, worker]
+    default: worker
+    version_added: 0.6.0
+  printed:
+    description: All that looks like a token in a manager's log. One of these is returned if the leader issues none.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""
@@ -35,29 +48,37 @@ token:
   returned: success
   type: str
   sample: 64 hexadecimal digits
+leader:
+  description: The name of the leader.
+  returned: success
+  type: str
+  sample: manager-1
 """
 
 import dataclasses
-from collections.abc import Awaitable, Callable
 
-from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
-from ansible_collections.warren.load.plugins.module_utils.api.schema import message
-from ansible_collections.warren.load.plugins.module_utils.phases.runner import run_query
+from ansible_collections.warren.load.plugins.module_utils.phases import admission
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_query
+
+ARGUMENTS: Arguments = {
+    "role": {"type": "str", "choices": ["manager", "worker"], "default": "worker"},
+    # The task needs no_log. On this option, it would mask the returned token.
+    "printed": {"type": "list", "elements": "str", "default": []},
+}
 
 
 @dataclasses.dataclass(frozen=True)
 class Options:
-    """An empty set of options, because this module takes only the common API connection options."""
+    role: str
+    printed: list[str]
 
 
-async def new_token(open_cluster: Callable[[], Awaitable[Cluster]], _options: Options) -> dict[str, str]:
-    async with await open_cluster() as cluster:
-        answer = await cluster.write("GenerateJoinToken", message("GenerateJoinTokenRequest")(role="worker"))
-    return {"token": answer.response.token}
+async def new_token(open_cluster: admission.OpenCluster, options: Options) -> dict[str, str]:
+    return await admission.join_token(open_cluster, options.role, options.printed)
 
 
 def main() -> None:
-    run_query(new_token, Options, {})
+    run_query(new_token, Options, ARGUMENTS)
 
 
 if __name__ == "__main__":

@@ -175,6 +175,17 @@ options:
     description: Seconds between SIGTERM and SIGKILL.
     type: float
     default: 10
+  _confirmed_later:
+    description:
+      - Private to the collection. A later task finds out whether the program is ready, so a start succeeds as soon as
+        O(ready_pattern) shows, one of O(ready_ports) opens, or the program has survived O(ready_timeout).
+    type: bool
+    default: false
+    version_added: 0.6.0
+  _failure:
+    description: Private to the collection. With V(stopped), fail afterwards with this text and the end of O(log_file).
+    type: str
+    version_added: 0.6.0
 attributes:
   check_mode:
     description: Reports whether it would start or stop the program, but changes nothing.
@@ -191,7 +202,6 @@ EXAMPLES = r"""
     pid_file: /srv/manager-1/pid.json
     log_file: /srv/manager-1/log
     wipe: [/srv/manager-1/data, /srv/manager-1/home]
-    ready_pattern: gRPC API listening on
     ready_ports: ["127.0.0.1:8080"]
 
 - name: Stop the manager and delete its data
@@ -282,6 +292,8 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "ready_timeout": {"type": "float", "default": 30},
     "signal": {"type": "str"},
     "stop_timeout": {"type": "float", "default": 10},
+    "_confirmed_later": {"type": "bool", "default": False},
+    "_failure": {"type": "str"},
 }
 
 
@@ -316,6 +328,8 @@ class _Params(t.TypedDict):
     ready_timeout: float
     signal: str  # the signal to send; set only with state=signalled
     stop_timeout: float
+    _confirmed_later: bool
+    _failure: str | None
 
 
 class _Result(t.TypedDict, total=False):
@@ -353,6 +367,7 @@ def program_from_params(params: _Params) -> supervision.Program:
         ready_ports=params["ready_ports"],
         ready_timeout=params["ready_timeout"],
         compared_argv=params["compared_argv"],
+        confirmed_later=params["_confirmed_later"],
     )
 
 
@@ -382,14 +397,9 @@ def start(params: _Params, check_mode: bool) -> _Result:
         program.labels |= {name: record.labels[name] for name in params["kept_labels"] if name in record.labels}
         result["stopped"], result["killed"] = supervision.stop(program.pid_file, params["stop_timeout"])
     record, seconds = supervision.start(program)
-    return {
-        **result,
-        "changed": True,
-        "started": True,
-        "pid": record.pid,
-        "labels": record.labels,
-        "ready_seconds": round(seconds, 3),
-    }
+    if not (program.confirmed_later and seconds > program.ready_timeout):  # or else nobody saw when it was ready
+        result["ready_seconds"] = round(seconds, 3)
+    return {**result, "changed": True, "started": True, "pid": record.pid, "labels": record.labels}
 
 
 def stop(params: _Params, check_mode: bool) -> _Result:
@@ -409,7 +419,10 @@ def stop(params: _Params, check_mode: bool) -> _Result:
     }
     if check_mode:
         return {**result, "running": record is not None}
+    last_lines = supervision.log_tail(params["log_file"] or "")
     stopped = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
+    if params["_failure"]:
+        raise supervision.SupervisionError(params["_failure"], last_lines)
     result["stopped"], result["killed"] = stopped
     return {**result, "running": False}
 
@@ -458,7 +471,7 @@ def main() -> None:
         else:
             result = query(module.params)
     except supervision.SupervisionError as error:
-        module.fail_json(msg=str(error), log_tail=error.log_tail, returncode=error.returncode)
+        module.fail_json(msg=error.with_last_words(), log_tail=error.log_tail, returncode=error.returncode)
     except state_folder.StateFolderError as error:
         module.fail_json(msg=f"{module.params['name']}: {error}")
     except OSError as error:

@@ -17,8 +17,9 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.files import is_issued_certificate
 
-from .errors import SecurityError, Unreachable
+from .errors import SecurityError, Unreachable, WarrenError
 
 if t.TYPE_CHECKING:
     from collections.abc import Sequence
@@ -40,6 +41,22 @@ TLS_ALERT = 0x15  # the first byte of a TLS server's response to plaintext
 WRONG_NAME = (62, 64)
 WRONG_TIME = (9, 10)
 WRONG_PURPOSE = 26
+ALERT_TIMEOUT = 1.0  # seconds to wait for a server's first bytes after the TLS handshake
+CERTIFICATE_REMEDY = (
+    "set warren_load_client_cert_file and warren_load_client_key_file to a certificate of this cluster and its key, "
+    "such as those that `warren init` saves"
+)
+
+
+class HandshakeRefused(SecurityError):
+    """The server ended the TLS handshake, because the client has no certificate that it accepts."""
+
+
+def refuses_client(error: WarrenError) -> bool:
+    """Return whether a call failed because of who the caller is."""
+    # Warren's handlers return most errors without a code.
+    plain = error.code == "UNKNOWN" and bool(error.method) and "certificate" in error.details.lower()
+    return plain or error.code in ("UNAUTHENTICATED", "PERMISSION_DENIED")
 
 
 @dataclasses.dataclass(frozen=True)
@@ -128,7 +145,7 @@ def tls_context(resolved: Resolved) -> ssl.SSLContext:
         handle, path = tempfile.mkstemp()  # mode 0600; the ssl module can only load client certificates from files
         try:
             with os.fdopen(handle, "wb") as file:
-                file.write(b"\n".join(resolved.client_pem))
+                file.write(b"\n".join(dict.fromkeys(resolved.client_pem)))  # one file may hold both
             # Pass an empty password, because OpenSSL would otherwise prompt on the terminal for an encrypted key.
             context.load_cert_chain(path, password="")
         except ssl.SSLError as error:
@@ -191,6 +208,7 @@ def _verify_server(address: str, resolved: Resolved, ca_file: str | None, timeou
         try:
             with context.wrap_socket(plain, server_hostname=name) as tls:
                 if tls.selected_alpn_protocol() == "h2":
+                    _check_client_accepted(address, tls)
                     return
         except ssl.SSLCertVerificationError as error:
             if error.verify_code in WRONG_NAME:
@@ -209,6 +227,18 @@ def _verify_server(address: str, resolved: Resolved, ca_file: str | None, timeou
         f"{address} speaks TLS, but does not offer HTTP/2 (ALPN h2), which gRPC needs: enable HTTP/2 in the proxy, or "
         "use the manager's own API port and verify it with warren_load_ca_file"
     )
+
+
+def _check_client_accepted(address: str, tls: ssl.SSLSocket) -> None:
+    """Raise HandshakeRefused if the server rejects us. In TLS 1.3, it does so after our side of the handshake."""
+    tls.settimeout(ALERT_TIMEOUT)
+    try:
+        tls.recv(1)  # an HTTP/2 server begins with its settings
+    except OSError as error:
+        if any(alert in str(getattr(error, "reason", "")) for alert in ("CERTIFICATE", "UNKNOWN_CA", "DECRYPT_ERROR")):
+            raise HandshakeRefused(
+                f"{address} demands a valid client certificate in the TLS handshake: {CERTIFICATE_REMEDY}"
+            ) from error
 
 
 def _certificate_names(address: str, context: ssl.SSLContext, timeout: float) -> str:
@@ -254,6 +284,18 @@ def _read(path: str, what: str) -> bytes:
         raise SecurityError(f"the {what} {path} cannot be read ({error.strerror})") from error
     except untrusted.TooLarge as error:
         raise SecurityError(f"the {what} {error}") from error
+
+
+def _client_pem(security: Security) -> tuple[bytes, bytes] | None:
+    """Return the client's key and certificate, or None if it has none."""
+    key, certificate = security.client_key_file, security.client_cert_file
+    if not (key or certificate):
+        return None
+    if not (key and certificate):
+        raise SecurityError("a client certificate needs both its certificate file and its key file")
+    if is_issued_certificate(certificate) and not os.path.exists(certificate):
+        return None
+    return _read(key, "client key file"), _read(certificate, "client certificate file")
 
 
 def _read_pins(pin_file: str) -> dict[str, str]:
@@ -325,14 +367,7 @@ def resolve(address: str, security: Security, timeout: float = 5.0) -> Resolved:
     if security.mode == "plaintext":
         raise SecurityError(f"{address} speaks TLS, but plaintext was asked for: set warren_load_tls to tls or auto")
 
-    client_pem = None
-    if security.client_cert_file or security.client_key_file:
-        if not (security.client_cert_file and security.client_key_file):
-            raise SecurityError("a client certificate needs both its certificate file and its key file")
-        client_pem = (
-            _read(security.client_key_file, "client key file"),
-            _read(security.client_cert_file, "client certificate file"),
-        )
+    client_pem = _client_pem(security)
     leaf, version = presented
     digest = hashlib.sha256(leaf).hexdigest()
     if version != "TLSv1.3":

@@ -39,6 +39,7 @@ class Features(TypedDict):
 
     dialect: str
     flags: list[str]
+    _not_for_join: list[str]  # those of ``flags`` that `manager join` lacks
     version: str
     writes: list[str]
 
@@ -127,7 +128,7 @@ def remove_old_builds(path: str) -> None:
 
 
 def detect_features(path: str) -> Features:
-    """Detect a Warren binary's features from its help text.
+    """Detect a Warren binary's features from the names of its RPCs, commands and flags.
 
     The version cannot be used for this, because every release reports "dev". Raises ProgramError if the file is not a
     Warren binary that runs on this host.
@@ -139,15 +140,19 @@ def detect_features(path: str) -> Features:
         )
     root = commands.output([path, "--help"], TIMEOUT)
     init = commands.output([path, "cluster", "init", "--help"], TIMEOUT)
-    if "cluster" not in root or "--data-dir" not in init:
+    if "--data-dir" not in init:
         raise ProgramError(
             f"{path} is not a Warren program that runs on this host: check the output of {path} --help on the host."
         )
     version = commands.output([path, "--version"], TIMEOUT).split("\n")[0].strip()
+    flags = [flag for flag in FLAGS if flag in root or flag in init]
+    join = commands.output([path, "manager", "join", "--help"], TIMEOUT) if flags else ""
+    # A script shows no RPCs. Warren v1.1 both renamed them and added the command init.
+    has_init = re.search(r"^\W*(warren )?init\b", root, re.MULTILINE)
     return {
-        # Warren v1.1 both added the init command and renamed the RPCs, so that command identifies the API dialect.
-        "dialect": "containers" if re.search(r"^  init ", root, re.MULTILINE) else "tasks",
-        "flags": [flag for flag in FLAGS if flag in root or flag in init],
+        "dialect": detect_dialect(path) or ("containers" if has_init else "tasks"),
+        "flags": flags,
+        "_not_for_join": [flag for flag in flags if flag not in join],
         "version": version,
         "writes": [SOCKET] if _contains(path, SOCKET.encode()) else [],
     }

@@ -47,6 +47,8 @@ MIN_BUSY_CPU_SHARE = 0.1
 MAX_TIMEOUT_FACTOR = 10
 MAX_ROTATED_LOGS = 9  # the number of rotated logs kept from earlier starts
 TAIL_LINES = 20
+MAX_QUOTED = 500  # characters of a log line in a message
+GO_CRASH = ("panic: ", "fatal error: ")
 # Matches the usage text that Warren prints after any error.
 USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)
 TAIL_BYTES = 16384  # bytes read from the end of a log to find its last lines
@@ -60,6 +62,12 @@ class SupervisionError(Exception):
         self.log_tail = log_tail or []
         self.returncode = returncode
 
+    def with_last_words(self) -> str:
+        """Return the message, and the line of the log that most likely says why: a crash's first, or else the last."""
+        lines = [line.strip() for line in self.log_tail if line.strip()]
+        said = [line for line in lines if line.startswith(GO_CRASH)][:1] or lines[-1:]
+        return f"{self} Its log says: {said[0][:MAX_QUOTED].rstrip('.')}." if said else str(self)
+
 
 @dataclass
 class Program:
@@ -67,6 +75,9 @@ class Program:
 
     ``identity`` is extra text, such as a checksum of the binary, that is used along with argv to detect whether the
     program has changed.
+
+    With ``confirmed_later``, the caller finds out elsewhere whether the program is ready. The start then only watches
+    for an early exit, until the pattern shows, a port opens or ``ready_timeout`` is over.
     """
 
     name: str
@@ -90,6 +101,7 @@ class Program:
     ready_ports: list[str] = field(default_factory=list)
     ready_timeout: float = 30.0
     compared_argv: list[str] | None = None
+    confirmed_later: bool = False
 
     def fingerprint(self) -> str:
         """Return a hash that detects changes to the program or its arguments, without revealing any secrets in them."""
@@ -392,9 +404,13 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
             )
         if not matched and pattern is not None:
             matched = pattern.search(process_table.read_text(program.log_file)) is not None
-        if matched and all(_accepts(port) for port in program.ready_ports):
+        if program.confirmed_later:
+            over = time.monotonic() - began > program.ready_timeout
+            if over or (pattern and matched) or any(_accepts(port) for port in program.ready_ports):
+                return
+        elif matched and all(_accepts(port) for port in program.ready_ports):
             return
-        if time.monotonic() - began > waits * program.ready_timeout:
+        elif time.monotonic() - began > waits * program.ready_timeout:
             # Keep waiting while the program uses CPU: at startup, Warren generates a 4096-bit RSA key.
             # The time to generate an RSA key varies widely, and can be minutes on a slow host.
             usage = process_table.usage(child.pid)

@@ -57,6 +57,7 @@ class Round:
         spec, sides = self._spec, self._sides
         await each(sides, lambda side: asyncio.to_thread(side.start_manager))
         end = time.monotonic() + spec["seconds"]
+        await each(sides, lambda side: side.admit())
         await each(sides, lambda side: asyncio.to_thread(side.start_workers))
         await each(sides, lambda side: side.connect(stack))
         turns = Turns(sides, spec["rate"], spec["seed"])

@@ -12,13 +12,14 @@ import re
 import typing as t
 from pathlib import Path
 
-from ansible_collections.warren.load.plugins.module_utils.api.channel import Security
+from ansible_collections.warren.load.plugins.module_utils.api.channel import HandshakeRefused, Security
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
 from ansible_collections.warren.load.plugins.module_utils.engine.recording import Recording
 from ansible_collections.warren.load.plugins.module_utils.engine.reporter import Reporter
 from ansible_collections.warren.load.plugins.module_utils.node import process_table, state_folder, supervision
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import sampler
 from ansible_collections.warren.load.plugins.module_utils.node.targets import Target
+from ansible_collections.warren.load.plugins.module_utils.phases import admission
 
 from . import namespaces
 
@@ -86,6 +87,16 @@ class Side:
             namespaces.copy_to_memory(self.spec["binary"], copy)
         self.pid = self._start(self.spec["manager"], self._network.prefix)
 
+    async def admit(self) -> None:
+        """Wait until the manager leads, and get a client certificate if it demands one. Raises WarrenError."""
+        manager, file = self.spec["manager"], self.spec["client_cert_file"]
+        token = manager["ready_pattern"]
+        printed = re.findall(token, process_table.read_text(manager["log_file"])) if token else []
+        try:
+            await admission.admit(self._open, file, printed)
+        except HandshakeRefused:
+            await admission.admit(self._open, file, printed, _saved_certificate(manager["environment"]["HOME"]))
+
     def start_workers(self) -> None:
         """Start the hollow workers, and then the sampler. It scrapes nothing, because that would delay calls."""
         manager, workers = self.spec["manager"], self.spec["workers"]
@@ -102,15 +113,18 @@ class Side:
 
     async def connect(self, stack: contextlib.AsyncExitStack) -> None:
         """Open the connections, which ``stack`` closes. Raises WarrenError."""
-        spec = self.spec
-        security = Security(spec["tls"], spec["ca_file"] or None, spec["tls_name"])
-        managers = [Manager(spec["manager"]["name"], spec["api_address"])]
-        self.cluster = await stack.enter_async_context(await Cluster.connect(managers, security, spec["dialect"]))
+        self.cluster = await stack.enter_async_context(await self._open())
         _name, leader = await self.cluster.leader()
         self.client = await stack.enter_async_context(leader.lean())
 
     def log_tail(self) -> list[str]:
         return supervision.log_tail(self.spec["manager"]["log_file"])
+
+    async def _open(self) -> Cluster:
+        spec = self.spec
+        client = spec["client_cert_file"], spec["client_key_file"]
+        security = Security(spec["tls"], spec["ca_file"] or None, spec["tls_name"], *client)
+        return await Cluster.connect([Manager(spec["manager"]["name"], spec["api_address"])], security, spec["dialect"])
 
     def _start(self, start: Start, prefix: Sequence[str]) -> int:
         fields: Tree = {**start, "argv": [*prefix, *start["argv"]]}
@@ -120,8 +134,14 @@ class Side:
                 pid = supervision.start(supervision.Program(**fields))[0].pid
             except supervision.SupervisionError as error:
                 if error.returncode is None or not retries:
-                    raise self.break_off(" ".join([str(error), *error.log_tail[-1:]])) from error
+                    raise self.break_off(error.with_last_words()) from error
                 retries -= 1
             else:
                 namespaces.raise_priority(pid)
                 return pid
+
+
+def _saved_certificate(home: str) -> str:
+    """Return the key and certificate that a manager saved for the CLI, which sort first, or else its own."""
+    keys = sorted(Path(home).glob(".warren/certs/*/node.key"))[:1]
+    return "".join(process_table.read_text(str(one)) for key in keys for one in (key, key.with_suffix(".crt")))

@@ -47,6 +47,8 @@ class SideSpec(t.TypedDict):
     tls: str
     tls_name: str
     ca_file: str
+    client_cert_file: str
+    client_key_file: str
 
 
 class Spec(t.TypedDict):

@@ -110,6 +110,7 @@ async def read_state(cluster: Cluster, leader_timeout: float, tell_containers: b
         "workers_ready": ready_workers(nodes),
         "nodes": dict(Counter(node.status for node in nodes)),
         "node_list": _node_rows(nodes, containers),
+        "_registered": {node.id: str(nanoseconds(node.created_at)) for node in nodes},
         "orphans": sum(one.service_id not in service_ids for one in containers),
         "services": len(services),
         "services_foreign": (foreign := foreign_service_names(services)),

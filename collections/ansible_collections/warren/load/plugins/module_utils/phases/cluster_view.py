@@ -63,6 +63,7 @@ class ClusterView(t.TypedDict):
     orphans: int
     services: int
     services_foreign: list[str]
+    _registered: dict[str, str]  # when each node registered, in nanoseconds by its manager's clock
     _foreign_images: list[str]
     leftovers: dict[str, dict[str, int]]
     time: float

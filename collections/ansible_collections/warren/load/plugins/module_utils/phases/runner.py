@@ -18,7 +18,13 @@ from ansible.module_utils.basic import AnsibleModule
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.api import call_times
-from ansible_collections.warren.load.plugins.module_utils.api.channel import GRPC_IMPORT_ERROR, MODES, Security
+from ansible_collections.warren.load.plugins.module_utils.api.channel import (
+    CERTIFICATE_REMEDY,
+    GRPC_IMPORT_ERROR,
+    MODES,
+    Security,
+    refuses_client,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster, Manager
 from ansible_collections.warren.load.plugins.module_utils.api.errors import (
     NoLeader,
@@ -102,6 +108,8 @@ def error_message(error: Exception) -> str:
     """Format an exception as a one-sentence error message, with a suggested fix if one is known."""
     if isinstance(error, SecurityError):
         text = error.details
+    elif isinstance(error, WarrenError) and refuses_client(error):
+        text = f"the cluster does not accept this client ({error}): {CERTIFICATE_REMEDY}"
     elif isinstance(error, Unreachable) and not error.method:
         text = f"no manager can be reached: {error.details}; start the cluster, or correct the managers' addresses"
     elif isinstance(error, NoLeader):

@@ -141,6 +141,7 @@ class Capacity(Phase):
 
     def arguments(self, options: Options) -> Arguments:
         hollow = [options["python"], options["simulator"], "hollow-workers", "start", *options["_flags"]["hollow"]]
+        hollow += options["_flags"].get("client", [])
         here = next(one for one in options["samplers"] if one["host"] == options["generator"])
         return {
             "dimension": options["capacity_dimension"],

@@ -21,6 +21,7 @@ from ansible.errors import AnsibleError
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.engine import shares
+from ansible_collections.warren.load.plugins.module_utils.files import ISSUED_CERTIFICATE, is_issued_certificate
 
 from .lanes import Lanes
 
@@ -30,7 +31,8 @@ CLOCK_READINGS = 5
 START_LEAD_TIME = 2.5  # seconds allowed for every generator to learn the common start time, which takes two polls
 ROUND_TRIPS = 3  # delay the generators' common start by this many round trips to the slowest host
 GENERATOR_TIMEOUT = 120.0  # seconds that the first generator waits for the others to get ready, and later to finish
-# The CA and the pinned certificate are public, so they are copied from the first generator. Client keys are not.
+# The CA and the pinned certificate are public, so they are copied from the first generator.
+# So is a client certificate that we requested. The user's own must be on every generator.
 TRUST = ("ca_file", "pin_file")
 # The module arguments that the other generators copy from the first generator.
 # Arguments for calibrating and for watching containers are left out, because only the first generator does both.
@@ -152,6 +154,9 @@ class FirstGeneratorRelay(_Relay):
             for name in filter(self._arguments.get, TRUST):
                 with contextlib.suppress(AnsibleError):  # without TLS there is no such file
                     self._host.get(self._arguments[name], self._lanes.file(self._event(name)))
+            if is_issued_certificate(issued := self._arguments.get("client_cert_file", "")):
+                with contextlib.suppress(AnsibleError):  # the cluster may demand none
+                    self._host.get(issued, self._lanes.file(self._event(ISSUED_CERTIFICATE)))
             common = {name: value for name, value in self._arguments.items() if name in COMMON}
             planned = {name: plan.get(name) for name in ("manager", "rate", "calls")}
             self._lanes.post(self._event("plan"), common | planned)
@@ -210,12 +215,16 @@ class OtherGeneratorRelay(_Relay):
         return self._lanes.read(self._event("plan")) or {}
 
     def arguments(self, plan: Data, shares_host_with: Sequence[str]) -> Data:
-        """Copy the CA and the pinned certificate to the host, and return the module's arguments."""
+        """Copy the certificates to the host, and return the module's arguments."""
         found = plan | {"shares_host_with": list(shares_host_with)}
         for name in TRUST:
             if (file := self._lanes.file(self._event(name))).exists():
                 found[name] = f"{self._work_dir}/{name}"
                 self._host.put(file, found[name])
+        if is_issued_certificate(plan.get("client_cert_file")):
+            found["client_cert_file"] = found["client_key_file"] = f"{self._work_dir}/{ISSUED_CERTIFICATE}"
+            if (file := self._lanes.file(self._event(ISSUED_CERTIFICATE))).exists():
+                self._host.put(file, found["client_cert_file"])
         return found | {"work_dir": self._work_dir, "place": self._place}
 
     def polled(self, asks: Mapping[str, t.Any]) -> bool:

@@ -58,7 +58,13 @@ class TaskHost:
             action._remove_tmp_path(folder)
 
     def get(self, path: str, dest: Path) -> None:
-        fetch(self._action, path, dest)
+        """Copy a file from the host. It may be a key, so ssh must not print it with -vvv."""
+        context = self._action._connection._play_context
+        before, context.no_log = context.no_log, True
+        try:
+            fetch(self._action, path, dest)
+        finally:
+            context.no_log = before
 
     def _run(self, command: str) -> str:
         done = self._action._low_level_execute_command(command)

@@ -12,6 +12,7 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import MANAGER_JOIN
 from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import MIN_RUNS
@@ -60,13 +61,18 @@ class Program:
             raise ResultsError(str(error).replace("warren_load_binary", self.option)) from error
 
 
-def manager_count_override(programs: Iterable[Program], user_managers: object, downloads: Path) -> dict[str, int]:
-    """Return variables that limit both programs to one manager, if just one of them supports multiple managers.
+def manager_count_override(
+    programs: Iterable[Program], user_managers: object, downloads: Path, fixed: Sequence[str] = ()
+) -> dict[str, int]:
+    """Return variables that limit both programs to one manager, if one might get more than the other can run.
 
-    Return {} if the user chose the number of managers, that is, if ``user_managers`` is not None.
+    ``fixed`` lists the defects that the new build lacks, and says nothing about the base. Return {} if the user chose
+    the number of managers, that is, if ``user_managers`` is not None.
     """
-    limited = {program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs}
-    return {"warren_load_managers": 1} if user_managers is None and len(limited) > 1 else {}
+    limited = [program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs]
+    # repeat.yml has no programs, and the base comes first.
+    unfit = any(limited[:1]) if MANAGER_JOIN.id in fixed else len(set(limited)) > 1
+    return {"warren_load_managers": 1} if user_managers is None and unfit else {}
 
 
 def parse_runs(given: object) -> int | None:

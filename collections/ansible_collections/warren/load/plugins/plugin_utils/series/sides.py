@@ -11,6 +11,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.files import ISSUED_CERTIFICATE, is_issued_certificate
 from ansible_collections.warren.load.plugins.module_utils.paired.namespaces import ADDRESSES
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import workload
 from ansible_collections.warren.load.plugins.module_utils.units import duration_seconds
@@ -91,6 +92,9 @@ def side_settings(name: str, folder: str, program: Mapping[str, t.Any], workers:
         "fleet": {"name": WORKERS, "first": 1, "count": workers},
         "fleet_hosts": [],
     }
+    if not cluster["client_cert_file"] or is_issued_certificate(cluster["client_cert_file"]):
+        issued = f"{folder}/{ISSUED_CERTIFICATE}" if tls == "tls" else ""
+        changes |= {"client_cert_file": issued, "client_key_file": issued}
     settings = t.cast("Settings", {**cluster, **changes})
     settings["_flags"] = node_flags(settings)
     return settings
@@ -118,10 +122,13 @@ def side_spec(name: str, run_id: str, settings: Settings, program: Mapping[str, 
         "tls": settings["tls"],
         "tls_name": settings["tls_name"],
         "ca_file": settings["ca_file"],
+        "client_cert_file": settings["client_cert_file"],
+        "client_key_file": settings["client_key_file"],
     }
 
 
 def _manager(default: Callable[[str], t.Any], settings: Settings) -> Start:
+    start = default("_manager_start")
     return {
         "name": MANAGER,
         "argv": [
@@ -137,10 +144,10 @@ def _manager(default: Callable[[str], t.Any], settings: Settings) -> Start:
         "chdir": settings["node_dir"],
         "pid_file": default("manager_pid_file"),
         "log_file": default("manager_log_file"),
-        "ready_pattern": "gRPC API listening on",
+        "ready_pattern": start["ready_pattern"],
         "ready_ports": [settings["me"]["api_address"]],
-        "ready_timeout": 60,
-        "retries": 7,
+        "ready_timeout": start["ready_timeout"],
+        "retries": start["retries"],
     }
 
 

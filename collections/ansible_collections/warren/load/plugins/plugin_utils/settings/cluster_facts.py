@@ -17,6 +17,7 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     OF_THE_SIMULATOR,
     hollow_repairs,
 )
+from ansible_collections.warren.load.plugins.module_utils.files import ISSUED_CERTIFICATE
 from ansible_collections.warren.load.plugins.module_utils.untrusted import displayable_url
 
 from . import fault_plans, folders, inventory, load_plan, processes
@@ -211,18 +212,22 @@ def _connection(cluster: Cluster) -> ApiSettings:
         path_setting(public, sender, "client_cert_file"),
         path_setting(public, sender, "client_key_file"),
     )
-    if cluster.ours and not ca_file and cluster.tls != "plaintext" and cluster.hosts:
-        own = f"{cluster.dir}/{cluster.hosts[0]}/home/.warren/certs/manager-{cluster.hosts[0]}/ca.crt"
+    if cluster.tls != "plaintext" and cluster.hosts:
         folder = cluster.dir_on(cluster.generator)
-        # Keep the CA file in the controller's folder, so that hollow workers in other namespaces can read it.
+        # Keep the files in the controller's folder, so that hollow workers in other namespaces can read them.
         if cluster.around.variables_of(cluster.generator).get("ansible_connection") == NETNS_CONNECTION:
             folder = folders.cluster_dir(public, replace(cluster.around, local=True), cluster.name)
-        ca_file = own if cluster.sandbox else f"{folder}/ca.crt"
+        if cluster.ours and not ca_file:
+            ca_file = _sandbox_ca(cluster) if cluster.sandbox else f"{folder}/ca.crt"
+        # Without warren_load_binary, the cluster may still be one that an earlier playbook started.
+        if not (cert_file or key_file):
+            cert_file = key_file = f"{folder}/{ISSUED_CERTIFICATE}"
     files = {"ca_file": ca_file, "client_cert_file": cert_file, "client_key_file": key_file}
     return {
         "ca_file": ca_file,
         "client_cert_file": cert_file,
         "client_key_file": key_file,
+        "_issued_name": ISSUED_CERTIFICATE,
         "dialect": cluster.dialect,
         "tls": cluster.tls,
         "port_base": cluster.port_base,
@@ -239,6 +244,13 @@ def _connection(cluster: Cluster) -> ApiSettings:
             "pin_file": f"{cluster.dir}/pin",
         },
     }
+
+
+def _sandbox_ca(cluster: Cluster) -> str:
+    """Return the first manager's copy of the CA certificate, or a running manager's if that one was wiped."""
+    names = [cluster.hosts[0], *(node["node"] for node in cluster.running if node["node"] in cluster.hosts)]
+    copies = [f"{cluster.dir}/{name}/home/.warren/certs/manager-{name}/ca.crt" for name in names]
+    return next(filter(cluster.around.is_file, copies), copies[0])
 
 
 def _processes(cluster: Cluster) -> MonitoringSettings:
@@ -309,4 +321,8 @@ def node_flags(facts: Settings) -> dict[str, list[str]]:
     # Nothing really runs in the sandbox or on the simulator, so hollow workers take any service there.
     hollow += [] if facts["sandbox"] or facts["simulated"] else ["--load-only"]
     hollow += ["--managers", facts["raft_map"]] if facts["raft_map"] else []
-    return {"manager": manager, "hollow": hollow + (["--plaintext"] if facts["tls"] == "plaintext" else [])}
+    hollow += ["--plaintext"] if facts["tls"] == "plaintext" else []
+    # These are for hollow workers that see the generator's files.
+    files = {"--client-cert-file": facts["client_cert_file"], "--client-key-file": facts["client_key_file"]}
+    client = [word for flag, path in files.items() if path for word in (flag, path)]
+    return {"manager": manager, "hollow": hollow, "client": client}

@@ -15,14 +15,24 @@ hollow_workers_argv: >-
      + hollow_workers_fleet_ways }}
 hollow_workers_fleet_ways: >-
   {{ hollow_workers_ways
-     + (['--ca-file', hollow_workers_dir ~ '/ca.crt' if hollow_workers_remote else hollow_workers_cluster.ca_file] if hollow_workers_cluster.ca_file else []) }}
+     + (['--ca-file', hollow_workers_dir ~ '/ca.crt' if hollow_workers_remote else hollow_workers_cluster.ca_file] if hollow_workers_cluster.ca_file else [])
+     + (['--client-cert-file', _hollow_workers_pem, '--client-key-file', _hollow_workers_pem] if _hollow_workers_copied and hollow_workers_remote
+        else [] if hollow_workers_remote else hollow_workers_cluster['_flags'].client) }}
+# The client's key and certificate in base64, and where a fleet or a single worker that cannot see the generator's files keeps them.
+_hollow_workers_copied: >-
+  {{ hollow_workers_client.results | default([]) | selectattr('content', 'defined') | map(attribute='content') | map('b64decode')
+     | join(_hollow_workers_newline) | b64encode }}
+_hollow_workers_newline: "\n"
+_hollow_workers_pem: "{{ hollow_workers_dir }}/{{ hollow_workers_cluster['_issued_name'] }}"
+_hollow_workers_host_pem: "{{ hollow_workers_cluster.worker_dir }}/{{ hollow_workers_cluster['_issued_name'] }}"
 # Whether this host of the group hollow_workers needs its own copy of the program, the libraries and the CA certificate.
 hollow_workers_remote: >-
   {{ inventory_hostname in hollow_workers_cluster.fleet_hosts and inventory_hostname != hollow_workers_cluster.generator
      and not (hollow_workers_here and hostvars[hollow_workers_cluster.generator].ansible_connection | default('ssh') == 'local') }}
 hollow_workers_files: >-
   {{ {hollow_workers_dir ~ '/warren-simulator.pyz': lookup('warren.load.simulator')}
-     | combine({hollow_workers_dir ~ '/ca.crt': hollow_workers_ca.content} if hollow_workers_ca.content is defined else {})
+     | combine({hollow_workers_dir ~ '/ca.crt': hollow_workers_ca.content} if hollow_workers_ca.content is defined else {},
+               {_hollow_workers_pem: _hollow_workers_copied} if _hollow_workers_copied else {})
      if hollow_workers_remote else {} }}
 # The command line of a single hollow worker. A sandbox can run each worker in its own process, so that a fault can hit just one.
 hollow_workers_apart_argv: >-
@@ -42,7 +52,9 @@ hollow_workers_host_argv: >-
       '--node-id', inventory_hostname, '--address', warren_load_node_address | default(ansible_host | default(inventory_hostname)),
       '--stats-file', hollow_workers_cluster.worker_dir ~ '/stats.json']
      + hollow_workers_ways
-     + (['--ca-file', hollow_workers_host_ca] if hollow_workers_cluster.tls == 'tls' else []) }}
+     + (['--ca-file', hollow_workers_host_ca] if hollow_workers_cluster.tls == 'tls' else [])
+     + (hollow_workers_cluster['_flags'].client if hollow_workers_here
+        else ['--client-cert-file', _hollow_workers_host_pem, '--client-key-file', _hollow_workers_host_pem] if _hollow_workers_copied else []) }}
 hollow_workers_host_ca: "{{ hollow_workers_cluster.ca_file if hollow_workers_here else hollow_workers_cluster.worker_dir ~ '/ca.crt' }}"
 hollow_workers_host_program: >-
   {{ hollow_workers_cluster.simulator if hollow_workers_here else hollow_workers_cluster.worker_dir ~ '/warren-simulator.pyz' }}
@@ -50,8 +62,8 @@ hollow_workers_host_program: >-
 hollow_workers_host_files: >-
   {{ {} if hollow_workers_here else
      {hollow_workers_host_program: lookup('warren.load.simulator')}
-     | combine({hollow_workers_host_ca: hollow_workers_first_manager.manager_ca.content}
-               if hollow_workers_cluster.tls == 'tls' and not ansible_check_mode else {}) }}
+     | combine({hollow_workers_host_ca: hollow_workers_ca.content} if hollow_workers_ca.content is defined else {},
+               {_hollow_workers_host_pem: _hollow_workers_copied} if _hollow_workers_copied else {}) }}
 # "yes" if a run starts the hollow workers only for itself; empty if they keep running afterwards.
 hollow_workers_for_run: ""
 # Whether this playbook started the hollow workers, or took over those that an earlier run left behind.

@@ -1,12 +1,9 @@
 ---
 - name: Find the leader
   warren.load.cluster_info:
-    managers: "{{ hollow_workers_cluster.connection.managers }}"
-    dialect: "{{ hollow_workers_cluster.dialect }}"
-    tls: "{{ hollow_workers_cluster.tls }}"
-    ca_file: "{{ hollow_workers_cluster.connection.ca_file }}"
     wait_for: {leader: true}
     timeout: 30
+  module_defaults: {group/warren.load.load: "{{ hollow_workers_cluster.connection }}"}
   register: hollow_workers_info
   check_mode: false
   run_once: true
@@ -15,10 +12,8 @@
     ansible_python_interpreter: "{{ hollow_workers_cluster.python }}"
   when: hollow_workers_cluster.managers | length > 1
 
-- name: Install the libraries of the hollow worker
-  ansible.builtin.include_role:
-    name: warren.load.generator
-    rolespec_validate: false
+- name: Prepare a host that does not see the generator's files
+  ansible.builtin.include_tasks: prepare_remote_host.yml
   when: not hollow_workers_here
 
 - name: Start the hollow worker of this host
@@ -40,7 +35,8 @@
     on_change: restart
     # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
     kept_labels: [run]
-    wipe: ["{{ hollow_workers_cluster.worker_dir }}/stats.json"]
+    wipe: ["{{ hollow_workers_cluster.worker_dir }}/stats.json", "{{ _hollow_workers_host_pem }}"]
+    unused: ["{{ _hollow_workers_host_pem }}"]
     unit: "warren-load-{{ hollow_workers_cluster.name }}-{{ hollow_workers_cluster.worker_dir | basename }}"
     ready_pattern: Hollow workers are running
     ready_timeout: 120

@@ -2,12 +2,9 @@
 # A worker stays connected to one manager, and only the leader accepts heartbeats, so workers are restarted when the leader changes.
 - name: Find the leader
   warren.load.cluster_info:
-    managers: "{{ hollow_workers_cluster.connection.managers }}"
-    dialect: "{{ hollow_workers_cluster.dialect }}"
-    tls: "{{ hollow_workers_cluster.tls }}"
-    ca_file: "{{ hollow_workers_cluster.connection.ca_file }}"
     wait_for: {leader: true}
     timeout: 30
+  module_defaults: {group/warren.load.load: "{{ hollow_workers_cluster.connection }}"}
   register: hollow_workers_info
   check_mode: false
   run_once: true
@@ -45,7 +42,8 @@
     on_change: restart
     # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.
     kept_labels: [run]
-    wipe: ["{{ hollow_workers_dir }}/stats.json"]
+    wipe: ["{{ hollow_workers_dir }}/stats.json", "{{ _hollow_workers_pem }}"]
+    unused: ["{{ _hollow_workers_pem }}"]
     unit: "{{ 'warren-load-%s-%s' | format(hollow_workers_cluster.name, hollow_workers_cluster.fleet.name) if hollow_workers_remote else omit }}"
     ready_pattern: Hollow workers are running
     ready_timeout: "{{ hollow_workers_ready_timeout | warren.load._seconds('hollow_workers_ready_timeout') }}"

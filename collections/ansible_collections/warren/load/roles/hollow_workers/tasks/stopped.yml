@@ -5,6 +5,6 @@
     state: stopped
     pid_file: "{{ hollow_workers_cluster.dir }}/{{ item }}/pid.json"
     only_labels: "{{ hollow_workers_stop_only }}"
-    wipe: "{{ [] if hollow_workers_keep_log | default(false) else [hollow_workers_cluster.dir ~ '/' ~ item] }}"
+    wipe: ["{{ hollow_workers_cluster.dir }}/{{ item }}{{ '/' ~ hollow_workers_cluster['_issued_name'] if hollow_workers_keep_log | default(false) else '' }}"]
   register: hollow_workers_stop
   loop: "{{ hollow_workers_cluster.workers_apart or [hollow_workers_cluster.fleet.name] }}"

@@ -62,8 +62,17 @@ manager_real_flags: "{{ binary_program.flags | default([]) }}"
 manager_common_dir: "{{ manager_cluster.simulator | dirname }}"
 # Warren accepts a join token only on its command line, where other users can read it.
 manager_token_flags: >-
-  {{ ['--token', (manager_token.stdout | default('', true) | regex_findall('[0-9a-f]{64}') + ['unknown']) | first] if manager_cluster.binary
-     else ['--token-file', manager_common_dir ~ '/join-token'] }}
+  {{ ['--token', manager_token.token | default('unknown')] if manager_cluster.binary else ['--token-file', _manager_token_file] }}
+_manager_token_file: "{{ manager_home }}/join-token"
+# How the first manager is started, here and in the rounds of a comparison.
+# Its API answers before it has made its join tokens, which may still crash it. Before v1.1, it prints none.
+_manager_start:
+  ready_pattern: "{{ '(?<![0-9a-f])(?<!sha256:)[0-9a-f]{64}(?![0-9a-f])' if manager_cluster.dialect == 'containers' else '' }}"
+  ready_timeout: 60
+  retries: 7
+# The options with which a module reaches the running managers.
+_manager_connection: >-
+  {{ manager_cluster.connection | combine({'managers': manager_cluster.connection.managers | selectattr('name', 'in', manager_running) | list}) }}
 manager_simulator_flags: >-
   {{ manager_cluster['_flags'].manager + ['--http-addr', manager_cluster.me.http_address, '--raft-key-file', manager_common_dir ~ '/raft.key'] }}
 manager_labels:

@@ -1,5 +1,5 @@
 ---
-- name: Read the CA certificate on the first manager
+- name: Read the CA certificate on a running manager
   # Use raw to avoid starting Python on the host.
   warren.load._framed:
     module: ansible.builtin.raw

@@ -1,55 +1,38 @@
 ---
-- name: Check that a manager runs
-  ansible.builtin.fail:
-    msg: No manager of the cluster is running, so {{ inventory_hostname }} cannot join.
-  when:
-    - manager_running | length == 0
-    - not ansible_check_mode
-
-- name: Find the leader
-  warren.load.cluster_info:
-    managers: "{{ manager_cluster.connection.managers | selectattr('name', 'in', manager_running) | list }}"
-    dialect: "{{ manager_cluster.dialect }}"
-    tls: "{{ manager_cluster.tls }}"
-    ca_file: "{{ manager_cluster.ca_file | default(omit, true) }}"
-    wait_for: {leader: true}
-    timeout: 20
-  register: manager_info
+- name: Get a join token from the leader
+  warren.load._join_token:
+    role: manager
+    printed: "{{ hostvars[manager_running[0]].manager_printed.stdout_lines | default([]) }}"
+  module_defaults: {group/warren.load.load: "{{ _manager_connection }}"}
+  register: manager_token
   run_once: true
+  failed_when: false
+  no_log: true
   delegate_to: "{{ manager_cluster.generator }}"
   vars:
     ansible_python_interpreter: "{{ manager_cluster.python }}"
   when:
+    - manager_running | length > 0
     - manager_missing | length > 0
     - not ansible_check_mode
 
-- name: Get a join token from the leader
-  # Use raw to avoid starting Python on the host.
-  warren.load._framed:
-    module: ansible.builtin.raw
-    arguments:
-      _raw_params: >-
-        HOME={{ manager_home | quote }} {{ manager_program | map('quote') | join(' ') }} cluster join-token manager
-        --manager {{ manager_leader_address | quote }}
-        {{ '' if manager_cluster.binary else manager_token_flags | map('quote') | join(' ') }}
-  register: manager_token
-  until: manager_token.rc | default(1) == 0
-  retries: 5
-  delay: 1
-  run_once: true
-  changed_when: false
-  no_log: true
-  vars:
-    manager_leader: "{{ manager_info.leader | default('', true) }}"
+- name: Check that the manager can join
+  ansible.builtin.fail:
+    msg: >-
+      {{ '%s got no join token. %s' | format(inventory_hostname, manager_token.msg | default('')) if manager_running
+         else 'No manager of the cluster is running, so %s cannot join.' | format(inventory_hostname) }}
   when:
-    - manager_missing | length > 0
+    - manager_token.token is not defined
+    - inventory_hostname in manager_missing
     - not ansible_check_mode
 
 - name: Join the cluster
   warren.load.process:
     name: "{{ inventory_hostname }}"
     argv: >-
-      {{ manager_program + ['manager', 'join', '--leader', manager_leader_address] + manager_token_flags + manager_addresses + manager_flags }}
+      {{ manager_program + ['manager', 'join', '--leader', manager_leader_address] + manager_token_flags + manager_addresses
+         + manager_flags | reject('in', binary_program['_not_for_join'] | default([])) | list }}
+    files: "{{ {} if manager_cluster.binary else {_manager_token_file: manager_token.token | default('unknown') | b64encode} }}"
     secrets: "{{ manager_token_flags[1:] if manager_cluster.binary else [] }}"
     environment: "{{ {'HOME': manager_home} | combine(manager_cluster.environment) }}"
     directories: ["{{ manager_home }}"]
@@ -65,9 +48,8 @@
     port_remedies: "{{ manager_port_remedies }}"
     writes: "{{ binary_program.writes | default([]) if manager_cluster.binary else [] }}"
     unit: "{{ manager_unit }}"
-    ready_pattern: gRPC API listening on
     ready_ports: ["{{ manager_cluster.me.api_address }}"]
-    ready_timeout: 60
+    ready_timeout: "{{ _manager_start.ready_timeout }}"
   register: manager_joined
   # Retry, because Warren waits only 30 s for a slow leader.
   until: manager_joined.log_tail | default([]) | last | default('') is not search('DeadlineExceeded')
@@ -76,5 +58,31 @@
   # Join one manager at a time, because Raft adds only one voter at a time.
   throttle: 1
   vars:
-    manager_leader: "{{ manager_info.leader | default('', true) }}"
+    manager_leader: "{{ manager_token.leader | default('', true) }}"
   when: not manager_founds
+
+# A simulated manager opens its API only after it has joined.
+- name: Wait until the new managers follow the leader
+  warren.load._joined:
+    role: manager
+    nodes: "{{ manager_new }}"
+  module_defaults: {group/warren.load.load: "{{ manager_cluster.connection }}"}
+  register: manager_members
+  run_once: true
+  delegate_to: "{{ manager_cluster.generator }}"
+  vars:
+    ansible_python_interpreter: "{{ manager_cluster.python }}"
+    manager_new: >-
+      {{ ansible_play_batch | zip(ansible_play_batch | map('extract', hostvars, ['manager_joined', 'started']) | map('default', false))
+         | selectattr(1) | map('first') | list }}
+  when: manager_cluster.binary != '' and manager_new | length > 0
+
+- name: Give up on a manager that has not joined
+  warren.load.process:
+    name: "{{ inventory_hostname }}"
+    state: stopped
+    pid_file: "{{ manager_pid_file }}"
+    log_file: "{{ manager_log_file }}"
+    wipe: "{{ manager_unused }}"
+    _failure: "{{ inventory_hostname }} started, but did not become a member of the cluster."
+  when: inventory_hostname in manager_members.absent | default([])

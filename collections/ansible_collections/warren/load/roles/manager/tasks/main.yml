@@ -42,24 +42,25 @@
     port_remedies: "{{ manager_port_remedies }}"
     writes: "{{ binary_program.writes | default([]) if manager_cluster.binary else [] }}"
     unit: "{{ manager_unit }}"
-    ready_pattern: gRPC API listening on
+    ready_pattern: "{{ _manager_start.ready_pattern }}"
     ready_ports: ["{{ manager_cluster.me.api_address }}"]
-    ready_timeout: 60
+    ready_timeout: "{{ _manager_start.ready_timeout }}"
   register: manager_founded
   # Retry, because Warren creates its join tokens without waiting to become leader, and exits if it is not yet.
   # The faster the CPU generates the CA's key, the more often that happens, and a comparison starts dozens of managers.
   until: manager_founded is not failed or manager_founded.returncode | default(none, true) is none
-  retries: 7
+  retries: "{{ _manager_start.retries }}"
   delay: 0
   when: manager_founds
 
-- name: Join the other managers
-  ansible.builtin.import_tasks: join.yml
-  when: manager_cluster.manager_hosts | length > 1
-
-- name: Copy the CA certificate to the generator
-  ansible.builtin.import_tasks: certificate.yml
+- name: Give the generator access to the cluster
+  ansible.builtin.include_tasks: access.yml
   when:
-    - not manager_cluster.sandbox
-    - manager_cluster.tls == 'tls'
-    - inventory_hostname == manager_cluster.manager_hosts[0]
+    - not ansible_check_mode
+    # The sandbox's simulator needs nothing, unless a defect changes it.
+    - not (manager_cluster.sandbox and manager_cluster.simulated) or 'client-certificates' in manager_cluster.defects
+    - "[inventory_hostname] == manager_running[:1]"
+
+- name: Join the other managers
+  ansible.builtin.include_tasks: join.yml
+  when: manager_cluster.manager_hosts | length > 1

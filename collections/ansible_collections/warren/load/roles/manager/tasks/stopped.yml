@@ -16,3 +16,17 @@
     manager_stop_wipe: >-
       {{ manager_wipe if manager_keep_log | default(false) and manager_cluster.sandbox
          else ([manager_cluster.node_dir] if manager_cluster.sandbox or manager_cluster.wipe else []) }}
+
+- name: Remove the client certificate that the cluster issued
+  warren.load._framed:
+    module: ansible.builtin.file
+    arguments:
+      path: "{{ manager_cluster.client_cert_file }}"
+      state: absent
+  delegate_to: "{{ manager_cluster.generator }}"
+  when:
+    - "[inventory_hostname] == manager_cluster.manager_hosts[:1]"
+    # A first manager that has rejoined leaves the others running.
+    - not manager_stop.running and not manager_joined.started | default(false)
+    - manager_cluster.client_cert_file | basename == manager_cluster['_issued_name']
+    - manager_cluster.client_cert_file is file or hostvars[manager_cluster.generator].ansible_connection | default('') not in ['local', 'warren.load.netns']

@@ -7,13 +7,9 @@
 # A worker stays connected to one manager, which must be the leader.
 - name: Find the leader
   warren.load.cluster_info:
-    <<: &connection
-      managers: "{{ worker_cluster.connection.managers }}"
-      dialect: "{{ worker_cluster.dialect }}"
-      tls: "{{ worker_cluster.tls }}"
-      ca_file: "{{ worker_cluster.ca_file | default(omit, true) }}"
     wait_for: {leader: true}
     timeout: 30
+  module_defaults: &connection {group/warren.load.load: "{{ worker_cluster.connection }}"}
   register: worker_info
   run_once: true
   delegate_to: "{{ worker_cluster.generator }}"
@@ -21,12 +17,14 @@
     ansible_python_interpreter: "{{ worker_cluster.python }}"
   when: not ansible_check_mode
 
-- name: Read the token that the first manager printed
+- name: Read the tokens that the first manager printed
   warren.load._framed:
-    module: ansible.builtin.slurp
+    module: ansible.builtin.raw
     arguments:
-      src: "{{ worker_cluster.first_manager_dir }}/log"
-  register: worker_log
+      _raw_params: head -n 2000 {{ worker_cluster.first_manager_dir | quote }}/log | grep -aoE '[0-9a-f]{64}'
+  register: worker_printed
+  changed_when: false
+  failed_when: false
   delegate_to: "{{ worker_first_manager }}"
   run_once: true
   no_log: true
@@ -38,7 +36,8 @@
 # If Warren refuses to issue a new token, the worker joins with the token printed at startup.
 - name: Get a new join token
   warren.load._join_token:
-    <<: *connection
+    printed: "{{ worker_printed.stdout_lines | default([]) }}"
+  module_defaults: *connection
   register: worker_issued
   failed_when: false
   run_once: true
@@ -76,13 +75,16 @@
     kept_labels: [run]
     # Remove the certificates of a previous cluster: the worker would present them, and the manager would reject them.
     wipe: ["{{ worker_data_dir }}", "{{ worker_home }}"]
-    free_ports: ["127.0.0.1:6060"]
     writes: [/run/containerd/containerd.sock]
     port_remedies:
       127.0.0.1:6060: take another host into the group workers, as the program of warren_load_binary has no other port for profiles
     unit: "warren-load-{{ worker_cluster.name }}-{{ worker_cluster.worker_dir | basename }}"
+    # The next task decides whether the worker is ready. Either sign only lets the next worker begin sooner:
+    # Warren serves profiles once it has registered, and exits if one of its two calls takes 10 s.
+    _confirmed_later: true
+    ready_ports: ["127.0.0.1:6060"]
     ready_pattern: Worker is running
-    ready_timeout: 60
+    ready_timeout: 25
   register: worker_start
   vars:
     worker_argv: >-
@@ -92,5 +94,30 @@
     worker_new_token: "{{ worker_issued.token | default(worker_token, true) }}"
     worker_leader: >-
       {{ worker_cluster.managers | selectattr('name', 'equalto', worker_info.leader | default(worker_first_manager, true)) | first }}
-    worker_token: >-
-      {{ (worker_log.content | default('', true) | b64decode | regex_findall('Worker Token[^\n]*:\n\s+([0-9a-f]{64})') + ['unknown']) | first }}
+    worker_token: "{{ worker_printed.stdout_lines[0] | default('unknown') }}"
+
+- name: Wait for a registration or heartbeat of each new worker
+  warren.load._joined:
+    role: worker
+    nodes: "{{ worker_new }}"
+    registered: "{{ worker_info['_registered'] }}"
+  module_defaults: *connection
+  register: worker_members
+  run_once: true
+  delegate_to: "{{ worker_cluster.generator }}"
+  vars:
+    ansible_python_interpreter: "{{ worker_cluster.python }}"
+    worker_new: >-
+      {{ ansible_play_batch | zip(ansible_play_batch | map('extract', hostvars, ['worker_start', 'started']) | map('default', false))
+         | selectattr(1) | map('first') | list }}
+  when: worker_new | length > 0
+
+- name: Give up on a worker that has not joined
+  warren.load.process:
+    name: "{{ inventory_hostname }}"
+    state: stopped
+    pid_file: "{{ worker_cluster.worker_dir }}/pid.json"
+    log_file: "{{ worker_log_file }}"
+    wipe: ["{{ worker_data_dir }}", "{{ worker_home }}"]
+    _failure: "{{ inventory_hostname }} started, but the cluster has seen no registration or heartbeat of it since."
+  when: inventory_hostname in worker_members.absent | default([])

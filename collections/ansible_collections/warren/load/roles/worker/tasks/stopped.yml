@@ -7,6 +7,6 @@
     only_labels: "{{ worker_stop_only }}"
     unused: ["{{ worker_data_dir }}", "{{ worker_home }}"]
     # Do not wipe the node's whole directory: it also holds the files of containerd, which is still running.
-    wipe: "{{ worker_written if worker_cluster.wipe else [] }}"
+    wipe: "{{ (worker_written if worker_cluster.wipe else []) + [worker_cluster.worker_dir ~ '/' ~ worker_cluster['_issued_name']] }}"
     wipe_labels: {run: "yes"}
   register: worker_stop

@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Wait until the cluster shows that the nodes that were just started have joined it."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.errors import Unreachable, WarrenError
+
+from .observing import nanoseconds
+from .retries import PAUSE, Query, Retries
+
+if t.TYPE_CHECKING:
+    from collections.abc import Awaitable, Callable
+
+    from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
+
+
+@dataclasses.dataclass(frozen=True)
+class Options:
+    """The nodes that were started. ``registered`` has the time of each node's registration from before that."""
+
+    role: str
+    nodes: list[str]
+    registered: dict[str, str] = dataclasses.field(default_factory=dict)
+    timeout: float = 60.0
+
+
+async def run(open_cluster: Callable[[], Awaitable[Cluster]], options: Options) -> dict[str, list[str]]:
+    """Return the nodes that have not joined in time, as ``absent``."""
+    query = Query(options.timeout)
+    retries = Retries(query)
+    async with await retries(open_cluster) as cluster:
+        wait = _absent_managers if options.role == "manager" else _absent_workers
+        return {"absent": sorted(await wait(cluster, options, query))}
+
+
+async def _absent_workers(cluster: Cluster, options: Options, query: Query) -> set[str]:
+    """Times are only tested for a change, so no two clocks need to agree.
+
+    The heartbeat that the first poll shows proves nothing, because it may be from the worker's previous process.
+    """
+    absent, first_beats, retries = set(options.nodes), dict[str, int](), Retries(query)
+    while True:
+        for node in (await retries(lambda: cluster.read("ListNodes"))).nodes:
+            beat = nanoseconds(node.last_heartbeat)
+            registered = options.registered.get(node.id) != str(nanoseconds(node.created_at))
+            if registered or first_beats.setdefault(node.id, beat) != beat:
+                absent.discard(node.id)
+        if not absent or query.stopped():
+            return absent
+        await query.pause(PAUSE)
+
+
+async def _absent_managers(cluster: Cluster, options: Options, query: Query) -> set[str]:
+    """A manager has joined once it knows a leader and counts itself as a voter."""
+    absent, ended = set(options.nodes), set[str]()
+    while True:
+        for name in sorted(absent - ended):
+            try:
+                info = await cluster.info(name)
+            except WarrenError as error:
+                if isinstance(error, Unreachable) and error.refused:
+                    ended.add(name)
+                continue
+            if info.leader_addr and any(one.id == name and one.suffrage == "Voter" for one in info.servers):
+                absent.remove(name)
+        if absent == ended or query.stopped():
+            return absent
+        await query.pause(PAUSE)

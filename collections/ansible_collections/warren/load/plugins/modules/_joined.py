@@ -1,0 +1,76 @@
+#!/usr/bin/python
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Wait until nodes that were just started have joined."""
+
+from __future__ import annotations
+
+DOCUMENTATION = r"""
+module: _joined
+short_description: Wait until nodes that were just started have joined
+version_added: 0.6.0
+author: warren.load contributors (@warren-load)
+description:
+  - Private to the collection. It can change in any release.
+extends_documentation_fragment:
+  - warren.load.attributes
+  - warren.load.connection
+  - warren.load.attributes.read_only
+options:
+  role:
+    description: What the nodes are.
+    type: str
+    choices: [manager, worker]
+    required: true
+  nodes:
+    description: The ids of the nodes.
+    type: list
+    elements: str
+    required: true
+  registered:
+    description: What M(warren.load.cluster_info) returned as C(_registered) before the nodes were started.
+    type: dict
+    default: {}
+  timeout:
+    description: How many seconds to wait.
+    type: float
+    default: 60.0
+"""
+
+EXAMPLES = r"""
+- name: Wait until nodes that were just started have joined
+  warren.load._joined:
+    managers:
+      - {name: manager-1, api_address: 10.0.0.1:8080}
+    role: worker
+    nodes: [worker-1]
+"""
+
+RETURN = r"""
+absent:
+  description: The nodes that have not joined in time.
+  returned: success
+  type: list
+  elements: str
+  sample: []
+"""
+
+from ansible_collections.warren.load.plugins.module_utils.phases import joined_nodes
+from ansible_collections.warren.load.plugins.module_utils.phases.runner import Arguments, run_query
+
+ARGUMENTS: Arguments = {
+    "role": {"type": "str", "choices": ["manager", "worker"], "required": True},
+    "nodes": {"type": "list", "elements": "str", "required": True},
+    "registered": {"type": "dict", "default": {}},
+    "timeout": {"type": "float", "default": 60.0},
+}
+
+
+def main() -> None:
+    run_query(joined_nodes.run, joined_nodes.Options, ARGUMENTS)
+
+
+if __name__ == "__main__":
+    main()
