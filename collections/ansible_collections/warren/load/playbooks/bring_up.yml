@@ -260,6 +260,7 @@
         - bring_up_cluster.manager_hosts[0] in bring_up_cluster.kept_nodes
         - hostvars[bring_up_cluster.manager_hosts[0]].manager_founded is not defined
         - bring_up_cluster.found.workers | default(0) | int == bring_up_cluster.hollow_workers | int
+        - bring_up_cluster.found.hollow_fixed | default('') == bring_up_cluster.fixed | join(',')
 
     - name: Start the missing fleet
       block:

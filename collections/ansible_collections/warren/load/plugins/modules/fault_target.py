@@ -15,8 +15,8 @@ author: warren.load contributors (@warren-load)
 description:
   - Asks the cluster for its leader, or for the worker with the most containers, at the moment when the fault is due.
   - Fails if the cluster could not recover from the fault. That is the case if the fault would kill the only manager,
-    hit the last worker, or leave no majority of the managers. A killed manager still counts as a voter, and since
-    Warren v1.1 it cannot rejoin.
+    hit the last worker, or leave no majority of the managers. A killed manager still counts as a voter. With TLS,
+    it is assumed not to come back, as in v1.6.0.
 extends_documentation_fragment:
   - warren.load.attributes
   - warren.load.attributes.read_only
@@ -56,6 +56,12 @@ options:
     description: With O(beside), how many seconds after the first create to choose the target.
     type: float
     default: 0.0
+  _fixed:
+    description: Private to the collection. The ids in C(warren_load_fixed).
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
 """
 
 EXAMPLES = r"""
@@ -117,6 +123,7 @@ ARGUMENTS: Arguments = {
     "anyway": {"type": "bool", "default": False},
     "beside": {"type": "path"},
     "after": {"type": "float", "default": 0.0},
+    "_fixed": {"type": "list", "elements": "str", "default": []},
 }
 
 

@@ -13,6 +13,12 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    MANAGER_JOIN,
+    MANAGER_RESTART,
+    Defect,
+    assuming,
+)
 from ansible_collections.warren.load.plugins.module_utils.engine import journal
 from ansible_collections.warren.load.plugins.module_utils.faults.fault_kinds import FATAL, UNRESPONSIVE_KINDS
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
@@ -64,12 +70,16 @@ class Options:
     anyway: bool = False
     beside: str | None = None
     after: float = 0.0
+    _fixed: list[str] = dataclasses.field(default_factory=list)
 
     def __post_init__(self) -> None:
         if self.count < 1:
             raise ValueError(f"count: {self.count} is less than 1")
         if self.count > 1 and self.role == "leader":
             raise ValueError("count: a cluster has one leader; use 1, or set warren_load_fault_target to worker")
+
+    def assumes(self, defect: Defect) -> bool:
+        return defect.id not in self._fixed
 
     @property
     def gone(self) -> list[str]:
@@ -112,12 +122,12 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
     targets = [leader] if options.role == "leader" else followers[: options.count]
     refusals, notes = [], []
     fatal, silent = options.kind in FATAL, options.kind in UNRESPONSIVE_KINDS
+    cannot_join = found["dialect"] == Dialect.CONTAINERS.value and options.assumes(MANAGER_JOIN)
     if alone and fatal:
-        # Warren v1.1 and later support only one manager.
-        of = " with a Warren older than v1.1" if found["dialect"] == Dialect.CONTAINERS.value else ""
         refusals.append(
-            f"The cluster has one manager, {leader}: no other manager can take over, so nothing is written or read "
-            f"ever again; set warren_load_fault to `cut`, start 3 managers{of}, or {ANYWAY}."
+            f"The cluster has one manager, {leader}: no other manager can take over, and the run does not restart it "
+            "on its data; set warren_load_fault to `cut`, "
+            + (f"or {ANYWAY}. {MANAGER_JOIN.assumption}" if cannot_join else f"start 3 managers, or {ANYWAY}.")
         )
     left = len([name for name in answering if name in voters and name not in targets])
     majority = len(voters) // 2 + 1
@@ -133,21 +143,10 @@ def _choose_managers(found: ClusterView, options: Options) -> Choice:
             )
         else:
             notes.append(f"{said}: nothing is written until the fault is undone.")
-    if fatal and found["dialect"] == Dialect.CONTAINERS.value:
+    if fatal and not alone and cannot_join and options.assumes(MANAGER_RESTART):
         refusals.append(
-            f"{all_of(targets)} could not be restarted after the fault: in Warren v1.1 and later, a manager can "
-            "neither join a cluster nor start on a used data directory; set warren_load_fault to `pause`, or "
-            f"{ANYWAY}."
-        )
-    elif fatal and not alone:
-        notes.append(
-            f"{all_of(targets)} cannot start again on its data: it must rejoin the cluster with an empty data "
-            "directory. If it rejoins under another name, Raft still counts the old name as a voter."
-        )
-    if options.role == "leader" and silent and found["workers_ready"] and not alone:
-        notes.append(
-            f"Each worker knows only one manager: the workers of {leader} never connect to the new leader, so Warren "
-            "starts to mark them down after 30 s."
+            f"{all_of(targets)} could not be restarted after the fault: set warren_load_fault to `pause`, or "
+            f"{ANYWAY}. {assuming(MANAGER_JOIN, MANAGER_RESTART)}"
         )
     return Choice(targets, refusals, notes)
 

@@ -4,7 +4,7 @@
 
 """Poll every manager many times per second, to find when writes and reads worked and which manager was leader.
 
-Each manager gets three streams of scheduled calls: a no-op write (one Raft commit, which only the leader accepts), a
+Each manager gets three streams of scheduled calls: a no-op write (one Raft commit, which counts only on the leader), a
 local read, and a query for the current leader. An unresponsive connection is dropped and reopened ten times per second,
 so that TCP and gRPC timeouts are not mistaken for a cluster outage.
 """
@@ -14,6 +14,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import dataclasses
+import math
 import time
 import typing as t
 from collections import Counter
@@ -128,7 +129,9 @@ class ManagerConnection:
             return t.cast("bytes", await self._senders[method](request))
         except (Unreachable, DeadlineExceeded) as error:
             # A write may time out for lack of a quorum, but a read that times out means that the connection is dead.
-            if client is self._client and (method != WRITE or isinstance(error, Unreachable)):
+            # UNAVAILABLE on an open connection is the manager's own answer.
+            dead = not client.streams if isinstance(error, Unreachable) else method != WRITE
+            if client is self._client and dead:
                 self._client, self._last_error = None, error.details
                 self._opening = asyncio.create_task(self._open(client))
             raise
@@ -171,6 +174,8 @@ class LeaderTracker:
         self.changes: list[tuple[float, str, str]] = []
         self._by_raft_address = by_raft_address
         self._last: dict[str, str] = {}
+        self._last_moment: dict[str, float] = {}
+        self._periods: dict[str, list[tuple[float, str]]] = {}  # by manager: since when which reply is the nearest
 
     def see(self, moment: float, manager: str, reply: bytes) -> None:
         """Record the leader named in a manager's GetClusterInfo reply, if it has changed."""
@@ -179,6 +184,15 @@ class LeaderTracker:
         if self._last.get(manager) != leader:
             self._last[manager] = leader
             self.changes.append((moment, manager, leader))
+            since = (self._last_moment.get(manager, -math.inf) + moment) / 2
+            self._periods.setdefault(manager, []).append((since, leader))
+        self._last_moment[manager] = moment
+
+    def followed(self, manager: str, moment: float) -> bool:
+        """Return whether the manager's reply nearest to ``moment`` named no leader, or another polled manager."""
+        periods = reversed(self._periods.get(manager, []))
+        leader = next((leader for since, leader in periods if since <= moment), manager)
+        return leader != manager and (not leader or leader in self._last)
 
 
 async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[str, t.Any]:
@@ -210,7 +224,7 @@ async def run(cluster: Cluster, options: Options, reporter: Reporter) -> dict[st
 
         def progress(done: int) -> None:
             # The total number of polls is unknown (0), because a concurrent step decides when polling stops.
-            # The progress text says "refused or failed" because followers refuse every write, which is not an error.
+            # The progress text says "refused or failed" because followers may refuse writes, which is not an error.
             text = f"{done} polls of {many(len(managers), 'manager')}{figures.percentiles()}"
             reporter.progress(done, 0, "polls", f"{text}, {figures.errors} refused or failed")
 
@@ -258,8 +272,13 @@ def _measurements(
     for (_name, method), part in parts.items():
         tally(method, part, judged=method == WRITE)
     poll_resolution = max((resolution(part.sent) or 0.0 for part in parts.values()), default=0.0)
+    # A follower may forward a write, or answer by itself that there is nothing to delete. Neither makes it the leader.
     acknowledged = [
-        (done, name) for (name, method), part in parts.items() if method == WRITE for done in _success_times(part)
+        (done, name)
+        for (name, method), part in parts.items()
+        if method == WRITE
+        for done in _success_times(part)
+        if not views.followed(name, done)
     ]
 
     def summarize_outages(answers: list[float], streams_sent: list[list[float]]) -> dict[str, t.Any]:
@@ -299,14 +318,14 @@ def _measurements(
 
     rows = []
     for name in dict.fromkeys(name for name, _method in streams):
-        read, write = parts[name, READ], parts[name, WRITE]
+        read = parts[name, READ]
         rows.append(
             {
                 "name": name,
                 "probes": len(read),
                 "answered": len(_success_times(read)),
                 "errors": most_frequent(Counter(read.errors()), 5),
-                "writes_acknowledged": len(_success_times(write)),
+                "writes_acknowledged": sum(manager == name for _done, manager in acknowledged),
                 "service_time": summary(read.service_time(), "ms"),
                 **summarize_outages(_success_times(read), [list(read.sent)]),
             }

@@ -184,7 +184,8 @@ class Faults(FaultPhase):
                 f"writes, reads and the known leader on every manager, {number(rate)} times a second (resolution "
                 f"{1000 / rate:.0f} ms); node and container states{writes}",
             )
-        yield from ((NOTE, Remark(sentence)) for sentence in fault_plans.explain_effects(options["fault"]))
+        for sentence in fault_plans.explain_effects(options["fault"], options["fixed"]):
+            yield NOTE, Remark(sentence)
 
     def other_starts(self, measurements: Measurements) -> Iterator[tuple[Measurement, str]]:
         return ((read(fault, "start"), self.name) for fault in rows_at(measurements, "faults.faults"))

@@ -110,6 +110,7 @@ def choose_target(run: Run, host: Host, step: Step) -> None:
         "anyway": plan["anyway"],
         "beside": _markers(run, step) if first else None,
         "after": plan["after"],
+        "_fixed": run.settings["fixed"],
     }
     with run.phase(step["id"]):
         chosen = require_success(host.call("fault_target", arguments))

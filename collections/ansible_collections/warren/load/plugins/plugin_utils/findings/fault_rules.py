@@ -10,6 +10,7 @@ import copy
 import functools
 from collections.abc import Callable, Iterator
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FAILOVER, MANAGER_OUTAGE
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results import fault_episodes, fault_proof
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
@@ -41,6 +42,15 @@ def not_as_planned(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("fault-not-as-planned", "problem", failure[0].upper() + failure[1:], text_at(one, "remedy"))
 
 
+def _stranded(evidence: Evidence) -> str:
+    """Return why workers went down after another manager took over, or "" if the run does not show that."""
+    if not (evidence.get("failover.leader") and evidence.count("loss.down")):
+        return ""
+    if evidence.count("hollow.limits.stranded_calls"):
+        return f"The hollow workers did not follow the new leader. {FAILOVER.imitation}"
+    return "" if "hollow" in evidence.marks or evidence.count("loss.ready_end") else FAILOVER.link
+
+
 @_for_each_fault
 def bystanders(evidence: Evidence) -> Iterator[Finding]:
     """Report the healthy containers that Warren stopped although the fault did not hit their workers."""
@@ -52,14 +62,12 @@ def bystanders(evidence: Evidence) -> Iterator[Finding]:
         stopped += f" (and {starting} still starting)"
     if not evidence.get("failover.imposed"):
         sentence = f"Warren stopped {stopped} on workers that the fault on {names} did not hit"
-        yield Finding("containers-bystanders", "problem", sentence)
+        yield Finding("containers-bystanders", "problem", sentence, _stranded(evidence))
         return
     because = ""
     if down := evidence.count("loss.down"):
-        because = (
-            f"It marked {down} of {evidence.format_count('loss.workers', 'worker')} down because of its own outage. "
-            "Known in v1.6.0: docs/known-defects.md#manager-outages."
-        )
+        workers = evidence.format_count("loss.workers", "worker")
+        because = f"It marked {down} of {workers} down after its own outage. {MANAGER_OUTAGE.link}"
     yield Finding("containers-bystanders", "problem", f"After {names} came back, Warren stopped {stopped}", because)
 
 
@@ -146,9 +154,15 @@ def lost_workers(evidence: Evidence) -> Iterator[Finding]:
             f"After the loss of {names} all {workers} went down, the first after "
             f"{detection} s, and none came back: {evidence.format_count('loss.missing', 'container')} did "
             f"not run again{again}",
-            "Known in v1.6.0: docs/known-defects.md#leader-changes." if evidence.get("failover.was") else "",
+            _stranded(evidence),
         )
-    elif down and not evidence.get("failover.imposed"):
+    elif down and evidence.get("failover.was"):
+        if not evidence.get("failover.imposed"):
+            sentence = (
+                f"After the loss of {names}, Warren marked {down} of {workers} down, the first after {detection} s"
+            )
+            yield Finding("workers-down", "note", sentence, _stranded(evidence))
+    elif down:
         one = len(hit) < 2
         again = f", and all {'its' if one else 'their'} replicas ran elsewhere " if restored is not None else ""
         again += f"after {number(restored)} s" if restored is not None else ""

@@ -12,6 +12,11 @@ from __future__ import annotations
 import posixpath
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    FAILOVER,
+    MANAGER_JOIN,
+    MANAGER_OUTAGE,
+)
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     HEARTBEAT,
     NODE_DOWN_WITHIN,
@@ -54,9 +59,9 @@ def fault_plan(
         role: The role of the target node: leader, follower or worker.
         node_count: The number of workers for a worker fault, or else the number of managers.
         create_rate: Creates per second. If 0, a rate is chosen so that the creates outlast the fault.
-        single_manager: Whether the Warren version under test supports only one manager.
+        single_manager: Whether it is assumed that no second manager can join.
     """
-    # No Warren can restart its only manager, so that one is cut off until all workers are overdue, and then comes back.
+    # No run restarts a manager on its data, so the only one is cut off until all workers are overdue.
     alone = role == "leader" and node_count == 1
     kind = "cut" if alone and public.given("fault") is None else public.get("fault")
     seconds, count = public.get("fault_seconds"), public.get("fault_count")
@@ -143,7 +148,7 @@ def describe_fault(fault: FaultPlan, start: str = "the first create") -> str:
     )
 
 
-def explain_effects(fault: FaultPlan) -> list[str]:
+def explain_effects(fault: FaultPlan, fixed: t.Collection[str] = ()) -> list[str]:
     """Return notes for the user on how the fault affects the cluster and how it is reverted."""
     found = []
     if fault.get("alone") and fault["kind"] in UNRESPONSIVE_KINDS:
@@ -151,12 +156,13 @@ def explain_effects(fault: FaultPlan) -> list[str]:
             "No other manager can take over, so the outage itself is not judged. Containers must keep running through "
             "it, and writes and workers must be back soon after it."
         )
+        if fault["noticed"] and MANAGER_OUTAGE.id not in fixed:
+            found[-1] += f" Expect all containers to be replaced. {MANAGER_OUTAGE.assumption}"
     elif fault["role"] == "leader" and fault["kind"] in UNRESPONSIVE_KINDS:
-        found.append(
-            "The cluster refuses writes until another manager leads. In Warren up to v1.6.0 the election takes 1 to 3 "
-            "s, and workers stay connected to the old leader: 30 to 40 s later all workers are marked down, their "
-            "containers fail, and nothing replaces them."
-        )
+        workers = "Workers must follow the new leader, and their containers must keep running."
+        if FAILOVER.id not in fixed:
+            workers = f"Expect all workers to be marked down, and their containers to fail. {FAILOVER.assumption}"
+        found.append(f"The cluster refuses writes until another manager leads. {workers}")
     elif fault["role"] == "worker" and fault["kind"] in UNRESPONSIVE_KINDS and not fault["noticed"]:
         found.append(
             "Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat, and may not notice such a short "
@@ -235,14 +241,13 @@ def _refusals(role: str, kind: str, there: int, count: int, single_manager: bool
                 f"{ANYWAY}."
             )
     elif there == 1 and (kind in FATAL or role != "leader"):
-        remedy = "start 3 managers (-e managers=3, or warren_load_managers in the sandbox)"
-        if single_manager:
-            remedy = "use a Warren before v1.1 (dialect `tasks`), which can have several managers"
-        if role == "leader":
-            remedy = f"leave warren_load_fault out for an outage that ends, {remedy}"
+        remedies = ["leave warren_load_fault out for an outage that ends"] if role == "leader" else []
+        if not single_manager:
+            remedies.append("start 3 managers (-e managers=3, or warren_load_managers in the sandbox)")
+        remedies.append(f"or {ANYWAY}" if remedies else ANYWAY)
         yield (
-            f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: {remedy}, or "
-            f"{ANYWAY}."
+            f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: "
+            f"{', '.join(remedies)}." + (f" {MANAGER_JOIN.assumption}" if single_manager else "")
         )
     elif kind in FATAL and there - count < there // 2 + 1:
         yield (

@@ -168,7 +168,8 @@ class Cluster:
         fleet: dict[str, str] = next((one for one in labels if "workers" in one), {})
         if self.network and self.network["labels"] and not manager:
             return self.network["labels"] | {"workers": str(self.network["workers"])}
-        return manager | {name: fleet[name] for name in ("workers", "workers_apart", "heartbeats") if name in fleet}
+        of_the_fleet = ("workers", "workers_apart", "heartbeats", "hollow_fixed")
+        return manager | {name: fleet[name] for name in of_the_fleet if name in fleet}
 
     def _binary(self) -> str:
         """Return the program that was given, or else that of the running sandbox. Return "" for the simulator."""

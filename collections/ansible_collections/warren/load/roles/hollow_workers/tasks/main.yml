@@ -38,6 +38,7 @@
     labels:
       workers: "{{ hollow_workers_cluster.hollow_workers }}"
       heartbeats: "{{ hollow_workers_cluster.heartbeats }}"
+      hollow_fixed: "{{ hollow_workers_cluster.fixed | default([]) | join(',') }}"
       run: "{{ hollow_workers_for_run }}"
     on_change: restart
     # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.

@@ -11,6 +11,7 @@
       workers: "{{ hollow_workers_cluster.hollow_workers }}"
       heartbeats: "{{ hollow_workers_cluster.heartbeats }}"
       workers_apart: "yes"
+      hollow_fixed: "{{ hollow_workers_cluster.fixed | default([]) | join(',') }}"
       run: "{{ hollow_workers_for_run }}"
     on_change: restart
     # Keep the `run` label, so that a worker that was running before a load test is not stopped after the test.

@@ -22,6 +22,7 @@ import zlib
 from collections import defaultdict
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.api.errors import NotLeader, from_message
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils.results.fault_figures import offsets
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup
@@ -173,6 +174,7 @@ class Run:
             return calls
         # Sample files from the first release lack the column origin_unix_s, so fall back to the time of the first call.
         fallback, zero = self.get(f"measurements.{name}.first_sent") or "nan", self.start_unix_time
+        is_redirect = functools.cache(lambda text: isinstance(from_message(text), NotLeader))
         columns = ("origin_unix_s", "intended_s", "sent_s", "done_s", "error", "status")
         for origin, intended, sent, done, error, status in rows(path, *columns):
             try:
@@ -185,7 +187,7 @@ class Run:
             if not error or status in ("created", "found"):
                 calls.answered.append((at, took))
             # Outage polls write to followers on purpose, so their "not the leader" errors are not failures.
-            elif kind != "polls" or "not the leader" not in error:
+            elif kind != "polls" or not is_redirect(error):
                 calls.failed.append((at, took, error))
         return calls
 

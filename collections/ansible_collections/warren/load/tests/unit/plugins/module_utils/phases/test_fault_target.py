@@ -33,17 +33,13 @@ def found(managers=3, dead=(), workers=None, leader="manager-2", dialect="tasks"
 def test_the_leader_is_who_leads_now():
     choice = choose(found(), Options("leader", "pause"))
     assert (choice.targets, choice.refusals) == (["manager-2"], [])
-    assert choice.notes == [
-        "Each worker knows only one manager: the workers of manager-2 never connect to the new leader, so Warren "
-        "starts to mark them down after 30 s."
-    ]
+    assert choice.notes == []
     assert choose(found(leader="manager-3"), Options("leader", "pause")).targets == ["manager-3"]
 
 
-def test_a_killed_manager_needs_an_empty_directory():
-    choice = choose(found(workers={}), Options("leader", "kill"))
-    assert choice.refusals == []
-    assert choice.notes[0].startswith("manager-2 cannot start again on its data: ")
+def test_without_tls_a_manager_may_be_killed():
+    choice = choose(found(), Options("leader", "kill"))
+    assert (choice.refusals, choice.notes) == ([], [])
 
 
 def test_a_follower_is_one_that_answers():
@@ -62,7 +58,10 @@ def test_the_only_manager_may_be_silenced_but_not_killed():
         choice = choose(found(managers=1), Options("leader", kind))
         assert (choice.refusals, choice.notes) == ([], [])
     newer = choose(found(managers=1, dialect="containers"), Options("leader", "kill")).refusals[0]
-    assert ", start 3 managers with a Warren older than v1.1, or set " in newer
+    assert "add manager-join to warren_load_fixed" in newer
+    repaired = Options("leader", "kill", _fixed=["manager-join", "manager-restart"])
+    (refused,) = choose(found(managers=1, dialect="containers"), repaired).refusals
+    assert "warren_load_fixed" not in refused
 
 
 def test_a_quorum_that_would_be_lost_for_good_is_refused():
@@ -85,17 +84,16 @@ def test_a_quorum_that_comes_back_is_a_note():
 
 def test_where_no_manager_can_join_again_none_is_killed():
     (refused,) = choose(found(dialect="containers"), Options("leader", "kill")).refusals
-    assert refused.startswith(
-        "manager-2 could not be restarted after the fault: in Warren v1.1 and later, a manager can neither join "
-        "a cluster"
-    )
+    assert "add manager-join or manager-restart to warren_load_fixed" in refused
+    for name in ("manager-join", "manager-restart"):
+        assert choose(found(dialect="containers"), Options("leader", "kill", _fixed=[name])).refusals == []
     assert choose(found(dialect="containers"), Options("leader", "pause")).refusals == []
 
 
 def test_told_to_all_the_same_a_refusal_is_a_note():
     choice = choose(found(managers=1, dialect="containers"), Options("leader", "kill", anyway=True))
     assert (choice.targets, choice.refusals) == (["manager-1"], [])
-    assert len(choice.notes) == 2
+    assert len(choice.notes) == 1
 
 
 def test_no_leader_no_fault():

@@ -40,6 +40,7 @@ class Trio:
 
     def __init__(self, unknown=()) -> None:
         self.leader = "manager-1"
+        self.forwards = False
         self.unknown = unknown  # they did not answer when the cluster was connected to
         self.silent: set[str] = set()
         self.addresses: dict[str, str] = {}  # where others than the servers' own
@@ -64,7 +65,9 @@ class Trio:
         return handle
 
     def _write(self, name):
-        if name != self.leader:
+        if self.forwards and not self.leader:
+            raise Unreachable("cannot relay: connection refused")
+        if name != self.leader and not self.forwards:
             raise Rejected("not the leader" if self.leader else "no leader elected yet")
         return message("DeleteSecretResponse")()
 
@@ -181,6 +184,23 @@ def test_a_leader_that_dies_and_comes_back(tmp_path):
     assert {(row["manager"], row["method"]) for row in sent} == set(
         itertools.product(("manager-1", "manager-2", "manager-3"), probe.STREAMS)
     )
+
+
+def test_followers_that_forward_writes_neither_lead_nor_lose_their_connection(tmp_path):
+    async def story(trio):
+        trio.forwards = True
+        await trio.heard(trio.servers, 5)
+        trio.leader = ""
+        await asyncio.sleep(0.6)
+        middle = time.time()
+        await asyncio.sleep(0.6)
+        trio.leader = "manager-2"
+        return middle
+
+    measured, middle, _reporter = probed(tmp_path, story)
+    assert [term["leader"] for term in measured["terms"]] == ["manager-1", "manager-2"]
+    assert silence(measured["writes"], middle) > 1
+    assert not any("relay" in text for row in measured["managers"] for text in row["errors"])
 
 
 def test_a_manager_that_falls_silent_is_asked_on_and_heard_again(tmp_path):

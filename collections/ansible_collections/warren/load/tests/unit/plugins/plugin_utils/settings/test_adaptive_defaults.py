@@ -148,11 +148,11 @@ def test_a_release_url_gives_the_dialect_until_the_program_is_downloaded(tmp_pat
     assert program_sources.dialect_of(url, DIGEST, tmp_path) == "tasks"
 
 
-def test_a_lost_worker_needs_one_manager_and_a_killed_leader_an_older_warren(derive, programs):
+def test_a_lost_worker_needs_one_manager_and_a_killed_leader_managers_that_join(derive, programs):
     for target in ("worker", "leader"):
         assert derive(fault_target=target, binary=programs["containers"])["errors"] == []
     (error,) = derive(fault_target="leader", fault="kill", binary=programs["containers"])["errors"]
-    assert "use a Warren before v1.1" in error
+    assert "add manager-join to warren_load_fixed" in error
     assert "start 3 managers" not in error
 
 

@@ -89,7 +89,6 @@ def test_what_is_done_all_the_same():
 def test_the_plan_says_what_will_be():
     plan, _errors = planned()
     assert describe_fault(plan) == "kill of the leader, 30 s after the first create, for good"
-    assert "workers stay connected to the old leader" in explain_effects(plan)[0]
     assert "a killed manager joins again with a clean directory" in explain_effects(plan)[1]
     assert estimate_recovery(plan, 1.0, 1.0) == (30.0, 59.0)
     rolling, _errors = planned("worker", 5, count=3, seconds=15)
@@ -98,6 +97,13 @@ def test_the_plan_says_what_will_be():
     assert describe_fault(plan) == "cut of 2 workers, one after another, 60 s after the first create, for 90 s"
     assert explain_effects(plan)[0].startswith("Warren v1.6.0 marks a worker down 30 to 40 s after its last heartbeat")
     assert "within 30 s if the controller dies" in explain_effects(plan)[-1]
+
+
+@pytest.mark.parametrize(("managers", "defect"), [(3, "failover"), (1, "manager-outage")])
+def test_the_plan_assumes_a_defect_unless_it_is_listed(managers, defect):
+    plan, _errors = planned(there=managers)
+    assert f"add {defect} to warren_load_fixed" in explain_effects(plan)[0]
+    assert "v1.6.0" not in " ".join(explain_effects(plan, [defect]))
 
 
 def test_a_worker_is_silent_for_long_enough_to_be_missed():
