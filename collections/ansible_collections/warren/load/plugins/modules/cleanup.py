@@ -105,11 +105,13 @@ EXAMPLES = r"""
 RETURN = r"""
 measurements:
   description:
-    - What was removed and what is left. C(containers_removed_by_warren) counts records that Warren removed or stopped
+    - What was removed and what is left. C(containers_removed_by_warren) counts records that Warren removed
       by itself, and C(containers_purged) those that the module purged.
     - C(containers_left_behind) counts the records that remained after their service was deleted and the reconciler had
       run once. This count is null with O(runs) or O(all_runs), and in check mode. C(orphans_found) counts container
       records whose service was already gone.
+    - C(fates) counts the deleted services' records that Warren C(removed), left C(untouched), or C(marked) for shutdown
+      without removing them in 45 s or more. The others are C(undecided), and do not count as left behind.
     - C(probes_removed) counts the probe services and their records that were removed. With O(runs) or O(all_runs),
       C(probes_removed) is 0 and the probe services are included in the other counts.
     - C(services_vanished) counts services of the run that Warren lost or somebody else deleted. C(forced) counts

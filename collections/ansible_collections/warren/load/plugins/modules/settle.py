@@ -15,6 +15,7 @@ author: warren.load contributors (@warren-load)
 description:
   - Deletes every service of a run with C(DeleteService), as a user would, and purges nothing. Then it waits, and counts
     the remaining services and container records.
+  - If Warren marks the records for shutdown, the module waits beyond O(seconds) while Warren may still remove them.
   - M(warren.load.cleanup) removes what is left.
 extends_documentation_fragment:
   - warren.load.attributes
@@ -52,7 +53,7 @@ measurements:
   description:
     - What remains. C(records_left) counts the run's container records, including those of earlier rounds.
     - C(orphans) counts the records whose service is gone, and C(running) the records whose actual and desired state is
-      running. C(states) counts all records by state.
+      running. C(states) counts all records by state. C(fates) is as in M(warren.load.cleanup).
     - C(delete_time) has the latency of the deletes. C(reads) has the latency of the ListServices calls that were sent
       during the deletes, as in M(warren.load.create).
   returned: always

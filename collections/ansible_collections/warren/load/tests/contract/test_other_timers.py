@@ -26,7 +26,7 @@ FAST = ("--defect", "scheduler-tick=1", "--defect", "reconciler-tick=2")
     ("flags", "leaves_records"),
     [
         pytest.param(("--repair", "records"), False, id="delete removes records"),
-        pytest.param(("--repair", "orphans"), False, id="delete stops containers", marks=pytest.mark.long),
+        pytest.param(("--repair", "orphans"), False, id="delete stops containers"),
         pytest.param(SLOW, True, id="slow timers and even placement", marks=pytest.mark.long),
         pytest.param(FAST, True, id="fast timers", marks=pytest.mark.long),
     ],
@@ -34,8 +34,8 @@ FAST = ("--defect", "scheduler-tick=1", "--defect", "reconciler-tick=2")
 def test_records_are_counted_after_the_delete(
     flags: tuple[str, ...], leaves_records: bool, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    run_id = new_run_id()
-    with World(simulator(Dialect.CONTAINERS, 20.0, *flags)) as world, world.fleet(2) as fleet:
+    run_id, repairs = new_run_id(), () if leaves_records else ("--repair", "stop-reports", "--repair", "orphans")
+    with World(simulator(Dialect.CONTAINERS, 20.0, *flags)) as world, world.fleet(2, *repairs) as fleet:
         fleet.wait_registered()
         # This fleet has no pid file.
         monkeypatch.setattr(

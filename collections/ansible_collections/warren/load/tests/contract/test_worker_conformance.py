@@ -258,5 +258,5 @@ def test_an_oversized_reply_stops_the_worker(seen: tuple[Seen, Seen]) -> None:
     assert on_real["containers-running"] == "fail"
     assert on_hollow == on_real
     causes = [one["because"] for one in seen[1].oversized["findings"] if one["id"].endswith("-reply-size")]
-    assert "add reply-size to warren_load_repairs" in causes[0]
+    assert "add reply-size to warren_load_fixed" in causes[0]
     assert "-e warren_load_worker_kind=real" in causes[0]

@@ -6,6 +6,7 @@
 
 from __future__ import annotations
 
+import ast
 import re
 from pathlib import Path
 
@@ -19,6 +20,27 @@ ADVICE = "\n".join(line for row in ROWS for line in row.get("advice", ()))
 def test_advice_is_short_and_recites_nothing():
     assert [row["id"] for row in ROWS if len(row.get("advice", ())) > 2] == []
     assert re.findall(r".*(?:v1\.6\.0|go tool|warren node).*", ADVICE) == []
+
+
+RECITAL = re.compile(
+    r"\bv1\.\d|known-defects\.md|like Warren's|\b(Warren|[Aa] worker|[Ee]ach worker) (never|always|cannot|knows only)"
+)
+# The code that speaks during and after a run. Its links and assumptions come from the table in known_defects.py.
+SPEAKERS = ("findings", "report", "results", "profiles", "comparing", "history", "phases", "objectives", "capacity")
+
+
+def texts(path):
+    """Return the strings of a Python file, except its docstrings."""
+    nodes = list(ast.walk(ast.parse(path.read_text(encoding="utf-8"))))
+    docstrings = {node.value for node in nodes if isinstance(node, ast.Expr)}
+    return [str(node.value) for node in nodes if isinstance(node, ast.Constant) and node not in docstrings]
+
+
+def test_findings_reports_and_errors_recite_no_defect():
+    paths = [path for name in SPEAKERS for path in COLLECTION.glob(f"plugins/*_utils/{name}/**/*.py")]
+    assert len(paths) > 100
+    assert [(path.name, text) for path in paths for text in texts(path) if RECITAL.search(text)] == []
+    assert not RECITAL.search(ADVICE)
 
 
 def test_advice_names_playbooks_of_the_collection():

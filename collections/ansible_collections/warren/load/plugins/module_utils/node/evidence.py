@@ -21,7 +21,6 @@ from typing import TYPE_CHECKING, Any, TypedDict
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import runtimes, warren_nodes
-from ansible_collections.warren.load.plugins.module_utils.node.sampler import heartbeat_errors
 
 from . import commands, containerd, host, process_table, targets
 from .sampler import log_lines, metrics_page
@@ -41,7 +40,7 @@ TIMESTAMP_TOLERANCE = 2.0  # maximum rounding error of a log line's timestamp, i
 SIGNS = {
     "pull": rb"failed to pull image",
     "start": rb"failed to start container|failed to create container",
-    "heartbeat": heartbeat_errors.ERROR.pattern + rb"|(?:Container|Task) sync error",
+    "heartbeat": rb"(?i)^(?!.*raft: )(?=.*heartbeat).*(?:err|fail|timed out)|(?:Container|Task) sync error",
     "not_leader": rb"node is not the leader|not the leader, current leader",
     "in_use": rb"address already in use|bind: ",
     "bootstrap": rb"bootstrap only works on new clusters",

@@ -319,7 +319,8 @@ class _Hold:
         self._reporter.event("churn", services=names)
         purge = Cleanup(self._cluster, _Batch(frozenset(names) | self.rest), self._reporter, silent=True)
         # Purge immediately if an earlier cycle has shown that Warren does not remove the records itself.
-        purge.leftovers.waiting = not (self.fates[UNTOUCHED] or self.fates[MARKED])
+        purge.leftovers.waiting = not self.fates[UNTOUCHED]
+        purge.leftovers.patience = 0.0 if self.fates[MARKED] else math.inf
         await self._delete(purge, names)
         await self._create_replacements()
 
@@ -356,7 +357,7 @@ class _Hold:
             await purge.run()
         self.purge_time = time.monotonic() - began
         self.leaving.update(dict.fromkeys(names, began + min(self.purge_time, PURGE_GRACE)))
-        fates = purge.leftovers.fates()
+        fates = purge.leftovers.fates(earlier=True)
         self.fates.update(fates[one] for one in fates if purge.containers[one].service_name not in self.rest)
         self.purged += purge.purged
 

@@ -58,7 +58,7 @@ class Leftovers:
     def __init__(self, deleted: t.Mapping[str, float] | None = None) -> None:
         self.waiting = True
         self.discarding = False
-        self.patience = math.inf  # the most seconds to wait for Warren's next removal, if a deadline limits that
+        self.patience = math.inf  # the most seconds to wait for Warren's next removal
         self._deleted_earlier = deleted or {}
         self._canary: str | None = None
         self._reconciler_ran = False  # whether an earlier poll showed that Warren's reconciler has run
@@ -115,7 +115,7 @@ class Leftovers:
         if self._deleted_at is not None:
             self._slowest = self._since_delete() if self._warren_active else self._slowest
             marked = MARKED if self._since_delete() >= removal_time(self._slowest) else UNDECIDED
-            for name in records.keys() - self._reported - self._orphaned:
+            for name in records.keys() - self._reported:
                 self._fates[name] = UNTOUCHED if _should_run(records[name]) else marked
         self._present = dict(records)
         self._in_use = {one.id for one in records.values() if one.service_id in services}
@@ -124,7 +124,7 @@ class Leftovers:
     @property
     def being_removed(self) -> bool:
         """Whether Warren has marked most records for shutdown because of the deletes, and still has time for some."""
-        left = Counter(self._fates.get(one) for one in self._present.keys() - self._in_use - self._reported)
+        left = Counter(map(self._fates.get, self._present.keys() - self._in_use - self._orphaned - self._reported))
         patient = self._since_delete() - self._slowest < self.patience
         return patient and left[UNDECIDED] > 0 and len(self._stopped) > left[UNTOUCHED]
 
@@ -149,9 +149,9 @@ class Leftovers:
         self._reported.update(one.id for one in records)
         return records
 
-    def fates(self) -> dict[str, str]:
-        """Return what became of each record of the services that were deleted just now, by id."""
-        ids = self._seen.keys() - self._orphaned - self._in_use
+    def fates(self, *, earlier: bool = False) -> dict[str, str]:
+        """Return what became of each record of the services that were deleted just now, or also ``earlier``, by id."""
+        ids = self._seen.keys() - self._in_use - (set() if earlier else self._orphaned)
         found = {one: REMOVED if one in self._vanished else self._fates.get(one, UNDECIDED) for one in ids}
         others = {fate for one, fate in found.items() if one != self._canary}
         if self._canary in ids - self._vanished and UNTOUCHED not in others and (self._stopped or self._vanished):

@@ -389,7 +389,8 @@ class Cleanup:
         async with self.deletes.batch():
             await self.write("DeleteService", [request(id=service_id) for service_id in service_ids])
         self.last_delete = time.monotonic()
-        self.leftovers.patience = self._reporter.time_left() / 2  # the other half is for the purge
+        # Keep half of the time for the purge.
+        self.leftovers.patience = min(self.leftovers.patience, self._reporter.time_left() / 2)
 
     async def push_containers(self) -> bool:
         """Advance the purge by reporting each container to Warren as failed or complete, depending on its state.

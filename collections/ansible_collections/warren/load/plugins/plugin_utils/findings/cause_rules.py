@@ -9,8 +9,11 @@ import json
 import re
 import shlex
 from collections.abc import Iterator
+from itertools import pairwise
 
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.capacity.answer import WORKER_CAUSES, bracketing_rows
+from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.captures import COST
 from ansible_collections.warren.load.plugins.module_utils.objectives import causes
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, quantity
@@ -27,6 +30,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.model import M
 from .evidence import Evidence, Finding
 
 SLOW_SYNC = 10.0  # the longest acceptable disk sync in ms; the limit is from etcd, which also uses Raft and bbolt
+SYNCS_PER_COMMIT = 4  # at most: two for the Raft log, and two for the database
 SLOW_APPLY = 30.0  # the longest acceptable time in ms to apply a Raft entry, which takes two disk syncs
 # The longest acceptable round trip between managers, in ms; each Raft commit needs one, and commits are serial.
 SLOW_ROUND_TRIP = 10.0
@@ -50,7 +54,6 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
     syncing = {text_at(site, "process"): site for site in evidence.table("sites") if site["kind"] == "disk"}
     slow: list[tuple[float, str]] = []
     containers, nodes, fullest = _load_with_late_heartbeats(evidence)
-    limit = raft_times.sync_limit_ms(containers, nodes, fullest)
     for row in evidence.processes("managers"):
         name, sync, apply = (
             row.get("name"),
@@ -58,9 +61,9 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
             raft_times.histogram_mean_ms(row, raft_times.APPLY),
         )
         share = value_at(syncing.get(str(name)), "share") or 0.0
+        limit = raft_times.sync_limit_ms(containers, nodes, fullest) if _was_busy_syncing(row) else SLOW_SYNC
         if sync and sync > min(SLOW_SYNC, limit):
-            workers = "a worker" if fullest == containers else many(nodes, "worker")
-            why = f"for {many(containers, 'container')} on {workers}, " * (limit < SLOW_SYNC)
+            why = f"for {many(containers, 'container')} and {many(nodes, 'worker')}, " * (limit < SLOW_SYNC)
             why += f"limit {quantity(min(SLOW_SYNC, limit), 'ms')}"
             measured = f"a sync took {quantity(sync, 'ms')} before the load ({why})"
             slow.append((sync, f"The disk of {name} is slow: {measured}{_commit_time(row)}"))
@@ -78,17 +81,25 @@ def disk(evidence: Evidence) -> Iterator[Finding]:
         yield Finding("slow-disk", "warning", max(slow)[1], "Put the managers' data on a faster disk.")
 
 
+def _was_busy_syncing(manager: Measurements) -> bool:
+    """Return whether the syncs of the counted commits could fill half of the time, for two heartbeats or more."""
+    each = SYNCS_PER_COMMIT * (value_at(manager, "disk.sync_p50") or 0.0) / 1e3
+    steps = (pair for part in counters.decode(text_at(manager, "counters.commits")) for pair in pairwise(part))
+    busy = sum(end - start for (start, before), (end, after) in steps if 2 * each * (after - before) >= end - start)
+    return busy >= 2 * HEARTBEAT
+
+
 def _load_with_late_heartbeats(evidence: Evidence) -> tuple[int, int, int]:
     """Return (containers, workers, containers of the fullest worker), or zeros if the workers kept up.
 
-    The limit for a sync assumes a commit for each container of a heartbeat, which another Warren may not make.
+    The limit for a sync assumes a commit for each container of a heartbeat, so the counted commits must confirm it.
     """
     if sizes := evidence.table("capacity.sizes"):
         failed = bracketing_rows(sizes)[1]
         if not (failed and any(one["cause"] in (*WORKER_CAUSES, "scheduler") for one in failed["failures"])):
             return 0, 0, 0
         containers, nodes = failed["containers"], failed["nodes"]
-        # Warren puts the replicas of all other services on one worker.
+        # At worst, the replicas of all other services are on one worker.
         return containers, nodes, containers - failed.get("per_node", 0) * max(0, nodes - 1)
     late = (
         evidence.count("hollow.missed_deadlines")

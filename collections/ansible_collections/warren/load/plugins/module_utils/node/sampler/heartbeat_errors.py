@@ -20,8 +20,9 @@ from ansible_collections.warren.load.plugins.module_utils.node import journald
 
 METRIC = "heartbeats_failed"  # the number of errors since the sampler started
 # A line that speaks of a heartbeat and of a failure, in any order and format. A count of 0 or an empty error is none.
+# Raft's own heartbeats, in the log of a manager that is also a worker, do not count.
 ERROR = re.compile(
-    rb"(?i)^(?=.*(?<![a-z0-9/-])(?:send)?heart[ -]?beat)(?=.*(?<![a-z])(?<!\b0 )(?<!\bno )"
+    rb"(?i)^(?!.*\braft(?:-net)?: )(?=.*(?<![a-z0-9/-])(?:send)?heart[ -]?beat)(?=.*(?<![a-z])(?<!\b0 )(?<!\bno )"
     rb"(?:err|errors?|fail(?:ed|ures?|ing|s)?|cannot|could not|unable|timed out|missed|rejected|refused|exceeded)"
     rb"(?![a-z])(?!\"?[=:] ?(?:0\b|<?nil|null|\"\")))"
 )

@@ -25,6 +25,7 @@ from typing import Any
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.bounded_http import BoundedServer
+from ansible_collections.warren.load.plugins.module_utils.phases import rolling_update
 from ansible_collections.warren.load.tests.support.image_archives import (
     INDEX,
     LAYER,
@@ -90,6 +91,17 @@ def test_one_image_is_served_under_any_name(serve: Any, tmp_path: Path) -> None:
     assert get(f"{base}/v2/")[0] == b"{}"
     for name, tag in (("nginx", "alpine"), ("library/nginx", "alpine"), ("any/thing", "latest")):
         assert pull(base, name, tag)[1:] == [LAYER]
+
+
+@pytest.mark.parametrize(("name", "tag"), [("nginx", "alpine"), ("redis", "7-next")])
+def test_the_tag_of_a_rolling_update_is_served(serve: Any, tmp_path: Path, name: str, tag: str) -> None:
+    base = serve(layout(tmp_path / "two.tar", "docker.io/library/nginx:alpine", "docker.io/library/redis:7-next"))
+    update = rolling_update.Options("20261123-120102-4f1a", _own_registry=True)
+    new = update.image_after(f"127.0.0.1:5000/{name}:{tag}").rpartition(":")[2]
+    assert new != tag
+    assert pull(base, name, new) == pull(base, name, tag)
+    for other in (f"docker.io/library/{name}:{tag}", f"127.0.0.1:5000/{name}@sha256:00"):
+        assert update.image_after(other) == other
 
 
 def test_several_images_are_served_under_the_ends_of_their_names(serve: Any, tmp_path: Path) -> None:

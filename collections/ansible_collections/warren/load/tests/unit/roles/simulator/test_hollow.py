@@ -68,6 +68,20 @@ def test_a_new_container_runs_and_every_heartbeat_carries_it():
         one.mark_acknowledged(beat)
 
 
+@pytest.mark.parametrize(("repairs", "kept"), [((), 1), (("orphans",), 0)])
+def test_a_container_whose_record_is_gone_is_counted_or_stopped(repairs, kept):
+    one = worker(repairs=frozenset(repairs))
+    for now, records in enumerate([[("a", "running", "pending")], [], [("b", "shutdown", "complete")]]):
+        one.observe(reply(*records), now)
+    assert len(one.held) == one.kept_without_record == kept
+
+
+def test_a_quiet_worker_still_reports_its_stops():
+    one = repaired()
+    one.observe(reply(("a", "running", "pending"), ("b", "shutdown", "running")), now=0)
+    assert statuses(one.heartbeats_to_send(quiet=True)[0]) == {"b": ("complete", "b")}
+
+
 def test_a_start_delay_is_reported_as_pending_without_a_runtime_id():
     one = worker(start_delay=2.0)
     one.observe(reply(("a", "running", "pending")), now=10)

@@ -175,7 +175,7 @@ def test_how_many_more_samples():
     note = one(latency(450, 400, 520, 1000))["note"]
     # The interval has to shrink from 70 to 50 ms, so n grows by (70/50)^2, with 10 % to spare: 2156.
     assert note == "the interval 400 ms to 520 ms spans the limit of 500 ms; needs about 1200 more calls"
-    assert "too close" in one(latency(499.9, 400, 600, 1000))["note"]
+    assert "may not decide it" in one(latency(499.9, 400, 600, 1000))["note"]
 
 
 @pytest.mark.parametrize(

@@ -78,7 +78,7 @@ def test_a_scheduler_that_did_nothing_had_no_tick():
 @pytest.mark.parametrize(
     ("nodes", "silent", "end"),
     [
-        ([node(status="down")], 1.0, "no worker is ready, and Warren creates no containers without one."),
+        ([node(status="down")], 1.0, "no worker is ready."),
         ([node()], 12.0, "the scheduler has created none for 12 s."),
         ([node()], 2.0, "the scheduler was still creating them."),
         (None, 2.0, "the scheduler was still creating them."),
@@ -126,7 +126,7 @@ def test_a_node_that_is_down_is_said_though_nothing_of_the_run_is_on_it():
 def test_that_no_worker_is_ready_is_said_once_and_what_failed_with_its_node_is_no_pull_failure():
     found = missing([record("failed")] * 9, [node(status="down", age=99.0)])
     assert found[0] == "worker-1 is down: its last heartbeat was 99 s ago."
-    assert found[1].startswith("None of 1 node is ready: a worker always reports to the same manager")
+    assert found[1].startswith("None of 1 node is ready: if the workers have lost the leader")
     assert len(found) == 2
 
 
@@ -141,7 +141,7 @@ def test_failures_by_their_text_and_those_without_one_by_their_image():
     records = [record("failed", error="no space left on device.")] * 3 + [record("failed", image="nginx")] * 2
     assert missing(records, [node()]) == [
         "3 containers failed: no space left on device.",
-        "2 containers of nginx failed without an error message: Warren logs the reason only on the worker.",
+        "2 containers of nginx failed without an error message: see the worker's log.",
     ]
 
 

@@ -58,7 +58,7 @@ def test_records_that_stay_are_leaked(tmp_path):
     assert (found["replacements"]["value"], found["leaked"], found["leak_rate"]["value"]) == (4, 20, 2)
     # About 1.1 KB a record, twice a minute.
     assert found["reply_limit_in"]["value"] == pytest.approx(60 * (4 << 20) / 2200, rel=0.03)
-    assert describe_reply_limit(found).startswith("In about 32 h, the records of worker-1 exceed the 4 MiB")
+    assert describe_reply_limit(found).startswith("In about 32 h, the records of worker-1 exceed 4 MiB")
 
 
 @pytest.mark.parametrize("kept", [0, 25, 75, 300])

@@ -5,11 +5,12 @@
 
 from __future__ import annotations
 
+import time
 from types import SimpleNamespace
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, hold, leftovers, purge
+from ansible_collections.warren.load.plugins.module_utils.phases import cleanup, create, hold, leftovers, purge, settle
 from ansible_collections.warren.load.plugins.module_utils.phases.leftovers import Leftovers
 
 from .conftest import RUN_ID
@@ -38,7 +39,7 @@ def warren(cluster, orphans, every=5, share=1):
             if orphans == "remove":
                 del cluster.containers[one.id]
             elif orphans == "stop":
-                one.desired_state = "shutdown"
+                one.desired_state, one.actual_state = "shutdown", "complete"
 
     cluster.on_look = on_look
 
@@ -125,8 +126,8 @@ def listed(**states):
     return {one.id: one for one in made}
 
 
-@pytest.mark.parametrize(("state", "by_warren"), [("shutdown", {"early", "late"}), ("running", {"early"})])
-def test_a_record_that_was_placed_between_the_last_poll_and_the_delete(state, by_warren):
+@pytest.mark.parametrize(("state", "fate"), [("shutdown", "undecided"), ("running", "untouched")])
+def test_a_record_that_was_placed_between_the_last_poll_and_the_delete(state, fate):
     leftovers = Leftovers()
     leftovers.waiting = False
     leftovers.observe(listed(early="running"), {"s"})
@@ -135,4 +136,60 @@ def test_a_record_that_was_placed_between_the_last_poll_and_the_delete(state, by
     leftovers.to_purge()
     leftovers.observe(listed(early="shutdown", late="shutdown"), set())
     leftovers.observe({}, set())
-    assert (leftovers.removed_by_warren, leftovers.left_behind) == (by_warren, 2 - len(by_warren))
+    assert leftovers.fates() == {"early": "undecided", "late": fate}
+
+
+def marking(cluster, monkeypatch, seconds):
+    """A Warren that marks a deleted service's records at once, and whose workers take ``seconds`` to stop them."""
+    marked = {}
+
+    def on_look(_looks):
+        cluster.reconcile()
+        for one in (one for one in cluster.containers.values() if one.service_id not in cluster.services):
+            one.desired_state = "shutdown"
+            if time.monotonic() - marked.setdefault(one.id, time.monotonic()) >= seconds:
+                one.actual_state = "complete"
+
+    fill(cluster)
+    cluster.on_look = on_look
+    monkeypatch.setattr(cleanup.Cleanup, "_pause", lambda _self: 1.0)
+
+
+def fates(measured):
+    return {name: count for name, count in measured["fates"].items() if count}
+
+
+DELETING = [(cleanup, OPTIONS), (cleanup, cleanup.Options(RUN_ID, discard=True)), (settle, settle.Options(RUN_ID, 2))]
+
+
+@pytest.mark.parametrize(("phase", "given"), DELETING)
+@pytest.mark.parametrize(("seconds", "fate"), [(28, "removed"), (999, "marked")])
+def test_warren_gets_time_to_remove_what_it_marked(run_phase, cluster, monkeypatch, phase, given, seconds, fate):
+    marking(cluster, monkeypatch, seconds)
+    measured = run_phase(phase, given, deadline=120).measurements
+    assert fates(measured) == {fate: 12}
+    assert measured["orphans" if phase is settle else "containers_left_behind"] == 12 * (fate == "marked")
+    assert measured["duration"] < min(seconds, leftovers.MAX_REMOVAL_TIME) + 6
+
+
+def test_a_short_deadline_leaves_time_for_the_purge_and_blames_nobody(run_phase, cluster, monkeypatch):
+    marking(cluster, monkeypatch, 999)
+    assert counts(run_phase(cleanup, OPTIONS, deadline=20).measurements) == [0, 12, 0, 0]
+
+
+@pytest.mark.parametrize(("phase", "given"), DELETING)
+def test_records_that_were_marked_before_the_delete_cost_no_time(run_phase, cluster, phase, given):
+    fill(cluster)
+    for one in list(cluster.containers.values())[:8]:
+        one.desired_state = "shutdown"
+    warren(cluster, "keep")
+    measured = run_phase(phase, given, deadline=120).measurements
+    assert fates(measured) == {"untouched": 4, "undecided": 8}
+    assert measured["duration"] < 5
+
+
+@pytest.mark.parametrize(("purging", "fate"), [(True, "removed"), (False, "undecided")])
+def test_churn_does_not_count_what_warren_is_removing(run_phase, cluster, monkeypatch, purging, fate):
+    marking(cluster, monkeypatch, 5)
+    churn = run_phase(churned(1), options(churn=25, purge=purging), deadline=120).measurements["churn"]
+    assert (churn["records_left"], fates(churn)) == (0, {fate: 3})

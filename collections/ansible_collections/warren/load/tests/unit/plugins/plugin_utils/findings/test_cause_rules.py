@@ -103,9 +103,7 @@ def test_a_slow_disk_comes_before_the_code_that_waits_for_it(small):
     metrics = {f"{COMMIT}_sum": {"start": 0, "end": 9, "max": 9}, f"{COMMIT}_count": {"start": 0, "end": 90, "max": 90}}
     waiting = site(kind="scheduler", state="raft", families=["containers"])
     (problem,) = report(small, [waiting], disk={"sync_p50": 40.0}, metrics=metrics).problems
-    assert problem.evidence[0].endswith(
-        "(for 150 containers on a worker, limit 8.33 ms), and a Raft commit took 100 ms on average."
-    )
+    assert problem.evidence[0].endswith("(limit 10 ms), and a Raft commit took 100 ms on average.")
     assert problem.next_steps == ("Put the managers' data on a faster disk.",)
 
 
@@ -246,12 +244,13 @@ def test_the_cause_of_the_first_miss_precedes_that_of_a_consequence(small):
 def test_a_disk_of_middling_speed_is_named_if_heartbeats_were_late(small, sync, late, named):
     small["measurements"]["await"]["placement"] = {"worker-1": 600}
     small["measurements"]["hollow"]["missed_deadlines"] = late
-    found = report(small, disk={"sync_p50": sync}).findings
+    found = report(small, disk={"sync_p50": sync}, counters={"commits": "0:0 60:6000"}).findings
     assert any("The disk of manager-1 is slow" in one.sentence for one in found) == named
 
 
-def slow_disks(measurements, sync):
-    measurements.setdefault("resources", {})["managers"] = [{"name": "manager-1", "disk": {"sync_p50": sync}}]
+def slow_disks(measurements, sync, commits="0:0 60:6000"):
+    manager = {"name": "manager-1", "disk": {"sync_p50": sync}, "counters": {"commits": commits}}
+    measurements.setdefault("resources", {})["managers"] = [manager]
     return [one.sentence for one in cause_rules.disk(Evidence({"measurements": measurements}))]
 
 
@@ -261,7 +260,7 @@ def slow_disks(measurements, sync):
 )
 def test_the_containers_of_all_workers_count_for_the_disk(late, sync, named):
     found = slow_disks({"await": {"placement": {f"worker-{n}": 6 for n in range(100)}}, **late}, sync)
-    assert ["(for 600 containers on 100 workers, limit 3.57 ms)" in one for one in found] == [True] * named
+    assert ["(for 600 containers and 100 workers, limit 3.57 ms)" in one for one in found] == [True] * named
 
 
 @pytest.mark.parametrize(("cause", "named"), [("heartbeats", True), ("memory", False)])
@@ -269,7 +268,12 @@ def test_a_capacity_search_names_the_disk_for_the_size_that_failed(cause, named)
     held = {"size": 5, "containers": 500, "nodes": 100, "per_node": 5, "recovery": False, "failures": []}
     failed = held | {"size": 6, "containers": 600, "per_node": 6, "failures": [{"cause": cause}]}
     found = slow_disks({"capacity": {"sizes": [held, failed]}}, 5.0)
-    assert ["600 containers on 100 workers" in one for one in found] == [True] * named
+    assert ["600 containers and 100 workers" in one for one in found] == [True] * named
+
+
+@pytest.mark.parametrize("commits", ["0:0 5:600 60:700", ""])
+def test_the_disk_is_not_blamed_for_commits_that_were_not_seen(commits):
+    assert slow_disks({"await": {"placement": {"w": 600}}, "hollow": {"missed_deadlines": 3}}, 5.0, commits) == []
 
 
 def test_a_late_heartbeat_is_one_finding(small):

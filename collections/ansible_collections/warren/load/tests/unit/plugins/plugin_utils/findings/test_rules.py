@@ -96,7 +96,7 @@ def test_the_most_even_placement_is_no_finding(placement, ready):
     ("behind", "removed", "sentence"),
     [
         (150, 0, "DeleteService left 150 container records behind; the run removed 150."),
-        (0, 150, "Warren itself removed or stopped 150 container records of the deleted services."),
+        (0, 150, "Warren itself removed 150 container records of the deleted services."),
     ],
 )
 def test_delete_is_blamed_only_for_records_that_outlasted_it(behind, removed, sentence):

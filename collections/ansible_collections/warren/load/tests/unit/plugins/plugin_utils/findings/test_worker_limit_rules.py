@@ -28,11 +28,42 @@ def test_a_limit_is_the_cause_only_of_what_it_can_fail(limits, missed, repair, w
     (cause,) = found(limits, missed)
     assert (cause.id.split("-")[0], cause.severity) == ("cause", "problem")
     assert words in cause.sentence
-    assert f"add {repair} to warren_load_repairs" in cause.because
+    assert f"add {repair} to warren_load_fixed" in cause.because
     assert cause.because.endswith(": ansible-playbook again")
     (aside,) = found(limits, "api-latency-p99")
     assert (aside.id, aside.severity, aside.sentence) == (f"worker-limit-{repair}", "warning", cause.sentence)
     assert found(dict.fromkeys(limits, 0), missed) == []
+
+
+@pytest.mark.parametrize(
+    ("fates", "forgotten", "who", "because"),
+    [
+        ({"untouched": 6}, 2, ("Warren leaks", "DeleteService left"), "#deleted-services."),
+        ({"marked": 6}, 0, ("Warren leaks", "DeleteService left"), "had not removed them when the wait ended."),
+        ({"marked": 6}, 6, ("Hollow workers left",), "hollow workers did not report the stop."),
+    ],
+)
+def test_records_are_blamed_on_whoever_left_them(fates, forgotten, who, because):
+    measured = {
+        "hollow": {"limits": {"forgotten_stops": forgotten}},
+        "leaks": {"churned": 2, "container_records": 3},
+        "settle": {"fates": fates},
+        "cleanup": {"containers_left_behind": 6, "fates": fates},
+    }
+    judgement = {"objectives": [{"id": "leaked-records", "failing": True}]}
+    findings = {one.id: one for one in find({"measurements": measured, "judgement": judgement})}
+    for name in ("leaked-records", "records-purged"):
+        assert findings[name].sentence.startswith(who)
+        assert findings[name].because.endswith(because)
+        assert ("v1.6.0" in findings[name].because) == ("untouched" in fates)
+    assert ("cause-leaks-stop-reports" in findings) == (forgotten == 6)
+
+
+def test_containers_without_a_record_are_the_hollow_workers_own():
+    measured = {"hollow": {"limits": {"kept_without_record": 3}}}
+    assert find({"measurements": measured}) == []
+    (finding,) = find({"measurements": measured | {"settle": {"fates": {"removed": 3}}}})
+    assert "add orphans to warren_load_fixed" in finding.because
 
 
 REAL = "-e warren_load_worker_kind=real"

@@ -331,7 +331,7 @@ def test_a_soak_has_a_section_of_its_own(small):
     text = text_of({**small, "measurements": {**small["measurements"], **more}})
     assert "Soak:\n  Held: 900s, checked 180 times\n  Fewest Containers Running: 100% of 150\n" in text
     assert (
-        "  Services Replaced: 70 deleted, 70 created in 14 cycles\n  Records Left Behind: 210, 210 of them purged\n"
+        "  Services Replaced: 70 deleted, 70 created in 14 cycles\n  Records Left Behind: 210; the run purged 210\n"
         in text
     )
     assert "  Memory Grew By: 0.061 MB/min (-0.03 to 0.159)\n  Goroutines Grew By: not known\n" in text

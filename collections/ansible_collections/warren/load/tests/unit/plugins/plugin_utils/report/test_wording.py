@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils.report.wording import value_text
+from ansible_collections.warren.load.plugins.plugin_utils.report.wording import mark_sentence, value_text
 
 
 @pytest.mark.parametrize(
@@ -20,3 +20,16 @@ def test_a_value_is_not_rounded_to_its_limit(value, text):
 
 def test_a_lower_bound_is_marked():
     assert value_text({"value": 10, "unit": "s", "at_least": True}) == "≥ 10 s"
+
+
+@pytest.mark.parametrize(
+    ("settings", "stats", "end"),
+    [
+        ({}, {}, "worker."),
+        ({"fixed": ["placement", "records", "reconnect"]}, {}, "worker without the defects reconnect and orphans."),
+        ({"fixed": ["reconnect"]}, {"repairs": [], "mode": "changes"}, "worker, but report only changes."),
+    ],
+)
+def test_hollow_workers_say_whom_they_imitate(settings, stats, end):
+    document = {"environment": {}, "run": {"settings": settings}, "measurements": {"hollow": stats}}
+    assert mark_sentence("hollow", document).endswith(f"imitate v1.6.0's {end}")

@@ -48,7 +48,7 @@ def test_what_was_measured_is_a_value_and_the_rest_has_bounds():
 @pytest.mark.parametrize("ahead", [0.0, 30.0])
 def test_containerd_tells_when_a_process_began(ahead):
     found = steps(measured(process=6.5, total=9.0))
-    assert found["start"] == pytest.approx((0.996, 4.0))
+    assert found["start"] == pytest.approx((0.0, 4.0))  # a real worker may poll at any interval
     assert found["heartbeat"] == pytest.approx((1.5, 2.5))
     offset = {"value": ahead, "low": ahead - 0.2, "high": ahead + 0.2}
     hosts = [{"name": "worker-1", "clock_offset": offset}, {"name": "me", "clock_offset": {"value": 0.0}}]
@@ -58,7 +58,7 @@ def test_containerd_tells_when_a_process_began(ahead):
 
 
 def test_a_real_worker_that_nobody_watched_may_take_any_time_to_start():
-    assert steps(measured(total=40.0))["start"] == pytest.approx((28.496, 37.5))
+    assert steps(measured(total=40.0))["start"] == pytest.approx((0.0, 37.5))
 
 
 @pytest.mark.parametrize("waited", [{"settled": False}, {"unscheduled": 3}, {"impossible": 1}])

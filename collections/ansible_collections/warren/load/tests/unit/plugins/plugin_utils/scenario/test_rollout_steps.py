@@ -80,3 +80,9 @@ def test_the_load_is_steady_only_after_a_scale_step(run):
 def test_steps_that_run_together_share_one_set_of_probes(run):
     steps = "- {id: a, phase: latency}\n- {id: b, phase: latency, beside: a}\n- {id: c, phase: latency}\n"
     assert [step["id"] for step in run(RUNNING + steps).schedule.steps if step["probes"]] == ["a", "c"]
+
+
+@pytest.mark.parametrize(("ours", "archive", "served"), [(True, "/a", True), (False, "/a", False), (True, "", False)])
+def test_an_update_knows_whether_our_registry_runs(run, ours, archive, served):
+    cluster = {"container_hosts": ["worker-1"], "ours": ours, "image_archive": archive}
+    assert arguments(run("rolling-update", {"cluster": cluster}), "_own_registry") == [(served,)]

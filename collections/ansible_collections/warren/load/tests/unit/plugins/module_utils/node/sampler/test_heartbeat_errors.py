@@ -28,11 +28,29 @@ def add(path, text):
 def test_only_new_and_whole_errors_count(tmp_path):
     add(path := tmp_path / "log", LATE)
     log = heartbeat_errors.Follower(str(path))
-    add(path, f"Task 1 failed: {LATE}Container sync error: x\n{LATE[:7]}")
+    add(path, f"Task 1 failed: x\nContainer sync error: x\n{LATE[:7]}")
     assert not log.poll()
     add(path, LATE[7:] + LATE)
     assert (log.poll(), log.count, log.poll()) == (True, 2, False)
     log.close()
+
+
+@pytest.mark.parametrize(
+    ("line", "counts"),
+    [
+        (b"2026/01/01 10:00:00 failed to send heartbeat: EOF", True),
+        (b'{"level":"warn","error":"EOF","message":"heartbeat not delivered"}', True),
+        (b"10:00 \x1b[31mERR\x1b[0m \x1b[1mheartbeat\x1b[0m", True),
+        (b"[!] heart beat timed out", True),
+        (b"heartbeat sent errors=0 err=<nil>", False),
+        (b"12 heartbeats, 0 failed", False),
+        (b"heartbeat interval=5s timeout=5s", False),
+        (b"failed to pull image docker.io/elastic/heartbeat:8", False),
+        (b"[ERROR] raft: failed to heartbeat to: peer=10.0.0.2:7946", False),
+    ],
+)
+def test_an_error_counts_in_any_wording(line, counts):
+    assert heartbeat_errors.is_error(line) == counts
 
 
 def test_a_rotated_log_is_followed(tmp_path):
