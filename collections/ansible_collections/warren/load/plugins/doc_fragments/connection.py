@@ -56,7 +56,7 @@ options:
     type: str
     default: localhost
   client_cert_file:
-    description: A client certificate (PEM). Warren requests a certificate, but also accepts clients that have none.
+    description: A client certificate (PEM). Warren v1.6.0 also accepts clients that have none.
     type: path
   client_key_file:
     description: The key (PEM) of O(client_cert_file).

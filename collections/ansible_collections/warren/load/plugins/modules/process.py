@@ -175,6 +175,12 @@ options:
     description: Seconds between SIGTERM and SIGKILL.
     type: float
     default: 10
+  _before:
+    description: Private to the collection. A command to run just before a start. Its failure is ignored.
+    type: list
+    elements: str
+    default: []
+    version_added: 0.6.0
   _confirmed_later:
     description:
       - Private to the collection. A later task finds out whether the program is ready, so a start succeeds as soon as
@@ -292,6 +298,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "ready_timeout": {"type": "float", "default": 30},
     "signal": {"type": "str"},
     "stop_timeout": {"type": "float", "default": 10},
+    "_before": {"type": "list", "elements": "str", "default": []},
     "_confirmed_later": {"type": "bool", "default": False},
     "_failure": {"type": "str"},
 }
@@ -328,6 +335,7 @@ class _Params(t.TypedDict):
     ready_timeout: float
     signal: str  # the signal to send; set only with state=signalled
     stop_timeout: float
+    _before: list[str]
     _confirmed_later: bool
     _failure: str | None
 
@@ -367,6 +375,7 @@ def program_from_params(params: _Params) -> supervision.Program:
         ready_ports=params["ready_ports"],
         ready_timeout=params["ready_timeout"],
         compared_argv=params["compared_argv"],
+        before=params["_before"],
         confirmed_later=params["_confirmed_later"],
     )
 

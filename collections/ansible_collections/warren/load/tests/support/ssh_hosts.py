@@ -238,23 +238,23 @@ class SshHosts(netns.Hosts):
         assert PASSWORD not in done.stdout
         return done.stdout
 
-    def program(self, *flags: str, worker: str = "", late: bool = False) -> Path:
+    def program(self, *flags: str, worker: str = "", late: bool = False, tls: bool = False) -> Path:
         """The simulator as a program for `warren_load_binary`; ``flags``: more of its own flags for every manager.
 
         ``worker``: those for every worker that it starts. ``late``: the first join on a host ends as Warren's does
-        where the manager answers too late.
+        where the manager answers too late. ``tls``: say that it is a Warren since v1.1.
 
         It does what a Warren before v1.1 does, which several managers need, and says so. Like Warren it needs nothing
         of its host: the Python and the libraries of these tests lie beside it.
         """
-        path = self.folder / "warren"
+        path, hidden = self.folder / "warren", "" if tls else '-e "^  init " -e --manager-only'
         path.write_text(f"""#!/bin/sh
 cd /run/host/program || exit 1
 export PYTHONHOME=$PWD/python PYTHONPATH=$PWD/libraries LD_LIBRARY_PATH=$PWD/python/lib
 python=python/bin/python{sys.version_info.major}.{sys.version_info.minor}
 {LATE if late else ""}
 case "$*" in
-*--help*) $python ./warren-simulator "$@" | grep -v -e "^  init " -e --manager-only -e --external-containerd; exit;;
+*--help*) $python ./warren-simulator "$@" | grep -v {hidden} -e --external-containerd; exit;;
 "cluster init"*|"manager join"*) set -- "$@" --raft-key-file /run/host/raft.key {" ".join(flags)}
 ;;
 "worker start"*) set -- "$@" {worker}

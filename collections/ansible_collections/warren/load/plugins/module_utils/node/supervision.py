@@ -23,6 +23,7 @@ from dataclasses import dataclass, field, replace
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import (
+    commands,
     ports,
     process_table,
     state_folder,
@@ -102,6 +103,7 @@ class Program:
     ready_timeout: float = 30.0
     compared_argv: list[str] | None = None
     confirmed_later: bool = False
+    before: list[str] = field(default_factory=list)  # a command to try once the directories exist
 
     def fingerprint(self) -> str:
         """Return a hash that detects changes to the program or its arguments, without revealing any secrets in them."""
@@ -138,6 +140,8 @@ def start(program: Program) -> tuple[Record, float]:
     )
     for path, content in program.files.items():
         state_folder.write(path, content)
+    if program.before:
+        commands.run(program.before, program.ready_timeout)
     began = time.monotonic()
     child = _Unit(program) if program.unit and systemd.is_available() else _Child(program)
     record = Record(

@@ -256,7 +256,7 @@ argument_specs:
         type: str
         default: localhost
       warren_load_client_cert_file:
-        description: Path of a client certificate on the generator. Warren does not require a client certificate.
+        description: Path of a client certificate on the generator. A cluster that the playbooks start issues its own if it demands one.
         type: str
       warren_load_client_key_file:
         description: The key of the client certificate.

@@ -33,6 +33,10 @@
       {{ manager_program + ['manager', 'join', '--leader', manager_leader_address] + manager_token_flags + manager_addresses
          + manager_flags | reject('in', binary_program['_not_for_join'] | default([])) | list }}
     files: "{{ {} if manager_cluster.binary else {_manager_token_file: manager_token.token | default('unknown') | b64encode} }}"
+    # Since v1.1, `manager join` may expect the CLI's certificate in its home.
+    _before: >-
+      {{ ['env', 'HOME=' ~ manager_home] + manager_program + ['init', '--manager', manager_leader_address] + manager_token_flags
+         if manager_cluster.tls == 'tls' else [] }}
     secrets: "{{ manager_token_flags[1:] if manager_cluster.binary else [] }}"
     environment: "{{ {'HOME': manager_home} | combine(manager_cluster.environment) }}"
     directories: ["{{ manager_home }}"]

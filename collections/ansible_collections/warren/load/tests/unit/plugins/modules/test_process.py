@@ -138,3 +138,26 @@ def test_what_has_the_labels_and_died_is_removed(run: Run, tmp_path: Path) -> No
     gone = run(state="stopped", only_labels={"run": "yes"}, wipe=[str(tmp_path / "node/log")])
     assert [gone["changed"], gone["stopped"]] == [True, False]
     assert [path.name for path in (tmp_path / "node").iterdir()] == [state_folder.MARKER]
+
+
+def test_a_start_that_is_confirmed_later_needs_no_sign(run: Run) -> None:
+    started = run(ready_pattern="other words", ready_timeout=0.1, _confirmed_later=True)
+    assert started["running"]
+    assert "ready_seconds" not in started
+
+
+def test_a_node_that_is_given_up_is_stopped_and_quoted(run: Run) -> None:
+    assert "ready_seconds" in run(_confirmed_later=True)
+    assert run(state="stopped", _failure="It has not joined.")["msg"] == "It has not joined. Its log says: ready."
+    assert not run(state="queried")["running"]
+
+
+def test_a_crash_is_quoted_by_its_first_line(run: Run) -> None:
+    crashed = run(argv=["sh", "-c", "echo panic: nil; echo main.go:38; exit 2"], _confirmed_later=True)
+    assert crashed["msg"].endswith("Its log says: panic: nil.")
+
+
+def test_a_command_prepares_the_wiped_directories_and_may_fail(run: Run, tmp_path: Path) -> None:
+    home = str(tmp_path / "node/home")
+    assert run(directories=[home], wipe=[home], _before=["sh", "-c", 'touch "$0/made"; exit 1', home])["started"]
+    assert Path(home, "made").exists()

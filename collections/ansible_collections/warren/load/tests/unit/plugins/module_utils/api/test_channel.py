@@ -7,6 +7,7 @@
 from __future__ import annotations
 
 import asyncio
+import contextlib
 import dataclasses
 import datetime
 import ipaddress
@@ -288,3 +289,22 @@ def test_dialect_tasks_is_detected_and_names_are_translated() -> None:
                 assert reply == b""
 
     asyncio.run(scenario())
+
+
+def test_a_demand_in_the_handshake_names_the_settings(tmp_path: Path) -> None:
+    context = _serving(tmp_path, [LOCALHOST])
+    context.verify_mode = ssl.CERT_REQUIRED
+
+    def refuse(server: socket.socket) -> None:
+        for _connection in range(2):
+            with context.wrap_socket(server.accept()[0], server_side=True, do_handshake_on_connect=False) as tls:
+                with contextlib.suppress(OSError):
+                    tls.do_handshake()
+                with contextlib.suppress(OSError):  # closing with unread data would discard the alert
+                    while os.read(tls.fileno(), 4096):
+                        pass
+
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        threading.Thread(target=refuse, args=(server,), daemon=True).start()
+        with pytest.raises(SecurityError, match="in the TLS handshake: set warren_load_client_cert_file and"):
+            resolve(f"127.0.0.1:{server.getsockname()[1]}", Security())

@@ -49,7 +49,7 @@ def test_what_is_no_elf_file_is_for_any(tmp_path: Path) -> None:
 
 def test_features_are_asked_for(tmp_path: Path) -> None:
     old = programs.detect_features(script(tmp_path / "old", OLD))
-    assert old == {"dialect": "tasks", "flags": [], "version": "warren version dev", "writes": []}
+    assert old == {"dialect": "tasks", "flags": [], "_not_for_join": [], "version": "warren version dev", "writes": []}
     new = programs.detect_features(script(tmp_path / "new", NEW))
     assert (new["dialect"], new["flags"]) == ("containers", ["--manager-only", "--external-containerd"])
     newer = programs.detect_features(script(tmp_path / "newer", f"{NEW}\n# unix:///var/run/warren.sock"))
@@ -114,3 +114,12 @@ def test_a_host_keeps_the_builds_that_run_and_the_two_newest(tmp_path):
         running.stdout.readline()
         programs.remove_old_builds(str(paths[1]))
     assert sorted(tmp_path.iterdir()) == [paths[0], paths[1], paths[4], tmp_path / "warren-mine"]
+
+
+def test_features_do_not_depend_on_the_wording_of_the_help(tmp_path: Path) -> None:
+    body = """case "$*" in # WarrenAPI/ListContainers
+    *init*) echo "--data-dir --manager-only --external-containerd";;
+    *join*) echo "--external-containerd";;
+    esac"""
+    found = programs.detect_features(script(tmp_path / "p", body))
+    assert (found["dialect"], found["_not_for_join"]) == ("containers", ["--manager-only"])

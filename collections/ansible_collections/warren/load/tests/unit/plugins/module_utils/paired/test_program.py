@@ -79,6 +79,15 @@ def test_a_manager_that_loses_its_start_up_race_five_times_in_a_row_still_runs(t
 
 def test_a_manager_that_does_not_start_is_named(tmp_path):
     documents = compare(tmp_path, variables={"manager_program": ["sh", "-c", "echo panic: early; exit 3"]}).play()
-    assert ["exit code 3 before it was ready. panic: early" in abort_reason(one) for one in documents.values()] == [
-        True
-    ] * 2
+    assert [
+        "exit code 3 before it was ready. Its log says: panic: early" in abort_reason(one) for one in documents.values()
+    ] == [True] * 2
+
+
+def test_managers_that_demand_client_certificates_are_compared(tmp_path):
+    def answer(spec):
+        spec["sides"][0]["manager"]["argv"] += ["--defect", "client-certificates"]
+        return {"sides": on_loopback(spec, lambda phase, sides: None)}
+
+    documents = Comparison(tmp_path, answer, **{**QUICK, "dialect": "containers"}).play()
+    assert [failed(one) for one in documents.values()] == [set(), set()]

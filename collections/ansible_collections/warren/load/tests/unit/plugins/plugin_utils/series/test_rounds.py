@@ -56,16 +56,13 @@ def test_the_user_s_settings_and_role_variables_apply(round_spec):
         assert " --repair reconnect" in " ".join(side["workers"]["argv"])
 
 
-@pytest.mark.parametrize(
-    ("role", "result", "node"),
-    [("manager", "manager_founded", "manager"), ("hollow_workers", "hollow_workers_start", "workers")],
-)
-def test_nodes_are_awaited_as_their_roles_await_them(round_spec, role, result, node):
-    tasks = yaml.safe_load(Path(COLLECTION, "roles", role, "tasks/main.yml").read_text(encoding="utf-8"))
-    (task,) = (one for one in tasks if one.get("register") == result)
-    start = round_spec()["sides"][0][node]
-    assert start["ready_pattern"] == task["warren.load.process"]["ready_pattern"]
-    assert start["retries"] == task.get("retries", 0)
+def test_nodes_are_awaited_as_their_roles_await_them(round_spec):
+    tasks = yaml.safe_load(Path(COLLECTION, "roles/hollow_workers/tasks/main.yml").read_text(encoding="utf-8"))
+    (task,) = (one for one in tasks if one.get("register") == "hollow_workers_start")
+    start = {"ready_pattern": "up", "ready_timeout": 3, "retries": 2}
+    side = round_spec({"_manager_start": start})["sides"][0]
+    assert side["workers"]["ready_pattern"] == task["warren.load.process"]["ready_pattern"]
+    assert side["manager"].items() >= start.items()
 
 
 def test_the_host_is_locked_before_anything_is_installed_and_left_at_the_end(tmp_path):
