@@ -5,13 +5,16 @@
 
 from __future__ import annotations
 
+import dataclasses
 import json
+import sys
 
 import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.api.dialect import Dialect
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import new_run_id
 from ansible_collections.warren.load.plugins.module_utils.objectives import judging
+from ansible_collections.warren.load.plugins.module_utils.ownership import claims
 from ansible_collections.warren.load.plugins.module_utils.phases import (
     await_containers,
     cleanup,
@@ -22,6 +25,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases import (
 )
 from ansible_collections.warren.load.plugins.module_utils.phases.purge import DELETE_ATTEMPTS
 from ansible_collections.warren.load.plugins.module_utils.phases.record_watch import watch_records
+from ansible_collections.warren.load.plugins.module_utils.phases.retries import Query, Retries
 from ansible_collections.warren.load.plugins.plugin_utils._phases.folding import Observations
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils._run.fold import fold
@@ -100,6 +104,19 @@ def test_a_healthy_warren_keeps_the_invariants_and_answers_every_read(fresh_worl
     cleaned = results["measurements"]["cleanup"]
     assert (cleaned["services_deleted"], cleaned["containers_left_behind"]) == (SERVICES, SERVICES * REPLICAS)
     assert cleaned["containers_purged"] <= 1 < cleaned["containers_discarded"]
+
+
+def test_status_codes_and_unknown_fields_break_nothing(tmp_path):
+    argv = (sys.executable, "-m", "ansible_collections.warren.load.tests.support.coded_simulator")
+    with World(dataclasses.replace(simulator(Dialect.CONTAINERS, FACTOR), argv=argv)) as world:
+        results = load_test(world, tmp_path, discard=False)
+        assert failed(results) == set()
+        assert not any(row["failed"] for row in results["measurements"]["rpcs"]["rows"])
+        run_id = new_run_id()
+        for owner in ("first", "resumed"):
+            claimant = claims.Claimant(run_id, {"owner": owner}, 60, ended=[run_id])
+            world.api.run(claimant.take(world.api.cluster, 0, Retries(Query(10))))
+        assert [one.owner for one in claims.claims_among(world.api.read("ListServices").services)] == ["resumed"]
 
 
 def test_a_second_batch_does_not_end_the_first(tmp_path):
