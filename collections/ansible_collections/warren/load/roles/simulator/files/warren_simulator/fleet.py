@@ -70,7 +70,7 @@ SEARCH_PAUSE = 0.2  # minimum real seconds between two searches for the leader
 MAX_CONCURRENT_REGISTRATIONS = 16
 MAX_ERROR_MESSAGES = 50  # maximum distinct error messages to count; further ones are counted as "other errors"
 OTHER_FILES = 64  # the open files that a fleet needs besides its workers' connections
-TOO_LARGE = f"the reply is larger than the {MAX_REPLY_BYTES >> 20} MiB that Warren's worker accepts"
+TOO_LARGE = f"the reply is larger than the {MAX_REPLY_BYTES >> 20} MiB that a hollow worker accepts"
 
 
 @dataclasses.dataclass
