@@ -110,7 +110,7 @@ class DeadlineExceeded(WarrenError):
 
 
 class PermissionDenied(WarrenError):
-    """The server denied the call: it needs a client certificate, or is a write on the read-only Unix socket."""
+    """The server denied the call, as it does for writes on its read-only Unix socket."""
 
 
 class Rejected(WarrenError):
@@ -168,7 +168,7 @@ _KINDS_BY_CODE: dict[str, type[WarrenError]] = {
     "RESOURCE_EXHAUSTED": ReplyTooLarge,
     "UNIMPLEMENTED": Unimplemented,
     "PERMISSION_DENIED": PermissionDenied,
-    "UNAUTHENTICATED": PermissionDenied,
+    "UNAUTHENTICATED": Rejected,
 }
 _TAKE_A_TOKEN = ("RequestCertificate", "JoinCluster")
 _DELETES = ("DeleteService", "DeleteSecret", "DeleteVolume", "RemoveNode")  # v1.6.0 acknowledges these for any id
@@ -223,7 +223,7 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
         return _unreachable(details, method)
     if kind is NotLeader:
         return NotLeader(details, code, method, next(reversed(_ADDRESS.findall(details)), None))
-    if kind is PermissionDenied and method in _TAKE_A_TOKEN:
+    if code in ("UNAUTHENTICATED", "PERMISSION_DENIED") and method in _TAKE_A_TOKEN:
         kind = InvalidToken
     return kind(details, code, method)
 

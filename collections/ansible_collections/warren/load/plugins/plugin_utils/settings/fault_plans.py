@@ -142,7 +142,7 @@ def describe_fault(fault: FaultPlan, start: str = "the first create") -> str:
     if fault["count"] > 1:
         one = f"{fault['count']} {fault['role']}s, one after another"
     lasts = "for good" if fault["kind"] in FATAL else f"for {fault['seconds']:g} s"
-    why = ", which outlasts Warren's timeout for nodes" if fault.get("alone") and fault["noticed"] else ""
+    why = ", which outlasts v1.6.0's timeout for nodes" if fault.get("alone") and fault["noticed"] else ""
     return (
         f"{fault['kind']} of {one}, {fault['after']:g} s after {start}, {lasts}{'' if fault['kind'] in FATAL else why}"
     )

@@ -236,7 +236,8 @@ class Fleet:
                 if registrations.done():
                     registrations.result()
                     return
-                self._check_progress()
+                if not self.options.until_eof:  # a capacity search has its own deadline, and a stall is its result
+                    self._check_progress()
         finally:
             for task in tasks:
                 task.cancel()

@@ -97,7 +97,7 @@ def test_texts_about_the_leadership_keep_their_meaning_under_any_code(code, text
         ("INTERNAL", "failed to get secret: secret not found: s", "GetSecretByName", errors.NotFound),
         ("UNAUTHENTICATED", "credential rejected", "RequestCertificate", errors.InvalidToken),
         ("PERMISSION_DENIED", "wrong role", "JoinCluster", errors.InvalidToken),
-        ("UNAUTHENTICATED", "client certificate not found", "DeleteService", errors.PermissionDenied),
+        ("UNAUTHENTICATED", "client certificate not found", "DeleteService", errors.Rejected),
         ("FAILED_PRECONDITION", "only the Leader takes writes", "Heartbeat", errors.NotLeader),
         ("FAILED_PRECONDITION", "cannot roll back", "RollbackService", errors.Rejected),
         ("UNAVAILABLE", "this manager is a follower", "Heartbeat", errors.NotLeader),

@@ -77,7 +77,7 @@ def test_what_is_refused_at_once(given, sentence):
 def test_the_only_manager_is_cut_off_for_longer_than_the_timeout_for_nodes():
     plan, errors = planned(there=1)
     assert (errors, plan["kind"], plan["seconds"]) == ([], "cut", 45)
-    assert describe_fault(plan).endswith("for 45 s, which outlasts Warren's timeout for nodes")
+    assert describe_fault(plan).endswith("for 45 s, which outlasts v1.6.0's timeout for nodes")
     assert list(generator_host_errors(plan | {"candidates": [{"name": "m1", "host": "m1"}]}, "m1")) == []
 
 
