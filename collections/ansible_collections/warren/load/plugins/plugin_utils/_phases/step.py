@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.phases.worker_memory import MemoryNeed
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Settings
 
 
@@ -50,14 +51,6 @@ class Step(StepOutline):
     beside_fault: t.NotRequired[bool]  # whether a fault runs at the same time as this other step
 
 
-class WorkerMemory(t.TypedDict, total=False):
-    """The memory needed and available on the first real worker, in MB, according to the preflight check."""
-
-    name: str
-    needed: float
-    available: float
-
-
 class ObjectiveRow(t.TypedDict, total=False):
     """The keys of an objective that the controller reads. See module_utils/objectives/rows.py for validation."""
 
@@ -84,7 +77,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
     discards_cluster: t.NotRequired[bool]
     hollow_pid_file: str | None
     shares_host_with: list[str]
-    memory: WorkerMemory
+    memory: MemoryNeed
     objectives: list[ObjectiveRow]
     image_at_hand: bool | None  # whether every worker has pulled the image; None if that is unknown
     earlier: list[dict[str, float]]  # for each earlier run, its container count and the durations of its phases
