@@ -21,7 +21,7 @@ from .conftest import Sandbox
 LOAD: dict[str, Any] = {
     "services": 2,
     "warren_load_latency_calls": 50,
-    "warren_load_latency_rate": 50,
+    "warren_load_latency_seconds": 1,
     "warren_load_latency_warm_up": 0,
     "warren_load_probe_services": 0,
     "warren_load_objectives_file": str(Path(__file__).parent / "counts.yml"),
