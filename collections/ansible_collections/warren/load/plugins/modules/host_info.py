@@ -98,6 +98,7 @@ host:
     - Facts about the host. Memory and disk are in MB (1 MB = 1 MiB).
     - C(machine) identifies the physical or virtual machine. Hosts on the same machine have the same value.
     - C(process_space) is the same for hosts that also see the same processes, files and network.
+    - C(own_memory) is true if the host shows other memory than its machine, as an LXC container does.
     - C(inotify) has the C(limit) on inotify instances and the number of running C(shims). It is null without cgroup v2.
     - C(clock_offset) is how many seconds the host's clock is ahead of the controller's. Its keys C(low) and C(high) are
       the bounds of that estimate.
@@ -194,6 +195,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
 def _describe(target: Target, pid: int, program: ProgramFacts | None) -> ProcessFacts:
     data_dir = warren_nodes.data_dir(pid)
     record = identity.running_record(target.pid_file) if target.pid_file else None
+    by_address = target.kind == "worker" and record is None and bool(target.api_addresses)
     return {
         "name": target.name,
         "kind": target.kind,
@@ -206,6 +208,7 @@ def _describe(target: Target, pid: int, program: ProgramFacts | None) -> Process
         "node_id": warren_nodes.command(pid).node_id,
         "containerd": runtimes.socket_of(pid),
         "api_addresses": target.api_addresses,
+        "only_port_fits": by_address and not warren_nodes.connects_to(pid, target.api_addresses or ()),
     }
 
 

@@ -27,6 +27,10 @@ def match(listed: Sequence[Listed], members: Mapping[str, str]) -> dict[str, str
 
     ``members`` has the Raft addresses by node id. Evidence counts only if it pairs one manager with one member.
     """
+    # An inventory gives every manager the default port. Among several members on one host, that proves nothing.
+    listed = [
+        one._replace(raft_address=None) if one.raft_address == _default_raft_address(one) else one for one in listed
+    ]
     evidence: list[Callable[[Listed, str], bool]] = [
         lambda one, node: _is_issued_to(one.certificate, node),
         lambda one, node: one.raft_address == members[node],
@@ -45,6 +49,10 @@ def is_host_only(address: str) -> bool:
     """Return whether an address leads to the host that dials it."""
     parsed = addresses.parse(address)
     return parsed.is_loopback or parsed.is_wildcard
+
+
+def _default_raft_address(one: Listed) -> str:
+    return f"{one.api_address.rpartition(':')[0]}:7946"
 
 
 def _is_issued_to(certificate: bytes, node: str) -> bool:

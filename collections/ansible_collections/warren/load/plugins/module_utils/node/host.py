@@ -55,6 +55,7 @@ def gather_facts(path: str, name: str) -> tuple[HostFacts, list[str]]:
         "open_files_limit": _finite_limit(resource.getrlimit(resource.RLIMIT_NOFILE)[0]),
         "machine": _machine_id(),
         "process_space": _process_space(),
+        "own_memory": " /proc/meminfo " in process_table.read_text(os.path.join(process_table.PROC, "self/mountinfo")),
         "inotify": _inotify(),
     }
     names = {

@@ -29,6 +29,7 @@ class HostFacts(TypedDict, total=False):
     open_files_limit: int | None
     machine: str
     process_space: str
+    own_memory: bool
     inotify: dict[str, int] | None
     clock_offset: dict[str, float]
 
@@ -59,6 +60,7 @@ class ProcessFacts(TypedDict):
     node_id: str
     containerd: str
     api_addresses: list[str] | None
+    only_port_fits: bool  # of a worker that may belong to another cluster
 
 
 class Runtimes(TypedDict):

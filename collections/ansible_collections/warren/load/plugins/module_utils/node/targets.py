@@ -64,15 +64,17 @@ def find(target: Target, *, everywhere: bool = True) -> tuple[int | None, str]:
 
 
 def find_all(expected: Sequence[Target], cluster: Sequence[str] | None) -> list[tuple[Target, int | None, str]]:
-    """Return each expected target with the result of find(), followed by the cluster's other workers on this host.
+    """Return each expected target with the result of find(), followed by the cluster's other nodes on this host.
 
-    ``cluster`` has the managers' API addresses. If it is None, no other workers are looked for.
+    ``cluster`` has the managers' API addresses. If it is None, no other nodes are looked for.
     """
     found = [(target, *find(target)) for target in expected]
     if cluster is None:
         return found
     # A listed loopback address is one of the generator's. Only a manager on this host tells what it means here.
     remote = [one for one in cluster if not addresses.parse(one).is_loopback]
+    if [(target.kind, pid) for target, pid, _why in found if target.kind != "other"] == [("worker", None)]:
+        found += _hybrid_managers(remote)  # the inventory may list its API under another name
     local = [warren_nodes.command(pid).api_address for target, pid, _why in found if pid and target.kind == "manager"]
     for worker in warren_nodes.workers_of(remote + local):
         if all(pid != worker for _target, pid, _why in found):
@@ -80,6 +82,11 @@ def find_all(expected: Sequence[Target], cluster: Sequence[str] | None) -> list[
             name += "-worker" if any(target.name == name for target in expected) else ""
             found.append((Target(name, "worker", pprof_url=WORKER_PPROF, api_addresses=remote + local), worker, ""))
     return found
+
+
+def _hybrid_managers(cluster: Sequence[str]) -> list[tuple[Target, int | None, str]]:
+    own = (Target(one, api_addresses=[one]) for one in cluster if addresses.parse(one).is_local)
+    return [(target, pid, "") for target in own if (pid := find(target)[0]) and warren_nodes.is_hybrid(pid)]
 
 
 def serves_metrics_page(target: Target, pid: int) -> bool:

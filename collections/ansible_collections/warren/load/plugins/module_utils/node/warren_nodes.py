@@ -28,6 +28,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
 NOT_RUNNING = "no such process is running on the host"
 # Every build contains the names of the API and of the Raft library. A client or a gRPC proxy has only the first.
 SIGNATURE = (b"warren.v1.WarrenAPI", b"hashicorp/raft")
+ANY_HOST = "*"  # stands for a manager whose address, as this host knows it, is not known
 PORT_PUBLISHER = "docker-proxy"  # listens on the host in place of a process in a container
 
 
@@ -89,10 +90,15 @@ def workers_of(api_addresses: Sequence[str]) -> list[int]:
 
     A worker in another network namespace belongs to another host, as far as an inventory is concerned.
     """
-    wanted = [addresses.parse(address) for address in api_addresses]
     here = (one for one in _candidates("worker", ()) if not process_table.has_own_network(one.pid))
     trusted = (one for one in here if process_table.is_trusted(one.pid) and _runs_warren(one))
-    return [one.pid for one in trusted if any(_worker_fit(one, address) is Fit.EXACT for address in wanted)]
+    return [one.pid for one in trusted if connects_to(one.pid, api_addresses)]
+
+
+def connects_to(pid: int, api_addresses: Sequence[str]) -> bool:
+    """Return whether a worker uses one of the addresses, and not just the same port."""
+    one = _Candidate(pid, command(pid), *process_table.tcp_sockets(pid))
+    return any(_worker_fit(one, addresses.parse(address)) is Fit.EXACT for address in api_addresses)
 
 
 def behind(pid: int) -> int:
@@ -200,6 +206,8 @@ def _may_lead_to_a_container(wanted: addresses.Address) -> bool:
 
 def _worker_fit(one: _Candidate, wanted: addresses.Address) -> Fit:
     given = one.address
+    if wanted.host == ANY_HOST:
+        return Fit.TRANSLATED if given.port == wanted.port and not given.is_loopback else Fit.NONE
     peers = (addresses.parse(row.remote) for row in one.sockets if one.owns_sockets and not row.listening)
     if not process_table.has_own_network(one.pid) and any(peer.same_as(wanted) for peer in peers):
         return Fit.EXACT

@@ -25,7 +25,7 @@ from .worker_memory import Forecast, MemoryNeed, Spread, shortage
 if t.TYPE_CHECKING:
     from collections.abc import Iterator, Sequence
 
-    from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostReport
+    from ansible_collections.warren.load.plugins.module_utils.node.host_report import HostFacts, HostReport
 
     from .cluster_view import ClusterView, ManagerRow
 
@@ -109,8 +109,11 @@ def findings(found: ClusterView, wanted: Requirements, run_id: str | None = None
 
 def memory_needed(found: ClusterView, wanted: Requirements) -> MemoryNeed:
     """Return the memory needed and available, in MB, on the real worker with the least to spare; {} if unknown."""
-    hosts = {node: report["host"] for node, report in worker_nodes(wanted.hosts).items()}
-    return _forecast(found, wanted).tightest_fit(hosts, wanted.container_memory)
+    return _forecast(found, wanted).tightest_fit(_worker_hosts(wanted), wanted.container_memory)
+
+
+def _worker_hosts(wanted: Requirements) -> dict[str, HostFacts]:
+    return {node: report["host"] for node, report in worker_nodes(wanted.hosts).items()}
 
 
 def _forecast(found: ClusterView, wanted: Requirements) -> Forecast:
@@ -269,7 +272,7 @@ def _memory(found: ClusterView, wanted: Requirements) -> Iterator[str]:
         yield (
             f"{problem} Lower warren_load_services or warren_load_replicas, or set warren_load_container_memory to "
             f"the memory that one container of this image needs, including its shim."
-            f"{_forecast(found, wanted).assumption}"
+            f"{_forecast(found, wanted).assumption(_worker_hosts(wanted))}"
         )
 
 

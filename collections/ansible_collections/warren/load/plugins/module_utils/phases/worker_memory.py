@@ -65,7 +65,7 @@ class Forecast:
     def tightest_fit(self, hosts: Mapping[str, HostFacts], each: float) -> MemoryNeed:
         """Return the need on the machine that containers of ``each`` MB fill first. ``hosts`` is by node id."""
         needs = []
-        for nodes in self.by_machine(hosts) if each else ():
+        for nodes in self.by_machine(_by_memory(hosts)) if each else ():
             if (free := hosts[nodes[0]].get("memory_available")) is not None:
                 need = MemoryNeed(name=nodes[0], needed=round(self.containers_on(nodes) * each), available=free)
                 if len(nodes) > 1:
@@ -75,10 +75,11 @@ class Forecast:
                 needs.append(need)
         return min(needs, key=lambda one: one["available"] / max(1, one["needed"]), default=MemoryNeed())
 
-    @property
-    def assumption(self) -> str:
-        """The sentences on placement that follow a refusal, with a space before them, if placement matters."""
-        if not self.replicas or len(self.workers) == 1 or (self.spread and self.spread["trusted"]):
+    def assumption(self, hosts: Mapping[str, HostFacts]) -> str:
+        """Return the sentences on placement that follow a refusal, with a space before them, if placement matters."""
+        known = _by_memory(hosts)
+        memories = {known.get(node, {}).get("machine", node) for node in self.workers}
+        if not self.replicas or len(memories) == 1 or (self.spread and self.spread["trusted"]):
             return ""
         if not self.spread:
             return f" {PLACEMENT.assumption}"
@@ -86,6 +87,13 @@ class Forecast:
             f" Despite warren_load_fixed, this assumes that {PLACEMENT.symptom}, because these playbooks did not "
             "start the cluster, or it has services of your own."
         )
+
+
+def _by_memory(hosts: Mapping[str, HostFacts]) -> dict[str, HostFacts]:
+    """Make a machine of each host that has memory of its own."""
+    return {
+        node: {**one, "machine": one["process_space"]} if one.get("own_memory") else one for node, one in hosts.items()
+    }
 
 
 def holder(need: MemoryNeed) -> str:

@@ -155,5 +155,8 @@ def _check_claims(run: Run, host: Host) -> None:
     # Skip the CA file if these playbooks started the cluster, because the file may not have been fetched yet.
     # Do not pin the server's certificate yet, because the run's plan must show it to the user first.
     trust = {"ca_file": None if run.settings["ours"] else connection["ca_file"], "pin_file": ""}
-    if in_use := host.call("cluster_info", {**connection, **trust, "watch_claims": True}).get("in_use"):
+    cluster = host.call("cluster_info", {**connection, **trust, "watch_claims": True})
+    if in_use := cluster.get("in_use"):
         raise StageError(in_use)
+    if "node_list" in cluster:
+        run.state.registered = [node["name"] for node in cluster["node_list"]]

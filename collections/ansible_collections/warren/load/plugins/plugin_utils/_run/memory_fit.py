@@ -89,7 +89,7 @@ def refusal(run: Run) -> str:
     each = settings["container_memory"]
     if not (problem := shortage(there, each)):
         return ""
-    problem += f" warren_load_container_memory sets their size.{forecast(run).assumption}"
+    problem += f" warren_load_container_memory sets their size.{forecast(run).assumption(hosts_of_workers(run))}"
     if settings["provider"] == "lima":
         size = f"-e services={math.ceil(there['needed'] / each / there.get('share', 1))} -e replicas=1"
         problem += f" hosts-up.yml with {size} tells how to resize its VM."

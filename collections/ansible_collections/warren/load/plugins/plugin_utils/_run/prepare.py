@@ -10,6 +10,7 @@ import datetime
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import ObjectiveError
+from ansible_collections.warren.load.plugins.module_utils.units import some
 from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases.step import RunOptions
 from ansible_collections.warren.load.plugins.plugin_utils.report.banner import render
@@ -34,7 +35,7 @@ def prepare(run: Run, host: Host) -> None:
         run.fail("bring-up", error)
         return
     with run.phase("preflight"):
-        if refusal := faults.refusal_reason(run) or generators.refusal_reason(run):
+        if refusal := faults.refusal_reason(run) or generators.refusal_reason(run) or _shared_id_refusal(run):
             raise StageError(refusal)
         # In check mode no cluster is started, so preflight can run only against an externally managed cluster.
         if not run.check_mode or (run.has_libraries and not run.settings["ours"]):
@@ -45,7 +46,11 @@ def prepare(run: Run, host: Host) -> None:
             # The plan gives only the first sentence of a refusal. The playbook then fails with all of it.
             refused = {"msg": f"{state.refusal.partition('. ')[0]}."} if state.refusal else {}
             state.preflight = {"memory": memory_fit.need(run), **refused}
-        elif "memory" not in state.preflight:  # the hosts alone can show that the load does not fit
+        elif "memory" not in state.preflight:  # a refusal has no data, and only one for memory fails in check mode
+            cluster = (
+                host.call("cluster_info", {**run.settings["connection"], "pin_file": ""}) if state.preflight else {}
+            )
+            state.preflight |= {key: cluster[key] for key in cluster.keys() & {"workers_ready"}}
             state.refusal = memory_fit.refusal(run)
         _check_resumed_services(run)
     with run.phase("plan"):
@@ -56,6 +61,16 @@ def prepare(run: Run, host: Host) -> None:
     if state.refusal:
         run.fail("preflight", state.refusal)
     check_pulls(run, host)
+
+
+def _shared_id_refusal(run: Run) -> str:
+    for node, hosts in run.nodes.places.items():
+        if len(hosts) > 1:
+            return (
+                f"{len(hosts)} processes, on {some(sorted(set(hosts)), 3)}, have the node id {node}, so each would "
+                "start all of its containers: restart them, each with a --node-id of its own."
+            )
+    return ""
 
 
 def _preflight_arguments(run: Run) -> dict[str, object]:

@@ -95,7 +95,7 @@ class Run:
         """Which node runs on which host. Until the hosts have been inspected, this is what the inventory says."""
         samplers = [one for one in self._given_settings["samplers"] if one["host"] not in self.absent_hosts]
         reports = t.cast(dict[str, HostReport], dict(self.state.inspected)) if self.looks_for_nodes else {}
-        return node_map.build(samplers, reports, self._given_settings["generator"])
+        return node_map.build(samplers, reports, self._given_settings["generator"], self.state.registered)
 
     @property
     def worker_names(self) -> list[str]:

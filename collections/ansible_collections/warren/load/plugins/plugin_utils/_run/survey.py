@@ -46,7 +46,7 @@ def choose_hosts_for_cluster(run: Run, host: Host) -> None:
 
 def survey(run: Run, host: Host) -> None:
     """Record the state of this host, and how its nodes differ from what its settings ask for."""
-    report = watch.host_info(run, host, worker_hosts.registry(run))
+    report = watch.host_info(run, host, worker_hosts.registry(run), everything=run.looks_for_nodes)
     worker_hosts.note_running_worker(run, report)
     if "processes" in report:
         report["processes"] = [one for one in report["processes"] if one["name"] != worker_hosts.REGISTRY]

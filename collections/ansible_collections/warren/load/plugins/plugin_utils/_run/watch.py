@@ -42,6 +42,10 @@ def find_nodes(run: Run, host: Host) -> None:
 
 def stop_watching(run: Run, host: Host) -> Result:
     """Stop the sampler and the profiler that an earlier run left on this host. Without this, they end at a timeout."""
+    if run.host in run.nodes.unwatched and run.host not in run.nodes.runtimes:
+        host.warn(
+            f"The containers on {run.host} cannot be removed: that needs root, ctr and a containerd that answers."
+        )
     folders = [one["dir"] for one in run.settings["samplers"] if one["host"] == run.host]
     # Look beside every sampler: the list of profilers depends on settings, such as the binary, that a cleanup may lack.
     calls = [

@@ -42,7 +42,7 @@ def failed_start_metrics(
     if started < expected:  # a short wait can end before a heartbeat has reported the failures
         attempts = attempts or sum(count_at(one, "count") or 0 for one in reasons)
     to_explain = max(0, expected - started) or count_at(measurements, "invariants.containers_changed") or 0
-    logs.sort(key=lambda log: (-nodes.get(text_at(log, "name"), 0), bool(log["read"])))
+    logs.sort(key=lambda log: (-nodes.get(text_at(log, "node_id") or text_at(log, "name"), 0), bool(log["read"])))
     return {
         "expected": expected,
         "started": started,
@@ -50,7 +50,9 @@ def failed_start_metrics(
         "is_cause": 0 < to_explain <= 2 * attempts,
         "nodes": nodes,
         "reasons": reasons,
-        "logs": [{key: value for key, value in log.items() if key != "reasons"} for log in logs[:MAX_ROWS]],
+        "logs": [
+            {key: value for key, value in log.items() if key not in ("reasons", "node_id")} for log in logs[:MAX_ROWS]
+        ],
     }
 
 

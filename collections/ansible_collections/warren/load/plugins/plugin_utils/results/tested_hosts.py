@@ -17,7 +17,8 @@ from .model import Measurements
 
 Answer = t.Mapping[str, object]
 
-INTERNAL = ("machine", "process_space", "inotify", "disk_path")  # host keys that are left out of the results
+# The keys of a host that are left out of the results.
+INTERNAL = ("machine", "process_space", "own_memory", "inotify", "disk_path")
 
 
 class TestedHosts(t.TypedDict):

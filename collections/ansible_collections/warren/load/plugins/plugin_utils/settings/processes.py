@@ -10,6 +10,7 @@ import re
 
 from ansible_collections.warren.load.plugins.module_utils.node.identity import generated
 from ansible_collections.warren.load.plugins.module_utils.node.targets import WORKER_PPROF
+from ansible_collections.warren.load.plugins.module_utils.node.warren_nodes import ANY_HOST
 from ansible_collections.warren.load.plugins.plugin_utils._common.variables import Variables
 
 from .inventory import LOOPBACK, NETNS_CONNECTION, is_controller, machine_id, machine_of
@@ -159,10 +160,12 @@ def _worker_match(cluster: Cluster, host: str) -> Locators:
     default = not addresses or any(address.endswith(":8080") for address in addresses)
     machine = machine_of(cluster.around, host)
     beside = [row["api_address"] for row in cluster.managers if machine_of(cluster.around, row["name"]) == machine]
+    # A manager that the generator reaches on loopback has another address for the workers of other machines.
+    unknown = [f"{ANY_HOST}:{one.rpartition(':')[2]}" for one in addresses if LOOPBACK.match(one) and one not in beside]
     return {
         "match": generated(rf"^\S*warren\S* worker start\b{rf'({given}|(?!.* --manager[= ]))' if default else given}"),
         # A worker can reach a manager on its own machine at any of that machine's addresses.
-        "api_addresses": [*addresses, *(f"0.0.0.0:{address.rpartition(':')[2]}" for address in beside)],
+        "api_addresses": [*addresses, *unknown, *(f"0.0.0.0:{address.rpartition(':')[2]}" for address in beside)],
     }
 
 

@@ -133,6 +133,7 @@ class WorkerLog(TypedDict):
     """
 
     name: str
+    node_id: str
     pid: int | None
     read: bool
     output: str

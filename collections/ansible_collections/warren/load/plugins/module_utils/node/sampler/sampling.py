@@ -184,16 +184,16 @@ class Sampler:
             self.rounds += 1
             lines = [self._scrape_target(watch, now, clock) for watch in self.watches]
             lines += [self._disk_lines(watch, now) for watch in self.watches]
-            workers = [watch for watch in self.watches if watch.target.kind == "worker"]
-            if not any(watch.seen for watch in workers):  # the host's containers must be counted only once
-                workers += [watch for watch in self.watches if watch.target.name in self.hybrids]
+            nodes = [one for one in self.watches if one.target.kind == "worker" or one.target.name in self.hybrids]
+            # The containers of a containerd count once, however many nodes use it.
+            workers = {
+                self.sockets.get(one.target.name, ""): one for one in [one for one in nodes if one.seen] or nodes
+            }
             if workers and clock >= self._next_container_scan:
                 begun = time.process_time()
-                # Scan once for all workers of a containerd, because a scan reads every process.
-                sockets = [self.sockets.get(watch.target.name, "") for watch in workers]
-                seen = {address: containers.measure_containers(address) for address in set(sockets)}
+                seen = {address: containers.measure_containers(address) for address in workers}
                 self._next_container_scan = clock + (time.process_time() - begun) / SCAN_CPU_SHARE
-                lines += [self._container_lines(watch, now, seen[sockets[at]]) for at, watch in enumerate(workers)]
+                lines += [self._container_lines(watch, now, seen[address]) for address, watch in workers.items()]
             own = {
                 "scrapes": self.scrapes,
                 "scrape_s": round(self.scrape_seconds, 4),

@@ -12,7 +12,7 @@ import os
 import re
 from typing import TYPE_CHECKING
 
-from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table
+from ansible_collections.warren.load.plugins.module_utils.node import journald, process_table, warren_nodes
 
 from . import log_lines
 
@@ -38,7 +38,15 @@ def summarise(
     logs = (counts, log_lines.count_since(stderr) if stderr else None)
     reasons = [row for log in logs if log for row in log.start_errors.rows()]
     output, place = _destination(pid, marks[name].path if name in marks else "")
-    return {"name": name, "pid": pid, "read": counts is not None, "output": output, "place": place, "reasons": reasons}
+    return {
+        "name": name,
+        "node_id": (warren_nodes.command(pid).node_id if pid else "") or name,
+        "pid": pid,
+        "read": counts is not None,
+        "output": output,
+        "place": place,
+        "reasons": reasons,
+    }
 
 
 def _destination(pid: int | None, log: str) -> tuple[str, str]:

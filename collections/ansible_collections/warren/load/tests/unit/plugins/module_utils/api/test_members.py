@@ -79,3 +79,8 @@ def test_the_loopback_address_of_a_remote_leader_is_never_followed(raft):
     with pytest.raises(UnlistedLeader):
         cluster._add_unlisted_leader("a", "manager-2", raft)
     assert list(cluster.managers) == ["a"]
+
+
+def test_the_default_raft_port_does_not_choose_among_the_members_of_one_host():
+    follower = members.Listed("a", "localhost:8081", "localhost:7946", b"")
+    assert members.match([follower], {"x": "127.0.0.1:7946", "y": "127.0.0.1:7947"}) == {}

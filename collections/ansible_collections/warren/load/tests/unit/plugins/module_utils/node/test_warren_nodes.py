@@ -266,6 +266,13 @@ def test_without_proc_the_program_and_its_flags_decide(start, port, monkeypatch,
 
 
 @linux
+def test_a_worker_of_a_manager_that_is_listed_by_loopback_fits_only_by_its_port(start):
+    worker = start("exec ./node worker start --manager ADDRESS", "192.0.2.1:1", "idle")
+    assert warren_nodes.find("worker", ["localhost:1", "*:1"]) == (worker, "")
+    assert not warren_nodes.connects_to(worker, ["localhost:1", "*:1"])
+
+
+@linux
 def test_a_match_of_the_user_wins_over_the_addresses(start, port):
     address = f"127.0.0.1:{port}"
     manager = start("exec ./node cluster init --api-addr ADDRESS", address)

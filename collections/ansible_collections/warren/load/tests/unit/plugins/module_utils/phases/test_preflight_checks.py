@@ -300,6 +300,7 @@ def test_who_answers_where_nobody_leads() -> None:
     ("spread", "foreign", "machine", "refusal"),
     [
         ({}, [], "", ""),
+        ({}, [], "lxc", ""),
         ({"lost": 1}, [], "", "w0 has 1000 MB of memory left, and 125 containers"),
         ({"trusted": False}, [], "", "Despite warren_load_fixed"),
         ({}, ["shop"], "", "Despite warren_load_fixed"),
@@ -311,6 +312,7 @@ def test_a_load_that_fits_five_workers_but_not_one(spread, foreign, machine, ref
     hosts = [worker(name, 1000) for name in names]
     for one in hosts:
         one["host"]["machine"] = machine or one["host"]["name"]
+        one["host"] |= {"own_memory": machine == "lxc", "process_space": one["host"]["name"]}
     wanted = Requirements(
         workers=5,
         hosts=hosts,

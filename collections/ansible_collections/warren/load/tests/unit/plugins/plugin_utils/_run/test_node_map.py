@@ -78,7 +78,7 @@ def test_an_endpoint_alone_touches_no_containerd(inspected):
 
 
 def test_unknown_containers_are_spared_where_they_may_be_of_another_warren(inspected):
-    nodes = inspected(report(BOSS), report(HAND, WORKER, foreign=[SOCKET])).run().nodes
+    nodes = inspected(report(BOSS) | {"absent": {BOSS: "ended"}}, report(HAND, WORKER, foreign=[SOCKET])).run().nodes
     assert (nodes.runtimes[HAND]["exclusive"], nodes.abandoned[BOSS]["exclusive"]) == (False, False)
 
 
@@ -145,3 +145,42 @@ def test_a_hybrid_manager_is_one_program_to_check():
 def test_no_fixed_defect_relaxes_the_memory_check_of_a_cluster_that_we_did_not_start(inspected):
     run = inspected(report(BOSS, HYBRID), report(HAND, WORKER), fixed="placement").run()
     assert memory_fit.need(run)["needed"] == 150 * 8
+
+
+@pytest.mark.parametrize(
+    ("registered", "names"), [(["alpha"], ["alpha", HAND]), (["alpha", "beta"], ["alpha", "beta"])]
+)
+def test_a_worker_that_fits_only_by_its_port_must_be_registered_and_keeps_its_orphans(inspected, registered, names):
+    run = inspected(report(BOSS, HYBRID), report(HAND, WORKER | {"only_port_fits": True})).run()
+    run.state.registered = registered
+    assert (run.worker_names, run.nodes.runtimes[HAND]["exclusive"]) == (names, False)
+
+
+def test_two_processes_with_one_node_id_are_refused(inspected):
+    tasks = inspected(report(BOSS, HYBRID), report(HAND, WORKER | {"node_id": "alpha"}))
+    assert f"on {HAND}, {BOSS}, have the node id alpha" in tasks("prepare")["msg"]
+
+
+def test_a_worker_that_the_controller_sees_too_is_watched_through_its_listed_login(inspected):
+    controller = report("localhost", WORKER | {"name": "beta"}, usable=False, process_space=HAND, disk_path="/home")
+    nodes = inspected(report(HAND, WORKER), controller).run().nodes
+    assert (nodes.places, nodes.unwatched) == ({"beta": [HAND]}, [])
+
+
+def test_a_hybrid_manager_is_watched_on_the_host_where_it_was_found(inspected):
+    run = inspected(report(HAND, HYBRID | {"name": f"{BOSS}:8080"})).run()
+    assert (run.nodes.hosts, run.sampler_hosts) == ({"alpha": HAND}, [HAND, "localhost"])
+    assert [one["name"] for one in run.settings["samplers"][0]["processes"]] == [BOSS]
+
+
+def test_check_mode_asks_the_cluster_which_worker_comes_first(inspected):
+    tasks = inspected(report(HAND, WORKER, memory_available=100, usable=False), check=True)
+    tasks.host.answers |= {
+        "preflight": {"failed": True, "msg": "No."},
+        "cluster_info": {"workers_ready": ["a", "beta"]},
+    }
+    tasks("prepare", generator_python="python")
+    notes = " ".join(tasks.run().state.plan["notes"])
+    assert not tasks.run().errors
+    assert "not checked for a," in notes
+    assert f"The containers on {HAND} are not watched" in notes

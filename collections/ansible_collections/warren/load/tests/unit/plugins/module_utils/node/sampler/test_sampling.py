@@ -221,7 +221,7 @@ def test_containers_of_a_host_are_looked_for_once_a_round(tmp_path, monkeypatch,
         of_workers.tick(1.0, pages=pages)
     watch(tmp_path / "none", Target("manager-1", pid=os.getpid())).tick(1.0, pages=True)
     assert len(looks) == 2
-    assert (tmp_path / "workers/metrics.csv").read_text().count(",3\n") == 8
+    assert (tmp_path / "workers/metrics.csv").read_text().count(",3\n") == 2  # once in each round
     # What takes long is not done again soon.
     monkeypatch.setattr(sampling, "SCAN_CPU_SHARE", 0.005)
     of_workers.tick(2.0, pages=True)
