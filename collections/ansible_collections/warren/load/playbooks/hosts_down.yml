@@ -26,5 +26,16 @@
         tasks_from: down
         rolespec_validate: false
 
+    - name: Remove the client certificate that their cluster issued
+      ansible.builtin.file:
+        path: "{{ hosts_down_key }}"
+        state: absent
+      vars:
+        hosts_down_cluster: "{{ lookup('warren.load.cluster') }}"
+        hosts_down_key: "{{ hosts_down_cluster.controller_dir }}/{{ hosts_down_cluster['_issued_name'] }}"
+      when:
+        - hosts_down_key is file
+        - not hosts_down_cluster['_embedded']
+
     - name: Refresh the inventory
       ansible.builtin.meta: refresh_inventory

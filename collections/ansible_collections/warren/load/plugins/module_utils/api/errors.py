@@ -130,7 +130,14 @@ class SecurityError(WarrenError):
 
 _ADDRESS = re.compile(r"(?:\[[\w:.%]+\]|(?<![\w.-])[\w.-]+):\d+")
 # Error texts after which a write's outcome is unknown: lost leadership, an enqueue timeout, or a Raft shutdown.
-_UNKNOWN_OUTCOME = ("leadership lost while committing log", "timed out enqueuing operation", "raft is already shutdown")
+_UNKNOWN_OUTCOME = re.compile(
+    r"leadership (was )?(lost|changed)|lost (\w+ )?leadership|\b(during|while) (the )?(commit|appl|replicat)"
+    r"|timed out enqueuing operation|raft is already shutdown"
+)
+# A follower that forwards a call wraps the status of that call, or describes its own trouble in reaching the leader.
+_FORWARDING = re.compile(r"(?<![\w\"'/-])(leader|(forward|relay)(ing|ed)?)(?![\w\"/-])", re.IGNORECASE)
+_WRAPPED = re.compile(r"(.*?)rpc error: code = (\w+) desc = (.*)")
+_BROKEN = re.compile(r"\beof\b|connection (refused|reset|closed)|broken pipe|i/o timeout|context (deadline|cancel)")
 # gRPC error texts that mean the connection broke during a call, or a proxy could not reach its backend.
 _RESET = "rst_stream"
 _STREAM_LOST = ("stream removed", _RESET, "no status received", "http2 header with status: 5")
@@ -171,11 +178,23 @@ _KINDS_BY_CODE: dict[str, type[WarrenError]] = {
     "UNAUTHENTICATED": Rejected,
 }
 _TAKE_A_TOKEN = ("RequestCertificate", "JoinCluster")
-_DELETES = ("DeleteService", "DeleteSecret", "DeleteVolume", "RemoveNode")  # v1.6.0 acknowledges these for any id
+# What each call deletes. v1.6.0 acknowledges these for any id.
+_DELETES = {"DeleteService": "service", "DeleteSecret": "secret", "DeleteVolume": "volume", "RemoveNode": "node"}
+
+
+def _innermost(code: str, details: str) -> tuple[str, str]:
+    """Return the code and the lower-case text of a forwarded call, or else those of the call itself."""
+    wrapped = _WRAPPED.fullmatch(details)
+    if wrapped and code not in ("UNAVAILABLE", "DEADLINE_EXCEEDED"):
+        if wrapped[2] in ("Unavailable", "DeadlineExceeded", "Canceled"):
+            return "ABORTED", wrapped[3].lower()  # our own connection is sound
+        if not wrapped[1] or _FORWARDING.search(wrapped[1]):
+            return _innermost(re.sub(r"\B(?=[A-Z])", "_", wrapped[2]).upper(), wrapped[3])
+    return code, details.lower()
 
 
 def _leadership_kind(code: str, text: str) -> type[WarrenError] | None:
-    if any(words in text for words in _UNKNOWN_OUTCOME):
+    if _UNKNOWN_OUTCOME.search(text) or (code != "UNAVAILABLE" and _FORWARDING.search(text) and _BROKEN.search(text)):
         return OutcomeUnknown
     if _NO_LEADER.search(text):
         return NoLeader
@@ -203,6 +222,8 @@ def _kind_by_text(code: str, text: str) -> type[WarrenError]:
         return Unimplemented
     if _NOT_FOUND.search(text):
         return NotFound
+    if code == "UNKNOWN" and (_FORWARDING.search(text) or _BROKEN.search(text)):
+        return OutcomeUnknown
     return OutcomeUnknown if code == "INTERNAL" else Rejected  # a broken stream or a failed commit may have written
 
 
@@ -218,7 +239,7 @@ def _unreachable(details: str, method: str) -> Unreachable:
 def classify(code: str, details: str, method: str = "") -> WarrenError:
     """Return the typed error for a gRPC status. ``code`` is its name (``"UNKNOWN"``), ``details`` the server's text."""
     details = untrusted.sanitise_line(details[:MAX_ERROR_LENGTH])
-    kind = _kind(code, details.lower())
+    kind = _kind(*_innermost(code, details))
     if kind is Unreachable:
         return _unreachable(details, method)
     if kind is NotLeader:
@@ -230,7 +251,10 @@ def classify(code: str, details: str, method: str = "") -> WarrenError:
 
 def is_already_deleted(error: WarrenError) -> bool:
     """Return whether a delete found nothing to delete. Both clients take that for a success with an empty reply."""
-    return isinstance(error, NotFound) and error.method in _DELETES
+    if not isinstance(error, NotFound) or error.method not in _DELETES:
+        return False
+    code, text = _innermost(error.code, error.details)
+    return code == "NOT_FOUND" or _NOT_FOUND.findall(text)[-1:] == [_DELETES[error.method]]
 
 
 def from_message(text: str) -> WarrenError | None:

@@ -19,6 +19,12 @@ from .load import Load, StepError
 from .rollout import STOP_TIMEOUT, Rollout, max_stop_seconds, rollout_options
 
 
+def _has_own_registry(options: Options) -> bool:
+    """Return whether the run starts the registry of the image archive, or has found it beside every real worker."""
+    found = set(options.get("registry_hosts", ()))
+    return rollout_options(options)["own_registry"] or bool(found and found.issuperset(options["container_hosts"]))
+
+
 class RollingUpdate(Rollout):
     name = module = "rolling_update"
     title = "Roll out an update"
@@ -28,7 +34,7 @@ class RollingUpdate(Rollout):
 
     def arguments(self, options: Options) -> Arguments:
         own = {"image": options["update_image"], "retag": rollout_options(options)["retag"]}
-        return super().arguments(options) | own | {"_own_registry": rollout_options(options)["own_registry"]}
+        return super().arguments(options) | own | {"_own_registry": _has_own_registry(options)}
 
     def deadline(self, options: Options) -> float:
         """Return a deadline that is long enough even if Warren stops and replaces one replica at a time."""
@@ -60,7 +66,7 @@ class RollingUpdate(Rollout):
     def describe(self, options: Options) -> Lines:
         own = rollout_options(options)
         images = [] if own["retag"] else options["images"]
-        same = [one for one in images if not (own["own_registry"] and has_second_tag(one))]
+        same = [one for one in images if not (_has_own_registry(options) and has_second_tag(one))]
         default = f"a new tag ({SUFFIX}) of their image" + " where possible" * bool(same)
         if same and same == images:
             default = "their current image"

@@ -73,6 +73,7 @@ class RunOptions(Settings):  # pylint: disable=duplicate-bases
     marks: list[str]
     ask_after: float  # if no container is running after this many seconds, inspect containerd on the workers
     real_workers: bool
+    registry_hosts: t.NotRequired[list[str]]  # where an earlier playbook left the registry of the image archive
     ready_workers: t.NotRequired[int]  # how many the preflight check found; 0 before it has run
     discards_cluster: t.NotRequired[bool]
     hollow_pid_file: str | None

@@ -81,6 +81,7 @@ def check_inputs(run: Run, host: Host) -> None:
 
 def inspect(run: Run, host: Host) -> None:
     watch.inspect(run, host)
+    worker_hosts.find_registry(run, host)
     faults.query_targets(run, host)
 
 

@@ -100,6 +100,7 @@ class Difference(t.TypedDict):
     what: str
     ours: bool  # whether these playbooks started the node
     kept: bool  # whether the node was meant to outlive a run
+    managers: t.NotRequired[int]  # the size of its cluster with TLS, if nothing else differs
 
 
 class MissingWorker(t.TypedDict):
@@ -233,6 +234,7 @@ class State:
         self.surveyed = FileMapping[Result](self.folder / Lifetime.CHECK / "surveyed")  # by host
         self.differences = FileMapping[list[Difference]](self.folder / Lifetime.CHECK / "differences")  # by host
         self.running_workers = FileMapping[Result](self.folder / Lifetime.CHECK / "running-workers")  # labels by host
+        self.registries = FileMapping[bool](self.folder / Lifetime.CHECK / "registries")  # see find_registry()
         self.missing_workers = FileMapping[MissingWorker](self.folder / Lifetime.CHECK / "missing-workers")
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
         # Inspection results are kept for the whole playbook, because hosts may be inspected before a run starts.

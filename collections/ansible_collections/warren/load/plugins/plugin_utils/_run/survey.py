@@ -58,9 +58,8 @@ def survey(run: Run, host: Host) -> None:
         if (run.settings["sandbox"] and not labels) or labels.get("role") == "hollow-worker":
             continue
         wanted = dict(run.settings["_at_start"])
-        count = len(run.settings["manager_hosts"])
-        if labels.get("dialect") == "containers" and count > float(labels.get("managers", count)):
-            wanted["managers"] = str(count)  # if warren_load_fixed is wrong, a join would break this cluster
+        if count := _other_size(run, labels):
+            wanted["managers"] = str(count)
         elif not run.settings["_embedded"] and float(wanted.get("managers", 0)) > float(labels.get("managers", 0)):
             del wanted["managers"]  # more managers can join a cluster on hosts
         clauses = list(start_settings.differences(wanted, labels))
@@ -68,7 +67,26 @@ def survey(run: Run, host: Host) -> None:
             clauses += builds.differences(process, labels, _wanted_build(run, text_at(report, "host.arch")))
         ours, kept = bool(labels), labels.get("run") != "yes"
         found += [Difference(node=text_at(process, "name"), what=one, ours=ours, kept=kept) for one in clauses]
+        if count and len(clauses) == 1:
+            found[-1]["managers"] = int(labels["managers"])
     run.state.differences[run.host] = found
+
+
+def _other_size(run: Run, labels: dict[str, str]) -> int:
+    """Return how many managers the run would use, if this node's cluster has TLS and another number, or else 0.
+
+    If warren_load_fixed is wrong, a join breaks such a cluster.
+    """
+    settings = run.settings
+    if labels.get("dialect") != "containers" or "managers" not in labels:
+        return 0
+    count, running = len(settings["manager_hosts"]), int(labels["managers"])
+    if "managers" not in settings["_at_start"]:
+        if settings["_embedded"]:
+            count = max(count, running)
+        elif settings["binary"] and MANAGER_JOIN.id not in settings["fixed"]:
+            count = 1  # also for a script, whose dialect the settings do not know yet
+    return 0 if count == running else count
 
 
 def _wanted_build(run: Run, architecture: str) -> builds.Wanted | None:
@@ -127,6 +145,7 @@ def _cluster_refusal(run: Run) -> str:
             f"{problem} These playbooks did not start it, so restart it with that build yourself, or leave out "
             "warren_load_binary to test it as it is."
         )
+    problem += _way_to_keep(run, found)
     if run.variables.get("load_cannot_replace"):  # role load starts no nodes
         return f"{problem} To replace it, which deletes its services and data, run cluster-up.yml with -e wipe=true."
     # Without a program, the new sandbox would be simulated.
@@ -136,6 +155,16 @@ def _cluster_refusal(run: Run) -> str:
         return ""
     binary = {"warren_load_binary": settings["found"].get("binary") or settings["binary"]} if lacks_binary else {}
     return f"{problem} To replace it, which deletes its services and data, run:\n{with_settings(**binary, wipe='true')}"
+
+
+def _way_to_keep(run: Run, found: list[Difference]) -> str:
+    """Return a sentence with the settings that fit the running cluster, if only its number of managers differs."""
+    if not (count := min(one.get("managers", 0) for one in found)):
+        return ""
+    options, fixed = f"-e warren_load_managers={count}", run.settings["fixed"]
+    if count > 1 and MANAGER_JOIN.id not in fixed:
+        options += f" -e warren_load_fixed={','.join([*fixed, MANAGER_JOIN.id])}"
+    return f" To use it as it is, add {options}."
 
 
 def _join_refusal(run: Run) -> str:
@@ -158,7 +187,8 @@ def hosts_to_replace(run: Run) -> list[str]:
         return []
     generator = run.variables.group("generators")[:1]
     others = [*run.variables.group("workers"), *run.variables.group("managers")]
-    return generator if run.state.hosts_to_survey in ([], generator) else list(dict.fromkeys(generator + others))
+    alone = run.settings["_embedded"] and run.state.hosts_to_survey in ([], generator)
+    return generator if alone else list(dict.fromkeys(generator + others))
 
 
 def replace(run: Run, host: Host) -> Result:

@@ -13,23 +13,30 @@ from pathlib import Path
 from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
 from ansible_collections.warren.load.plugins.module_utils.units import many
 from ansible_collections.warren.load.plugins.plugin_utils._common.host_names import folded
+from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils.deploy import simulator_archive
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.joins import Joins
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, tree_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process
 
+from . import watch
 from .host import Host, StageError
 from .run import Run
 from .state import MissingWorker, Result
 
 REGISTRY = "registry of the image archive"
+REGISTRY_PROGRAM = f"{COLLECTION}/roles/containerd/files/image_registry.py"
 MAX_HEARTBEAT_AGE = 3 * HEARTBEAT
 
 
 def archive_stamp(run: Run) -> str:
-    """Return a text that changes with the image archive, or "" if there is no archive."""
+    """Return a text that changes with the image archive and its registry, or "" if there is no archive."""
     archive = Path(run.settings["image_archive"])
-    return f"{archive.stat().st_size}-{archive.stat().st_mtime_ns}" if archive.is_file() else ""
+    return f"{archive.stat().st_size}-{archive.stat().st_mtime_ns}-{_registry_checksum()}" if archive.is_file() else ""
+
+
+def _registry_checksum() -> str:
+    return f"{zlib.crc32(Path(REGISTRY_PROGRAM).read_bytes()):08x}"
 
 
 def simulator_checksum(_run: Run) -> str:
@@ -40,7 +47,21 @@ def registry(run: Run) -> list[Process]:
     """Return the registry that this host needs, for module host_info."""
     if run.settings["worker_kind"] != "real" or not run.settings["image_archive"]:
         return []
-    return [Process(name=REGISTRY, kind="other", pid_file=f"{run.settings['worker_dir']}/containerd/registry.json")]
+    return [_registry_process(run)]
+
+
+def _registry_process(run: Run) -> Process:
+    return Process(name=REGISTRY, kind="other", pid_file=f"{run.settings['worker_dir']}/containerd/registry.json")
+
+
+def find_registry(run: Run, host: Host) -> None:
+    """For a rolling update on a cluster that this run does not start, record whether this host runs our registry."""
+    if run.settings["ours"] or run.host not in run.settings["worker_hosts"]:
+        return
+    if any(step["phase"] == "rolling_update" for step in run.scenario["steps"]):
+        rows = rows_at(watch.host_info(run, host, [_registry_process(run)]), "processes")
+        if any(text_at(one, "labels.archive").endswith(f"-{_registry_checksum()}") for one in rows):
+            run.state.registries[run.host] = True
 
 
 def note_running_worker(run: Run, report: Result) -> None:

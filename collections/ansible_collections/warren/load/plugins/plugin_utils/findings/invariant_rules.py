@@ -112,7 +112,10 @@ def leaks(evidence: Evidence) -> Iterator[Finding]:
         calls[text_at(row, "method")] += count_at(row, "calls") or 0
     most = " and ".join(f"{many(count, 'call')} of {name}" for name, count in calls.most_common(2))
     because = f"The run made {most}." if most else ""
+    hit = {text_at(fault, "target") for fault in evidence.table("faults.faults")}
     for row in evidence.processes("managers"):
+        if row["name"] in hit and (row.get("ended") or row.get("restarts")):
+            continue  # a fault ended it under load, so it had no chance to release anything
         for name, words in _RISES.items():
             first, last = (value_at(row, f"rises.{name}.{end}") for end in ("first", "last"))
             if first is not None and last is not None:

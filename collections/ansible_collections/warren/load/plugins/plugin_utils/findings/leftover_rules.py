@@ -8,7 +8,11 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FORGOTTEN_CONTAINERS, RECORDS
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    FORGOTTEN_CONTAINERS,
+    RECORDS,
+    REMOVED_NODES,
+)
 from ansible_collections.warren.load.plugins.module_utils.units import many, number
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
     read,
@@ -153,7 +157,7 @@ def leftovers(evidence: Evidence) -> Iterator[Finding]:
             "records-stuck",
             "problem",
             f"{many(stuck, 'container record')} of the run could not be removed, and their node is gone",
-            RECORDS.link,
+            REMOVED_NODES.link,
         )
     if left > stuck:
         why = "; ".join(texts_at(evidence.measurements, "cleanup.why_left"))

@@ -15,7 +15,6 @@ from ansible_collections.warren.load.plugins.module_utils.api.known_defects impo
     HEARTBEATS,
     MANAGER_JOIN,
     PLACEMENT,
-    assuming,
 )
 from ansible_collections.warren.load.plugins.module_utils.node.programs import (
     ANY,
@@ -176,28 +175,27 @@ def _check_size(use: IntendedUse, workers: int, found: Findings) -> None:
 
     If the settings do not specify a load, warn if the number of workers suggests that such a large load is planned.
     """
-    crowded = PLACEMENT.id not in use["fixed"]
     reason = (
         f"above about {HEAVY_NODE} containers, heartbeats may miss their deadline. Run load-{LARGEST_SCALE}.yml "
         f"({CONTAINERS[LARGEST_SCALE]} containers), then capacity.yml to find the limit."
     )
     containers = use["containers"] + use["per_node"] * max(1, workers)
-    if use["containers"] > HEAVY_NODE and crowded:
+    if use["containers"] > HEAVY_NODE:
         found.warnings.append(
             f"Warren is unlikely to hold {use['containers']} containers, however many workers you pay for: {reason} "
-            f"{assuming(PLACEMENT, HEARTBEATS)}"
+            f"{HEARTBEATS.assumption}"
         )
     elif containers > HEAVY_NODE:
         found.warnings.append(
             f"Warren may not hold {containers} containers, even on many workers: run capacity.yml with fewer "
             f"services to find the limit. {HEARTBEATS.assumption}"
         )
-    elif not containers and workers > SCALES[LARGEST_SCALE]["workers"] and crowded:
+    elif not containers and workers > SCALES[LARGEST_SCALE]["workers"]:
         too_large = " or ".join(f"load-{name}.yml" for name, size in CONTAINERS.items() if size > HEAVY_NODE)
         found.warnings.append(
             f"Warren is unlikely to hold {too_large}, even with {workers} workers: {reason} To load every worker, add "
             f"-e services_file={GLOBAL_EXAMPLE} -e services={max(1, CONTAINERS[LARGEST_SCALE] // workers)}. "
-            f"{assuming(PLACEMENT, HEARTBEATS)}"
+            f"{HEARTBEATS.assumption}"
         )
 
 

@@ -13,10 +13,8 @@ from collections.abc import Iterator, Sequence
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
     COMMANDS,
     HEARTBEATS,
-    PLACEMENT,
     RECORDS,
     Defect,
-    assuming,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
     HEARTBEAT,
@@ -214,14 +212,10 @@ class Plan:
         found += dict.fromkeys(text for label, text in self._step_lines if label == NOTE)
         if not self.workers:
             found.append("No worker is ready: no container will be created, and none will run.")
-        elif self._may_overload and (fullest := containers - per_node * (self.workers - 1)) > HEAVY_NODE:
-            if self._assumes(PLACEMENT):
-                where, assumption = f"{fullest} containers on one node", assuming(PLACEMENT, HEARTBEATS)
-            else:
-                where, assumption = f"{containers} containers", HEARTBEATS.assumption
+        elif self._may_overload and containers - per_node * (self.workers - 1) > HEAVY_NODE:
             found.append(
-                f"With {where}, the run may time out: above about {HEAVY_NODE}, heartbeats may miss their deadline. "
-                f"{assumption}"
+                f"With {containers} containers, the run may time out: above about {HEAVY_NODE}, heartbeats may miss "
+                f"their deadline. {HEARTBEATS.assumption}"
             )
         return found + [
             f"{entry['label']} will have {entry['n']} {entry['of']} and needs {entry['needed']} for an upper bound: "

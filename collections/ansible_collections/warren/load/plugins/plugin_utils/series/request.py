@@ -40,7 +40,9 @@ class Program:
 
     def variables(self) -> dict[str, object]:
         checksum = {"warren_load_binary_sha256": self.sha256} if self.sha256 else {}
-        return {"warren_load_binary": self.source, **checksum}
+        # Both sides get warren_load_fixed, so that their clusters are alike, but it describes only the new build.
+        side = {"_load_is_base": True} if self.option == "base_binary" else {}
+        return {"warren_load_binary": self.source, **checksum, **side}
 
     def identity(self) -> str:
         """Return the checksums of the program's files. Raises ResultsError if the program cannot be found."""

@@ -66,6 +66,7 @@ def derive(public: Public, around: Surroundings) -> Settings:
         **_load(cluster, monitoring["samplers"]),
         "_flags": {},
         "_notes": cluster.notes() + _idle_repair_notes(cluster, declared["repairs"]),
+        "_start_errors": cluster.start_errors,
         "_at_start": cluster.at_start,
         "_other_shape": cluster.other_shape,
         "_embedded": cluster.embedded,
@@ -302,11 +303,14 @@ def _fault(cluster: Cluster, samplers: list[Sampler], services: int) -> FaultPla
         nodes = {cluster.worker(host): host for host in cluster.workers} | {name: name for name in cluster.apart}
         count = len(cluster.workers) or cluster.hollow
     rate = public.get("create_rate")
-    fault = fault_plans.fault_plan(public, role, count, services, rate, cluster.endpoint, cluster.single_manager)
+    earlier = set(public.errors)
+    why_one = cluster.why_one_manager if cluster.single_manager else ""
+    fault = fault_plans.fault_plan(public, role, count, services, rate, cluster.endpoint, why_one)
     fault["candidates"] = fault_plans.candidates(fault, samplers, nodes, cluster.managers, cluster.around.shares_kernel)
     # Refuse a fault that also hits the generator's host, except in the sandbox, where all nodes share that host.
     if not cluster.sandbox:
         public.errors.extend(fault_plans.generator_host_errors(fault, cluster.generator))
+    cluster.start_errors += [error for error in public.errors if error not in earlier]
     return fault
 
 

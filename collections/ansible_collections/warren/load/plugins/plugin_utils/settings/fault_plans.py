@@ -14,7 +14,6 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
     FAILOVER,
-    MANAGER_JOIN,
     MANAGER_OUTAGE,
 )
 from ansible_collections.warren.load.plugins.module_utils.api.timers import (
@@ -49,7 +48,7 @@ def fault_plan(
     services: int,
     create_rate: float,
     endpoint: str,
-    single_manager: bool = False,
+    why_one_manager: str = "",
 ) -> FaultPlan:
     """Return the plan of a run's fault, without the list of nodes that it may hit.
 
@@ -59,7 +58,7 @@ def fault_plan(
         role: The role of the target node: leader, follower or worker.
         node_count: The number of workers for a worker fault, or else the number of managers.
         create_rate: Creates per second. If 0, a rate is chosen so that the creates outlast the fault.
-        single_manager: Whether it is assumed that no second manager can join.
+        why_one_manager: The reason why no second manager can join, or "" if one can.
     """
     # No run restarts a manager on its data, so the only one is cut off until all workers are overdue.
     alone = role == "leader" and node_count == 1
@@ -79,7 +78,7 @@ def fault_plan(
             "with the managers and workers."
         )
     elif kind in UNRESPONSIVE_KINDS and not anyway:
-        public.errors.extend(_refusals(role, kind, node_count, count, single_manager))
+        public.errors.extend(_refusals(role, kind, node_count, count, why_one_manager))
     if seconds > MAX_DURATION:
         public.errors.append(
             f"warren_load_fault_seconds is {seconds:g}, but a fault can last at most {MAX_DURATION:g} s: "
@@ -232,7 +231,7 @@ def generator_host_errors(fault: FaultPlan, generator: str) -> t.Iterator[str]:
         )
 
 
-def _refusals(role: str, kind: str, there: int, count: int, single_manager: bool) -> t.Iterator[str]:
+def _refusals(role: str, kind: str, there: int, count: int, why_one_manager: str) -> t.Iterator[str]:
     if role == "worker":
         if there <= count:
             yield (
@@ -242,12 +241,12 @@ def _refusals(role: str, kind: str, there: int, count: int, single_manager: bool
             )
     elif there == 1 and (kind in FATAL or role != "leader"):
         remedies = ["leave warren_load_fault out for an outage that ends"] if role == "leader" else []
-        if not single_manager:
+        if not why_one_manager:
             remedies.append("start 3 managers (-e managers=3, or warren_load_managers in the sandbox)")
         remedies.append(f"or {ANYWAY}" if remedies else ANYWAY)
         yield (
             f"The cluster has one manager, so no other manager can take over after the fault `{kind}`: "
-            f"{', '.join(remedies)}." + (f" {MANAGER_JOIN.assumption}" if single_manager else "")
+            f"{', '.join(remedies)}." + (f" {why_one_manager}" if why_one_manager else "")
         )
     elif kind in FATAL and there - count < there // 2 + 1:
         yield (

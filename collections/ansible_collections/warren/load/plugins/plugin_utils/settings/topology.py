@@ -80,7 +80,7 @@ class Cluster:
             self.scale = {**self.scale, "managers": max(3, self.scale["managers"]), "dialect": "tasks"}
         self.fixed = fixed_defects(public)
         # A sandbox in which several managers run has shown that they can join.
-        self._can_join = MANAGER_JOIN.id in self.fixed or (
+        self._can_join = (MANAGER_JOIN.id in self.fixed and not self.simulated) or (
             not public.get("wipe") and sum(node["labels"].get("role") == "manager" for node in self.running) > 1
         )
         self.single_manager = not self._can_join and self._starts_with_tls()
@@ -107,7 +107,12 @@ class Cluster:
         self.fleets = self._fleets()
         self.kinds = {host: self._worker_kind(host) for host in self.workers if self.ours}
         self.hollow_hosts = [host for host, kind in self.kinds.items() if kind == "hollow"]
-        public.errors += self._start_errors()
+        self.start_errors = list(self._join_errors())  # these must not keep a cluster from being inspected or stopped
+        public.errors += [*self._errors(), *self.start_errors]
+
+    @property
+    def why_one_manager(self) -> str:
+        return "Simulated managers can join only in the dialect `tasks`." if self.simulated else MANAGER_JOIN.assumption
 
     def worker(self, host: str) -> str:
         """Return the name of a host's worker, which also names its folder. On a manager host it ends in `-worker`."""
@@ -132,7 +137,7 @@ class Cluster:
             return []
         start = f"Using 1 manager instead of {self.default_managers}"
         if self.single_manager:
-            return [f"{start}. {MANAGER_JOIN.assumption}"]
+            return [f"{start}. {self.why_one_manager}"]
         if self.too_few_cpus and len(self.hosts) == 1:
             return [
                 f"{start}: at this scale each needs a CPU, and this machine has {self.around.cpus}. To override this, "
@@ -296,7 +301,7 @@ class Cluster:
             return "real"
         return str(self.around.variables_of(host).get("warren_load_worker_kind") or self.public.get("worker_kind"))
 
-    def _start_errors(self) -> t.Iterator[str]:
+    def _errors(self) -> t.Iterator[str]:
         if not self.managers and self.public.get("provider"):
             yield (
                 "None of this inventory's managers exists: create the hosts with hosts-up, or list them with "
@@ -329,8 +334,15 @@ class Cluster:
                 "warren_load_binary is simulator, but the simulator runs only in the sandbox and in network "
                 "namespaces: give the path of a Warren program for other hosts."
             )
-        if (self.single_manager or self.dialect == "containers") and len(self.hosts) > 1 and not self._can_join:
+
+    def _join_errors(self) -> t.Iterator[str]:
+        if (
+            self.ours
+            and (self.single_manager or self.dialect == "containers")
+            and len(self.hosts) > 1
+            and not self._can_join
+        ):
             yield (
                 f"A cluster of {len(self.hosts)} managers cannot be started, because a failed join can cost the first "
-                f"manager its quorum: set warren_load_managers=1. {MANAGER_JOIN.assumption}"
+                f"manager its quorum: set warren_load_managers=1. {self.why_one_manager}"
             )

@@ -2,4 +2,7 @@
 - name: Check the settings
   warren.load._check_settings:
     playbook: "{{ settings_playbook | default('') }}"
-    errors: "{{ lookup('warren.load.cluster').errors }}"
+    errors: "{{ cluster_settings.errors | reject('in', cluster_settings['_start_errors'] if cluster_starts_nothing else []) | list }}"
+  vars:
+    cluster_settings: "{{ lookup('warren.load.cluster') }}"
+    cluster_starts_nothing: "{{ settings_playbook | default('') in ['cluster-down', 'cluster-status', 'diagnose', 'cleanup', 'capture-profiles'] }}"

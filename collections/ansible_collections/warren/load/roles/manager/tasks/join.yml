@@ -1,4 +1,27 @@
 ---
+- name: Find out how the running managers were started
+  warren.load.process:
+    name: "{{ inventory_hostname }}"
+    state: queried
+    pid_file: "{{ manager_pid_file }}"
+  register: manager_member
+  check_mode: false
+  when: manager_asks and inventory_hostname in manager_found_running and manager_missing | length > 0
+
+- name: Refuse to add managers to a running cluster with TLS
+  ansible.builtin.fail:
+    msg: >-
+      The running cluster cannot grow to {{ manager_cluster.manager_hosts | length }} managers, because a failed join can cost it its quorum: set
+      warren_load_managers={{ manager_sizes | min }}. To replace it, which deletes its services and data, run cluster-up.yml with -e wipe=true.
+  vars:
+    manager_sizes: >-
+      {{ (manager_cluster.running + manager_running | map('extract', hostvars, 'manager_member') | map('default', {}) | list)
+         | selectattr('labels.managers', 'defined') | selectattr('labels.dialect', 'equalto', 'containers')
+         | map(attribute='labels.managers') | map('int') | list }}
+  when:
+    - manager_missing | length > 0
+    - manager_sizes | select('lt', manager_cluster.manager_hosts | length) | list | length > 0
+
 - name: Get a join token from the leader
   warren.load._join_token:
     role: manager

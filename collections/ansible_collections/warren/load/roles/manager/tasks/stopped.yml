@@ -27,6 +27,8 @@
   when:
     - "[inventory_hostname] == manager_cluster.manager_hosts[:1]"
     # A first manager that has rejoined leaves the others running.
-    - not manager_stop.running and not manager_joined.started | default(false)
+    - not manager_joined.started | default(false)
+    # A manager whose stop failed may still run.
+    - ansible_play_hosts_all | map('extract', hostvars, 'manager_stop') | select('defined') | map(attribute='running', default=true) is not any
     - manager_cluster.client_cert_file | basename == manager_cluster['_issued_name']
     - manager_cluster.client_cert_file is file or hostvars[manager_cluster.generator].ansible_connection | default('') not in ['local', 'warren.load.netns']

@@ -19,12 +19,16 @@ from typing import IO
 from ansible_collections.warren.load.plugins.module_utils.node import journald
 
 METRIC = "heartbeats_failed"  # the number of errors since the sampler started
-# A line that speaks of a heartbeat and of a failure, in any order and format. A count of 0 or an empty error is none.
+# A line that speaks of a heartbeat and of a failure, in any order and format. A counter or an empty error is none.
 # Raft's own heartbeats, in the log of a manager that is also a worker, do not count.
 ERROR = re.compile(
     rb"(?i)^(?!.*\braft(?:-net)?: )(?=.*(?<![a-z0-9/-])(?:send)?heart[ -]?beat)(?=.*(?<![a-z])(?<!\b0 )(?<!\bno )"
     rb"(?:err|errors?|fail(?:ed|ures?|ing|s)?|cannot|could not|unable|timed out|missed|rejected|refused|exceeded)"
-    rb"(?![a-z])(?!\"?[=:] ?(?:0\b|<?nil|null|\"\")))"
+    rb"(?![a-z])(?!\"?[=:] ?(?:0\b|<?nil|null|\"\"))(?!(?:=|\": ?)\d))"
+)
+# The report of a success may mention earlier failures, or failed containers.
+SUCCESS = re.compile(
+    rb"beats?:? (?:(?!not )[a-z]+ )?(?:ok|sent(?! to)|succeeded|successful|recovered|resumed|restored)\b"
 )
 COLOUR = re.compile(rb"\x1b\[[0-9;]*m")
 JOURNAL_ENTRY = re.compile(rb"(\d+\.\d+) [^:]*: (.*)")
@@ -34,7 +38,11 @@ CHUNK = 1 << 20
 
 def is_error(line: bytes) -> bool:
     line = line[:MAX_LINE].lower()
-    return b"beat" in line and bool(ERROR.match(COLOUR.sub(b"", line)))
+    if b"beat" not in line:
+        return False
+    line = COLOUR.sub(b"", line)
+    error, success = ERROR.match(line), SUCCESS.search(line)
+    return bool(ERROR.match(line[: success.end()]) if success else error)
 
 
 class Follower:

@@ -112,3 +112,39 @@ def test_proper_codes(code, text, method, kind):
 def test_a_follower_that_cannot_reach_the_leader_has_not_refused_our_connection():
     error = errors.classify("UNAVAILABLE", "cannot relay: dial tcp 10.0.0.1:8080: connect: connection refused")
     assert (error.sent, error.refused) == (True, False)
+
+
+FORWARDED = "failed to forward to leader: rpc error: code ="
+
+
+@pytest.mark.parametrize(
+    ("code", "text", "kind"),
+    [
+        ("UNKNOWN", f"{FORWARDED} Unavailable desc = error reading from server: EOF", errors.OutcomeUnknown),
+        ("UNKNOWN", f"{FORWARDED} DeadlineExceeded desc = too late", errors.OutcomeUnknown),
+        ("UNKNOWN", "cannot relay: dial tcp 10.0.0.1:8080: connect: connection refused", errors.OutcomeUnknown),
+        ("UNKNOWN", "leader's API address is not known yet", errors.OutcomeUnknown),
+        ("FAILED_PRECONDITION", "lost leadership during commit", errors.OutcomeUnknown),
+        ("FAILED_PRECONDITION", "not the leader, and forwarding failed: EOF", errors.OutcomeUnknown),
+        ("UNKNOWN", f"{FORWARDED} NotFound desc = nothing here", errors.NotFound),
+        ("UNKNOWN", f"{FORWARDED} Unknown desc = name is required", errors.Rejected),
+        ("UNKNOWN", "failed to forward: service not found: x", errors.NotFound),
+        ("UNKNOWN", "ingress leader-board already exists", errors.Rejected),
+    ],
+)
+def test_a_forwarded_write_is_of_unknown_outcome_unless_the_leader_answered(code, text, kind):
+    assert errors.classify(code, text, "CreateService").__class__ is kind
+
+
+@pytest.mark.parametrize(
+    ("code", "text", "gone"),
+    [
+        ("UNKNOWN", "failed to stop containers: container not found: x", False),
+        ("INTERNAL", "failed to delete service: node not found", False),
+        ("UNKNOWN", "service not found: x", True),
+        ("NOT_FOUND", "nothing here", True),
+        ("UNKNOWN", f"{FORWARDED} NotFound desc = nothing here", True),
+    ],
+)
+def test_only_the_deleted_kind_can_be_gone_already(code, text, gone):
+    assert errors.is_already_deleted(errors.classify(code, text, "DeleteService")) is gone

@@ -11,8 +11,10 @@ import sys
 
 import pytest
 
-from ansible_collections.warren.load.plugins.plugin_utils._run import builds, sandbox_hosts
+from ansible_collections.warren.load.plugins.plugin_utils._phases import phase_of
+from ansible_collections.warren.load.plugins.plugin_utils._run import builds, memory_fit, sandbox_hosts, worker_hosts
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import build_text
+from ansible_collections.warren.load.plugins.plugin_utils.series.request import Program
 from ansible_collections.warren.load.plugins.plugin_utils.settings import sandbox_network
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
@@ -156,14 +158,46 @@ def test_no_fixed_defect_adds_managers_to_a_running_cluster(run, binary):
     hosts = {"cluster": {"_embedded": False, "sandbox": False}}
     _tasks, refusal = decided(run(STEPS, hosts, binary=binary, managers=3, fixed="manager-join"), started)
     assert "runs with warren_load_managers=1 instead of 3" in refusal
+    assert refusal.index("-e warren_load_managers=1") < refusal.index("wipe=true")
 
 
-@pytest.mark.parametrize(
-    ("fixed", "named"), [("", "placement or heartbeats"), ("placement", "heartbeats"), ("heartbeats", "")]
-)
+def test_a_cluster_of_three_managers_is_not_taken_for_one(run, binary):
+    started = {"labels": {"binary": "/w", "dialect": "containers", "managers": "3"}}
+    hosts = {"cluster": {"_embedded": False, "sandbox": False, "manager_hosts": ["manager-1"]}}
+    _tasks, refusal = decided(run(STEPS, hosts, binary=binary, fixed="records"), started)
+    assert refusal.index("warren_load_fixed=records,manager-join") < refusal.index("wipe=true")
+
+
+@pytest.mark.parametrize("side", ["base", "new"])
+def test_only_the_new_build_is_trusted_to_spread(run, binary, side):
+    variables = Program(f"{side}_binary", binary).variables()
+    assert memory_fit.spread(run(STEPS, variables, fixed="placement"))["trusted"] is (side == "new")
+
+
+def test_a_registry_of_another_release_is_restarted(run, binary, monkeypatch):
+    given = run(STEPS, image_archive=binary)
+    before = worker_hosts.archive_stamp(given)
+    monkeypatch.setattr(worker_hosts, "REGISTRY_PROGRAM", binary, raising=False)
+    assert worker_hosts.archive_stamp(given) != before
+
+
+@pytest.mark.parametrize(("fixed", "named"), [("", "heartbeats"), ("placement", "heartbeats"), ("heartbeats", "")])
 def test_the_plan_warns_only_of_what_it_assumes(run, binary, fixed, named):
     tasks, _refusal = decided(run(STEPS, binary=binary, scale="large", fixed=fixed))
     tasks("begin")
     tasks("prepare")
     warnings = [note for note in tasks.run().state.plan["notes"] if "may time out" in note]
     assert [note.endswith(f"add {named} to warren_load_fixed.") for note in warnings] == [True] * bool(named)
+
+
+@pytest.mark.parametrize("current", [True, False])
+def test_an_update_uses_the_registry_that_cluster_up_left(run, current):
+    cluster = {"ours": False, "sandbox": False, "worker_hosts": ["localhost"], "container_hosts": ["localhost"]}
+    given = run("rolling-update", {"cluster": cluster})
+    given.host, host = "localhost", Tasks(given).host
+    stamp = f"1-2-{worker_hosts._registry_checksum()}" if current else "1-2"
+    host.answers["host_info"] = {"processes": [{"name": worker_hosts.REGISTRY, "labels": {"archive": stamp}}]}
+    worker_hosts.find_registry(given, host)
+    (step,) = (one for one in given.schedule.steps if one["phase"] == "rolling_update")
+    options = given.schedule.options(step) | {"registry_hosts": list(given.state.registries)}
+    assert phase_of(step).arguments(options)["_own_registry"] is current

@@ -11,6 +11,7 @@ import pytest
 from ansible_collections.warren.load.plugins.module_utils.api.known_defects import FAILOVER
 from ansible_collections.warren.load.plugins.plugin_utils.findings.evidence import Evidence
 from ansible_collections.warren.load.plugins.plugin_utils.findings.fault_rules import lost_workers
+from ansible_collections.warren.load.plugins.plugin_utils.findings.invariant_rules import leaks
 
 
 def finding(marks=(), stranded=0, leader="manager-2", ready=0):
@@ -34,3 +35,10 @@ def test_the_known_defect_needs_real_workers_and_a_new_leader(given, known):
 
 def test_a_manager_is_not_said_to_be_marked_down():
     assert finding(ready=2).sentence.startswith("After the loss of manager-1, Warren marked 2 of 2 workers down")
+
+
+@pytest.mark.parametrize(("kind", "count"), [("kill", 0), ("pause", 1)])
+def test_a_killed_manager_kept_nothing(kind, count):
+    row = {"name": "manager-1", "ended": kind == "kill", "rises": {"goroutines": {"first": 47, "last": 68}}}
+    measurements = {"resources": {"managers": [row]}, "faults": {"faults": [{"kind": kind, "target": "manager-1"}]}}
+    assert len(list(leaks(Evidence({"measurements": measurements})))) == count

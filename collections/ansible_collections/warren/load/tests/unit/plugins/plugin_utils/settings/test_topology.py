@@ -83,11 +83,12 @@ def test_a_sandbox_that_is_to_be_replaced_gives_no_defaults() -> None:
 
 def test_three_managers_in_containers_are_refused() -> None:
     (sentence,) = facts({"warren_load_managers": 3, "warren_load_dialect": "containers"})["errors"]
-    assert "add manager-join to warren_load_fixed" in sentence
+    assert "warren_load_fixed" not in sentence
     real = {"manager-1": {"binary_program": {"dialect": "containers"}}}
-    for managers, errors in ((3, [sentence]), (1, [])):
+    for managers, named in ((3, [True]), (1, [])):
         values = {"warren_load_managers": managers, "warren_load_binary": "/warren"}
-        assert facts(values, host_vars=real, files=("/warren",))["errors"] == errors
+        errors = facts(values, host_vars=real, files=("/warren",))["errors"]
+        assert ["add manager-join to warren_load_fixed" in one for one in errors] == named
 
 
 def test_an_endpoint_is_used_and_never_ours() -> None:
@@ -235,10 +236,12 @@ def test_a_manager_sends_no_load_beside_a_dedicated_generator(listed: list[str],
 
 
 def test_fixed_defects_lift_assumptions_but_change_no_simulated_manager():
-    given = {"warren_load_managers": 3, "warren_load_dialect": "containers"}
+    given = {"scale": "medium", "warren_load_dialect": "containers"}
     found = facts(given | {"warren_load_fixed": "stop-reports, manager-join,placement"})
     assert (found["errors"], found["fixed"]) == ([], ["placement", "stop-reports", "manager-join"])
     assert found["_flags"]["manager"] == facts(given)["_flags"]["manager"]
+    assert found["manager_hosts"] == ["manager-1"]
+    assert facts(given | {"warren_load_fixed": "manager-join", "warren_load_managers": 3})["errors"]
     assert "--repair stop-reports" in " ".join(found["_flags"]["hollow"])
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.node import process_table
+from ansible_collections.warren.load.plugins.module_utils.node import evidence, process_table
 from ansible_collections.warren.load.plugins.module_utils.node.sampler import counters, heartbeat_errors, sampler
 from ansible_collections.warren.load.plugins.module_utils.node.sampler.sampling import Target
 
@@ -43,13 +43,21 @@ def test_only_new_and_whole_errors_count(tmp_path):
         (b"10:00 \x1b[31mERR\x1b[0m \x1b[1mheartbeat\x1b[0m", True),
         (b"[!] heart beat timed out", True),
         (b"heartbeat sent errors=0 err=<nil>", False),
+        (b"Heartbeat loop started (failover enabled)", False),
+        (b"heartbeat ok errors=0", False),
+        (b"Heartbeat recovered after 3 failures", False),
+        (b"heartbeat sent running=3 failed=1", False),
+        (b'{"message":"heartbeat","failed":1}', False),
+        (b"heartbeat failed failures=3", True),
         (b"12 heartbeats, 0 failed", False),
         (b"heartbeat interval=5s timeout=5s", False),
         (b"failed to pull image docker.io/elastic/heartbeat:8", False),
         (b"[ERROR] raft: failed to heartbeat to: peer=10.0.0.2:7946", False),
     ],
 )
-def test_an_error_counts_in_any_wording(line, counts):
+def test_an_error_counts_in_any_wording(line, counts, tmp_path):
+    (tmp_path / "log").write_bytes(line + b"\n")
+    assert ("heartbeat" in evidence._find_symptoms(str(tmp_path / "log"), None)) == counts
     assert heartbeat_errors.is_error(line) == counts
 
 
