@@ -23,7 +23,7 @@ from ansible_collections.warren.load.plugins.module_utils.masking import masked
 from ansible_collections.warren.load.plugins.module_utils.node import runtimes, warren_nodes
 
 from . import commands, containerd, host, process_table, targets
-from .sampler import heartbeat_errors, log_lines, metrics_page
+from .sampler import log_lines, metrics_page
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -40,7 +40,7 @@ TIMESTAMP_TOLERANCE = 2.0  # maximum rounding error of a log line's timestamp, i
 SIGNS = {
     "pull": rb"failed to pull image",
     "start": rb"failed to start container|failed to create container",
-    "heartbeat": rb"(?:Container|Task) sync error",  # and what heartbeat_errors recognises
+    "heartbeat": rb"(?:Container|Task) sync error",  # and what is_heartbeat_error() recognises
     "not_leader": rb"node is not the leader|not the leader, current leader",
     "in_use": rb"address already in use|bind: ",
     "bootstrap": rb"bootstrap only works on new clusters",
@@ -219,7 +219,7 @@ def _find_symptoms(path: str, pid: int | None) -> dict[str, Symptom]:
         search = re.compile(pattern).search
         beats = name == "heartbeat"
         if matches := [
-            (line, age) for line, age in lines if search(line) or (beats and heartbeat_errors.is_error(line))
+            (line, age) for line, age in lines if search(line) or (beats and log_lines.is_heartbeat_error(line))
         ]:
             last, age = matches[0]
             found[name] = {

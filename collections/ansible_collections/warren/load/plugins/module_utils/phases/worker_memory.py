@@ -85,7 +85,7 @@ class Forecast:
             return f" {PLACEMENT.assumption}"
         return (
             f" Despite warren_load_fixed, this assumes that {PLACEMENT.symptom}, because these playbooks did not "
-            "start the cluster, or it has services of your own."
+            "start the cluster, it has services of your own, or it is the base of a comparison."
         )
 
 

@@ -267,6 +267,7 @@ class Run:
             "ready_workers": len(self.state.preflight.get("workers_ready", ())),
             "discards_cluster": self.discards_cluster,
             "shares_host_with": self.shares_host_with(self.settings["generator"]),
+            "registry_hosts": list(self.state.registries),
             "hollow_pid_file": self.hollow_pid_file,
             "memory": self.state.preflight.get("memory") or {},
             "objectives": self.state.objectives,

@@ -1,6 +1,6 @@
 ---
 # A manager that demands a certificate in the TLS handshake cannot be asked for one.
-- name: Read the certificate that the manager saved for the CLI, or else its own
+- name: Read the CLI's certificate, or else the manager's
   warren.load._framed:
     module: ansible.builtin.raw
     arguments:

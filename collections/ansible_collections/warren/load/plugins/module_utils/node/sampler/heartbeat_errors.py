@@ -18,31 +18,11 @@ from typing import IO
 
 from ansible_collections.warren.load.plugins.module_utils.node import journald
 
+from .log_lines import MAX_HEARTBEAT_BYTES, is_heartbeat_error
+
 METRIC = "heartbeats_failed"  # the number of errors since the sampler started
-# A line that speaks of a heartbeat and of a failure, in any order and format. A counter or an empty error is none.
-# Raft's own heartbeats, in the log of a manager that is also a worker, do not count.
-ERROR = re.compile(
-    rb"(?i)^(?!.*\braft(?:-net)?: )(?=.*(?<![a-z0-9/-])(?:send)?heart[ -]?beat)(?=.*(?<![a-z])(?<!\b0 )(?<!\bno )"
-    rb"(?:err|errors?|fail(?:ed|ures?|ing|s)?|cannot|could not|unable|timed out|missed|rejected|refused|exceeded)"
-    rb"(?![a-z])(?!\"?[=:] ?(?:0\b|<?nil|null|\"\"))(?!(?:=|\": ?)\d))"
-)
-# The report of a success may mention earlier failures, or failed containers.
-SUCCESS = re.compile(
-    rb"beats?:? (?:(?!not )[a-z]+ )?(?:ok|sent(?! to)|succeeded|successful|recovered|resumed|restored)\b"
-)
-COLOUR = re.compile(rb"\x1b\[[0-9;]*m")
 JOURNAL_ENTRY = re.compile(rb"(\d+\.\d+) [^:]*: (.*)")
-MAX_LINE = 1000  # the bytes of a line that are examined
 CHUNK = 1 << 20
-
-
-def is_error(line: bytes) -> bool:
-    line = line[:MAX_LINE].lower()
-    if b"beat" not in line:
-        return False
-    line = COLOUR.sub(b"", line)
-    error, success = ERROR.match(line), SUCCESS.search(line)
-    return bool(ERROR.match(line[: success.end()]) if success else error)
 
 
 class Follower:
@@ -82,15 +62,15 @@ class Follower:
     def _read(self, stream: IO[bytes]) -> None:
         while chunk := stream.read(CHUNK):
             lines, _newline, rest = (self._rest + chunk.replace(b"\0", b"")).rpartition(b"\n")
-            self.count += sum(map(is_error, lines.split(b"\n")))
-            self._rest = rest[:MAX_LINE]
+            self.count += sum(map(is_heartbeat_error, lines.split(b"\n")))
+            self._rest = rest[:MAX_HEARTBEAT_BYTES]
 
 
 def from_journal(location: str, cursor: str) -> dict[float, float | None]:
     """Return ``{Unix time: errors so far}`` for the journal's entries after ``cursor``, as far as they can be read."""
     found: dict[float, float | None] = {}
     with contextlib.suppress(OSError), journald.open_log(location, cursor, with_times=True) as stream:
-        errors = (entry for entry in map(JOURNAL_ENTRY.match, stream) if entry and is_error(entry[2]))
+        errors = (entry for entry in map(JOURNAL_ENTRY.match, stream) if entry and is_heartbeat_error(entry[2]))
         for count, entry in enumerate(errors, 1):
             found[float(entry[1])] = count
     return found

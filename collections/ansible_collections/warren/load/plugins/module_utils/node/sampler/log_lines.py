@@ -69,6 +69,18 @@ WARNING = re.compile(
 UNREADABLE = re.compile(
     rb'^\{"(?!(?:.*")?@?(?i:level|severity)"\s*:\s*"(?i:trace|debug|info|notice)")|^Suppressed \d+ messages from '
 )
+MAX_HEARTBEAT_BYTES = 1000  # of one line, in which a failed heartbeat is looked for
+# A line that speaks of a heartbeat and of a failure, in any order and format. A counter or an empty error is none.
+# Raft's own heartbeats, in the log of a manager that is also a worker, do not count.
+HEARTBEAT_ERROR = re.compile(
+    rb"(?i)^(?!.*\braft(?:-net)?: )(?=.*(?<![a-z0-9/-])(?:send)?heart[ -]?beat)(?=.*(?<![a-z])(?<!\b0 )(?<!\bno )"
+    rb"(?:err|errors?|fail(?:ed|ures?|ing|s)?|cannot|could not|unable|timed out|missed|rejected|refused|exceeded)"
+    rb"(?![a-z])(?!\"?[=:] ?(?:0\b|<?nil|null|\"\"))(?!(?:=|\": ?)\d))"
+)
+# The report of a success may mention earlier failures, or failed containers.
+HEARTBEAT_SUCCESS = re.compile(
+    rb"beats?:? (?:(?!not )[a-z]+ )?(?:ok|sent(?! to)|succeeded|successful|recovered|resumed|restored)\b"
+)
 REFUSED = re.compile(rb"not the leader|no leader elected|leadership lost")
 # Output of an embedded containerd. Unlike Warren's own messages about it, it has a level or a line break of its own.
 RELAYED = re.compile(rb'\blevel=\w+ msg=|\\n"\}$')
@@ -159,6 +171,15 @@ class Counts:
             "longest": {"bytes": len(self.longest), "text": longest},
         }
         return {"place": self.place, **self.counts, **first, **crash, **volume}
+
+
+def is_heartbeat_error(line: bytes) -> bool:
+    line = line[:MAX_HEARTBEAT_BYTES].lower()
+    if b"beat" not in line:
+        return False
+    line = COLOURS.sub(b"", line)
+    error, success = HEARTBEAT_ERROR.match(line), HEARTBEAT_SUCCESS.search(line)
+    return bool(HEARTBEAT_ERROR.match(line[: success.end()]) if success else error)
 
 
 def find_log(log_file: str | None, pid: int | None, kind: str) -> str | None:

@@ -137,7 +137,8 @@ def test_without_a_ready_worker_there_is_no_use_in_waiting(run_phase, cluster, m
     assert ran.reporter.ended_early == "no worker has been ready for 0 s"
     assert ran.measurements["duration"] < 5
     assert any(
-        one.startswith("None of 2 nodes is ready: a worker always reports") for one in ran.measurements["missing"]
+        one.startswith("None of 2 nodes is ready: if the workers have lost the leader")
+        for one in ran.measurements["missing"]
     )
     assert "running, 0 placed on nodes, 0 of 2 nodes ready" in ran.status["text"]
 

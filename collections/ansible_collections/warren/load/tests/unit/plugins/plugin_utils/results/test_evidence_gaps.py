@@ -228,7 +228,7 @@ def test_an_unreadable_list_may_hide_what_is_left():
 @linux
 def test_managers_do_not_speak_for_workers_with_unreadable_profiles(monkeypatch):
     monkeypatch.setattr(footprint, "_pprof_page", lambda *_words: "# HeapAlloc: 4 MB\n")
-    monkeypatch.setattr(containerd, "SOCKETS", ())
+    monkeypatch.setattr(containerd, "SOCKETS", ("/nowhere",))
     worker = footprint.measure_footprint([sampling.Target("worker-1", kind="worker", pid=os.getpid())])
     moments = [moment(process(heap=1 << 20, goroutines=9)) for _moment in range(4)]
     ids = ("leaked-heap", "leaked-goroutines")

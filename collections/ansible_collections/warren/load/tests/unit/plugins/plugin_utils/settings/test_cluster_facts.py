@@ -148,4 +148,6 @@ def test_repairs_with_a_real_manager() -> None:
     assert (repairs_in(found["_flags"]["hollow"]), found["errors"]) == (["reply-size"], [])
     assert "In warren_load_repairs, placement can have no effect: the managers are not simulated." in found["_notes"]
     (error,) = given("reply-sise")["errors"]
-    assert error.startswith("warren_load_repairs is 'reply-sise': choose from orphans, placement, reconnect, ")
+    assert error.startswith(
+        "warren_load_repairs is 'reply-sise': choose from failover, orphans, placement, reconnect, "
+    )
