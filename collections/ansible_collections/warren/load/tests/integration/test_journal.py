@@ -51,6 +51,10 @@ counts, before = log_lines.count_since(begin).row(), time.time()
 say("Task 1 failed: Heartbeat error: quoted", "Heartbeat error: late")
 ((when, count),) = heartbeat_errors.from_journal(place, begin.cursor).items()
 assert count == 1 and before <= when <= time.time()
+begin = log_lines.end_position(place)
+say("Task 0b9fd2f2-6a3b-4b54-a4b7-0c9e1d9f6f1e failed to pull image: no such host")
+(reason,) = log_lines.count_since(begin).start_errors.rows()
+assert reason["text"] == "failed to pull image: no such host"
 print(json.dumps([place, counts, row, packed]))
 """
 

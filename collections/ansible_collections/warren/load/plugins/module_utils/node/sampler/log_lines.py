@@ -72,8 +72,10 @@ UNREADABLE = re.compile(
 MAX_HEARTBEAT_BYTES = 1000  # of one line, in which a failed heartbeat is looked for
 # A line that speaks of a heartbeat and of a failure, in any order and format. A counter or an empty error is none.
 # Raft's own heartbeats, in the log of a manager that is also a worker, do not count.
+# Nor does the failure of a container, which may quote any text.
 HEARTBEAT_ERROR = re.compile(
-    rb"(?i)^(?!.*\braft(?:-net)?: )(?=.*(?<![a-z0-9/-])(?:send)?heart[ -]?beat)(?=.*(?<![a-z])(?<!\b0 )(?<!\bno )"
+    rb"(?i)^(?!(?:(?!beat).)*\b(?:task|container) \S+ fail)"
+    rb"(?!.*\braft(?:-net)?: )(?=.*(?<![a-z0-9/-])(?:send)?heart[ -]?beat)(?=.*(?<![a-z])(?<!\b0 )(?<!\bno )"
     rb"(?:err|errors?|fail(?:ed|ures?|ing|s)?|cannot|could not|unable|timed out|missed|rejected|refused|exceeded)"
     rb"(?![a-z])(?!\"?[=:] ?(?:0\b|<?nil|null|\"\"))(?!(?:=|\": ?)\d))"
 )
