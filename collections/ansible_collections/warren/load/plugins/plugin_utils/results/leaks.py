@@ -102,14 +102,17 @@ def leaks(
     if not churned[-1]:
         return {}
     last = rounds[-1]
-    orphans = require(last, "orphans") - (value_at(last, "fates.undecided") or 0)
+    undecided = int(value_at(last, "fates.undecided") or 0)
+    records = _exact(require(last, "orphans") - undecided, churned[-1], "records")
+    if undecided:
+        records |= {"complete": False, "coverage": f"without {many(undecided, 'record')} that Warren may still remove"}
     unavailable: list[str] = []
     found: Row = {
         "rounds": len(rounds),
         "churned": churned[-1],
         # Use the maximum over all rounds, because each round deletes the previous round's leftover services.
         "service_records": _exact(max(require(one, "services_left") for one in rounds), churned[-1], "services"),
-        "container_records": _exact(orphans, churned[-1], "records"),
+        "container_records": records,
         "still_running": last["running"],
         "points": [
             {"churned": total, **{name: one[name] for name in ("records_left", "orphans", "running")}}

@@ -46,6 +46,12 @@ def test_records_are_counted_without_error():
     assert found["heap"] is None
 
 
+@pytest.mark.parametrize(("undecided", "value"), [(150, 0), (100, 1)])
+def test_records_that_warren_may_still_remove_make_the_count_incomplete(undecided, value):
+    found = leaks([settled(fates={"undecided": undecided})], [])["container_records"]
+    assert (found["value"], found["complete"]) == (value, False)
+
+
 def test_services_that_only_an_early_round_left_are_seen():
     found = leaks([settled(services_left=3), settled()], [])
     assert found["service_records"] == {"value": 0.03, "unit": "services", "low": 0.03, "high": 0.03, "n": 100}
