@@ -160,19 +160,22 @@ RETURN = r"""
 measurements:
   description:
     - C(holds) is the largest size that held, and C(fails_at) is the smallest size at which Warren failed.
+    - C(rate) is the number of calls per second at which the size C(holds) held.
     - C(gave_out) names the bottleneck, and is V(warren), V(generator), V(hollow-workers) or V(shared-cpu). If the
       bottleneck is not V(warren), C(holds) is only a lower bound on Warren's capacity, and C(fails_at) is null.
     - C(cause) and C(evidence) describe the failure, and C(sizes) has the figures of every size.
+    - A size's C(signs) say how much room it left, and its C(next_step) says what kept the search from doubling it.
     - C(ended) says why the search stopped early, and is empty if the search finished.
   returned: always
   type: dict
   sample:
     dimension: services
     holds: 420
+    rate: 50.0
     fails_at: 460
     gave_out: warren
     cause: heartbeats
-    summary: "holds 420 services, fails at 460: the heartbeat of worker-1 took longer than its deadline 3 times"
+    summary: "holds 420 services at 50 calls/s, fails at 460: 2 of 8 heartbeats, from 2 nodes, missed their deadline"
 audit:
   description: Always empty, because the module checks the generator's own delay when it judges each size.
   returned: always

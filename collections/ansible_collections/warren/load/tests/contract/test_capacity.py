@@ -51,7 +51,8 @@ def test_a_failed_size_is_followed_by_a_recovery(tmp_path, monkeypatch):
     program = simulator(Dialect.TASKS, CLOCK_FACTOR, "--defect", "heartbeat-limit=175")
     with World(program, 1) as world, world.fleet(1) as fleet:
         fleet.wait_registered()
-        found = search(world, fleet, tmp_path, changes=UNTIMED, dimension="replicas", services=20, start=7, seconds=1.0)
+        sizes = {"dimension": "replicas", "services": 20, "start": 7, "max_size": 10}
+        found = search(world, fleet, tmp_path, changes=UNTIMED, seconds=1.0, **sizes)
     expected = [(7, False, []), (10, False, ["heartbeats"]), (7, True, []), (8, False, []), (9, False, ["heartbeats"])]
     assert tried(found) == expected
     assert found["evidence"][0].startswith("the heartbeat of worker-1 took longer than its deadline")
@@ -60,7 +61,15 @@ def test_a_failed_size_is_followed_by_a_recovery(tmp_path, monkeypatch):
 def test_added_nodes_are_removed(tmp_path):
     found, nodes = limited(tmp_path, dimension="nodes", start=5, max_size=7)
     assert [row["nodes"] for row in found["sizes"]] == [5, 7]
-    assert (found["summary"], nodes) == ("holds at least 7 nodes; nothing failed", ["worker-1", "worker-2"])
+    assert found["summary"] == "holds at least 7 nodes at 50 calls/s; nothing failed"
+    assert nodes == ["worker-1", "worker-2"]
+
+
+def test_every_sign_is_measured_with_hollow_workers_beside_the_manager(tmp_path):
+    found, _nodes = limited(tmp_path, max_size=2, seconds=3.0)
+    used = {one["name"]: one["used"] for one in found["sizes"][0]["signs"]}
+    assert {"cpu", "heartbeat-time", "worker-deadline", "manager-memory"} <= set(used)
+    assert None not in used.values()
 
 
 def searched_and_cleaned(tmp_path, kinds, *flags, **options):
@@ -81,14 +90,18 @@ def test_a_search_for_nodes_with_global_services_goes_back_and_leaves_nothing(tm
     found, left = searched_and_cleaned(tmp_path, MIXED, "--defect", "node-limit=7", **options)
     assert tried(found) == [(6, False, []), (8, False, ["heartbeats"]), (6, True, []), (7, False, [])]
     assert [row["containers"] for row in found["sizes"]] == [17, 21, 17, 19]
-    assert found["summary"].startswith("holds 7 nodes with 2 containers each and 5 replicas, fails at 8: ")
+    assert found["summary"].startswith(
+        "holds 7 nodes with 2 containers each and 5 replicas at 50 calls/s, fails at 8: "
+    )
     assert left == (["worker-1", "worker-2"], [])
 
 
 def test_a_search_for_services_counts_a_global_one_on_each_node(tmp_path):
     found, left = searched_and_cleaned(tmp_path, json.dumps([GLOBAL]), start=3, max_size=4)
     assert [row["containers"] for row in found["sizes"]] == [6, 8]
-    assert found["summary"] == "holds at least 4 services with 4 containers on each of 2 nodes; nothing failed"
+    assert found["summary"] == (
+        "holds at least 4 services with 4 containers on each of 2 nodes at 50 calls/s; nothing failed"
+    )
     assert left == (["worker-1", "worker-2"], [])
 
 
@@ -130,5 +143,5 @@ def test_the_cleanup_removes_the_nodes_of_a_killed_search(world, tmp_path):
 def test_a_manager_that_dies_ends_the_search(tmp_path):
     with World(simulator(Dialect.TASKS, CLOCK_FACTOR, "--defect", "crash=40"), 1) as world, world.fleet(2) as fleet:
         fleet.wait_registered()
-        found = search(world, fleet, tmp_path, changes=UNTIMED, seconds=1.0, start=30)
-    assert found["summary"] == "holds 30 services, fails at 42: manager-1 exited"
+        found = search(world, fleet, tmp_path, changes=UNTIMED, seconds=1.0, start=30, max_size=42)
+    assert found["summary"] == "holds 30 services at 50 calls/s, fails at 42: manager-1 exited"

@@ -18,6 +18,7 @@ def test_a_search_finds_the_limit_and_judges_the_target(sandbox, tmp_path):
         services=100,
         replicas=1,
         predict=1000,
+        warren_load_capacity_max=140,
         warren_load_clock_factor=5,
         warren_load_latency_seconds=1,
         warren_load_latency_rate=50,
@@ -32,7 +33,7 @@ def test_a_search_finds_the_limit_and_judges_the_target(sandbox, tmp_path):
     assert (found["holds"], found["fails_at"], found["cause"], found["ended"]) == (130, 140, "creates", "")
     assert all(row["memory"] > 10 for row in found["sizes"])
     assert (measured["cleanup"]["services_left"], measured["cleanup"]["containers_left"]) == (0, 0)
-    assert "holds 130 services, fails at 140" in (latest / "report.txt").read_text(encoding="utf-8")
+    assert "holds 130 services at 50 calls/s, fails at 140" in (latest / "report.txt").read_text(encoding="utf-8")
     page = (latest / "report.html").read_text(encoding="utf-8")
     assert "<b>Capacity:</b> holds 130 services" in page
     assert "Manager memory against size" in page

@@ -29,7 +29,6 @@ CAUSES = (
 )
 WORKER_CAUSES = ("heartbeats", "nodes", "containers")
 CPU_INDEPENDENT_CAUSES = ("crash", "replies", "refusals", "memory", "creates", "duplicates")
-CREATES_FAILED = " creates failed: "
 FITTED = {"latency_p50": "ms", "scheduler_time": "s", "memory": "MB", "cpu": "%"}
 PREDICTED = ("memory", "cpu")
 # Warren's load testing guide sets targets for the number of nodes, services and containers.
@@ -41,7 +40,11 @@ TARGETS = {
 }
 
 
-class Failure(t.TypedDict):
+class _FailureDetails(t.TypedDict, total=False):
+    timed_out: bool  # of failed creates: whether all of them timed out, and none was refused
+
+
+class Failure(_FailureDetails):
     """A failure at one load size.
 
     The ``of`` field says what is to blame: Warren, the load generator, the hollow (simulated) workers, or CPU
@@ -53,16 +56,15 @@ class Failure(t.TypedDict):
     evidence: str
 
 
-def failed_creates_text(failed: int, sent: int, errors: Mapping[str, int]) -> str:
+def failed_creates(failed: int, sent: int, errors: Mapping[str, int]) -> Failure:
     """Describe failed creates by one of their errors. A refusal comes before a timeout, which a busy host can cause."""
     error = min(errors, key=lambda text: are_all_timeouts({text: 1}), default="no reply")
-    return f"{failed} of {sent}{CREATES_FAILED}{error}"
+    evidence = f"{failed} of {sent} creates failed: {error}"
+    return Failure(cause="creates", of=WARREN, evidence=evidence, timed_out=bool(errors) and are_all_timeouts(errors))
 
 
 def _is_lateness(failure: Failure) -> bool:
-    if failure["cause"] == "creates":
-        return are_all_timeouts({failure["evidence"].partition(CREATES_FAILED)[2]: 1})
-    return failure["cause"] not in CPU_INDEPENDENT_CAUSES
+    return failure.get("timed_out", failure["cause"] not in CPU_INDEPENDENT_CAUSES)
 
 
 def rank_failures(row: Mapping[str, t.Any]) -> list[Failure]:
@@ -107,6 +109,7 @@ def add_conclusions(search: Mapping[str, t.Any]) -> Data:
     found = {
         **search,
         "holds": held["size"] if held else 0 if warren_at_fault else None,
+        "rate": held.get("rate") if held else None,
         "fails_at": failed["size"] if failed and warren_at_fault else None,
         "gave_out": root.get("of"),
         "cause": root.get("cause"),
@@ -122,7 +125,8 @@ def add_conclusions(search: Mapping[str, t.Any]) -> Data:
 
 def _format_row(row: Data, dimension: str) -> str:
     spread = format_spread(dimension, row["nodes"], row.get("per_node", 0), row["containers"])
-    return format_load_size(row["size"], dimension) + spread
+    rate = f" at {row['rate']:g} calls/s" if "rate" in row and dimension != "rate" else ""
+    return format_load_size(row["size"], dimension) + spread + rate
 
 
 def _summary(search: Mapping[str, t.Any], held: Data | None, failed: Data | None, root: Mapping[str, t.Any]) -> str:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import dataclasses
+import functools
 import json
 import subprocess
 import time
@@ -15,6 +16,7 @@ import typing as t
 from collections import Counter
 from pathlib import Path
 
+from ansible_collections.warren.load.plugins.module_utils.api.call_times import bucket_to_ms
 from ansible_collections.warren.load.plugins.module_utils.api.run_names import node_prefix
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
@@ -32,6 +34,13 @@ MAX_LATE_FRACTION = 0.25  # maximum fraction of late calls before the hollow wor
 FEWEST_LATE = 10
 BUSY_CPU_PERCENT = 90.0  # a process is overloaded if it uses this percentage of a core
 CALLS = {"heartbeats": "heartbeat", "polls": "container poll"}
+
+
+class WorkerCalls(t.NamedTuple):
+    """The seconds that all heartbeats together took per second, and the seconds of the slowest heartbeat or poll."""
+
+    heartbeat_share: float
+    slowest: float
 
 
 @dataclasses.dataclass
@@ -146,18 +155,37 @@ def failed_calls(snapshot: Snapshot) -> int:
     return sum(stats[kind]["failed"] for stats in snapshot.values() for kind in CALLS)
 
 
+def _gained(before: Snapshot, after: Snapshot, *keys: str) -> Counter[str]:
+    total: Counter[str] = Counter()
+    for path, now in after.items():
+        then = before.get(path, {})
+        for key in keys:
+            now, then = now.get(key, {}), then.get(key, {})
+        total += Counter(now) - Counter(then)
+    return total
+
+
+def time_calls(before: Snapshot, after: Snapshot, nodes: int) -> WorkerCalls | None:
+    """Return how long the workers' calls took between two snapshots, or None if any of ``nodes`` workers was not timed.
+
+    Warren may put every container on one node, so the other nodes' calls prove nothing.
+    """
+    share, slowest, timed = 0.0, 0.0, 0
+    for path, now in after.items():
+        if path not in before or (seconds := now["time"] - before[path]["time"]) <= 0:
+            continue
+        beats, polls = (
+            _gained(before, {path: now}, "rpcs", rpc, "answered") for rpc in ("Heartbeat", "ListContainers")
+        )
+        timed += min(now["nodes"], beats.total())
+        share += sum(count * bucket_to_ms(bucket) for bucket, count in beats.items()) / 1e3 / seconds
+        slowest = max(slowest, max(map(bucket_to_ms, beats + polls), default=0.0) / 1e3)
+    return WorkerCalls(share, slowest) if timed >= max(1, nodes) else None
+
+
 def describe_failed_calls(before: Snapshot, after: Snapshot) -> str:
     """Describe the worker calls that failed between two snapshots, or return "" if too few failed to matter."""
-
-    def gained(*keys: str) -> Counter[str]:
-        total: Counter[str] = Counter()
-        for path, now in after.items():
-            then = before.get(path, {})
-            for key in keys:
-                now, then = now.get(key, {}), then.get(key, {})
-            total += Counter(now) - Counter(then)
-        return total
-
+    gained = functools.partial(_gained, before, after)
     for kind, call in CALLS.items():
         counts = gained(kind)
         if counts["failed"] < MIN_FAILED_CALLS:

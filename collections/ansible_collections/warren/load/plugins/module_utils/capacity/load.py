@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.phases.purge import Cl
 from ansible_collections.warren.load.plugins.module_utils.phases.workload import GLOBAL, Kind, workload
 from ansible_collections.warren.load.plugins.module_utils.units import many
 
-from .answer import failed_creates_text
+from .answer import Failure, failed_creates
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable
@@ -72,10 +72,10 @@ class Load:
         """The number of containers that each node has of global services."""
         return sum(kind.mode == GLOBAL for kind in self.services.values())
 
-    async def resize(self, shape: LoadSize, reporter: Reporter) -> str:
+    async def resize(self, shape: LoadSize, reporter: Reporter) -> Failure | None:
         """Create or delete services and nodes to match ``shape``, without waiting for containers to start.
 
-        Return an error message if services could not be created, or else "". Raises LeftoversError.
+        Return a failure if services could not be created. Raises LeftoversError.
         """
         before, self._shape = self._shape, shape
         if shape.replicas != before.replicas or (shape.nodes < before.nodes and self.per_node):
@@ -93,10 +93,10 @@ class Load:
             if await self._was_disturbed():
                 await self._clear(reporter)
         if reporter.stopped():
-            return ""
+            return None
         await self.resize_fleets(shape.nodes)
         missing = shape.services - len(self.services)
-        return await self._create(missing, reporter) if missing else ""
+        return await self._create(missing, reporter) if missing else None
 
     async def _was_disturbed(self) -> bool:
         """Return whether Warren retired containers of the load, or placed any on added nodes.
@@ -151,7 +151,7 @@ class Load:
         name, _client = await self._cluster.leader()
         return self._cluster.managers[name].api_address
 
-    async def _create(self, count: int, reporter: Reporter) -> str:
+    async def _create(self, count: int, reporter: Reporter) -> Failure | None:
         options = self._options
         work = workload(options.kinds, options.image, self._shape.replicas)
         # A service's number decides its kind. Skip numbers, so that a size has the same mix whenever it is tried.
@@ -171,7 +171,7 @@ class Load:
         )
         result = await create.run(self._cluster, create_options, reporter)
         failed = result["failed"] + result["ambiguous"]
-        return failed_creates_text(failed, count, result["causes"]) if failed else ""
+        return failed_creates(failed, count, result["causes"]) if failed else None
 
     def _cleanup(self, reporter: Reporter) -> Cleanup:
         """Return a Cleanup that deletes the probe services and any services that are no longer part of the load."""

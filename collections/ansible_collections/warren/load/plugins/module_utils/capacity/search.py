@@ -16,7 +16,8 @@ if t.TYPE_CHECKING:
 
 # The unit of each search dimension.
 DIMENSIONS = {"services": "services", "replicas": "replicas", "nodes": "nodes", "rate": "calls/s"}
-# Each step of the search multiplies the load size by this factor.
+DOUBLE = 2.0  # the growth factor while the cluster has plenty of room
+# Otherwise, each step of the search multiplies the load size by this factor.
 # A small growth factor keeps overloads brief, and two bisections then find the capacity to within 10 %.
 GROWTH = math.sqrt(2)
 PRECISION = 1.1  # bisection stops when the ratio of the failing size to the passing size is at most this
@@ -29,7 +30,7 @@ def next_size(
     max_size: int,
     target_sizes: Iterable[int] = (),
     *,
-    near_limit: bool = False,
+    factor: float = GROWTH,
 ) -> int | None:
     """Return the next load size to try, or None if the search is done.
 
@@ -39,11 +40,10 @@ def next_size(
         min_size: The smallest size to try.
         max_size: The largest size to try.
         target_sizes: The sizes that the objectives require. Those that bisection leaves undecided are tried last.
-        near_limit: Whether a metric was close to its limit at the previous size. If so, the size grows by only 10 %.
-            This avoids a heavy overload, which could slow Warren down permanently, and makes bisection unnecessary.
+        factor: How much the size grows while none has failed. A step of PRECISION makes bisection unnecessary.
     """
     if smallest_failed is None:
-        larger = math.floor(largest_passed * PRECISION) if near_limit else _rounded(largest_passed * GROWTH)
+        larger = math.floor(largest_passed * factor) if factor <= PRECISION else _rounded(largest_passed * factor)
         return None if largest_passed >= max_size else min(max_size, max(largest_passed + 1, larger))
     if not largest_passed:
         return None if smallest_failed <= min_size else max(min_size, smallest_failed // 2)
@@ -55,6 +55,14 @@ def next_size(
             if largest_passed < size < smallest_failed
         )
     return next((size for size in target_sizes if largest_passed < size < smallest_failed), None)
+
+
+def sizes_after_doubling(size: int, max_size: int) -> int:
+    """Return how many more sizes a search can try if it doubles ``size``, and then takes ordinary steps."""
+    count, larger = 0, next_size(size, None, 1, max_size, factor=DOUBLE)
+    while larger:
+        count, larger = count + 1, next_size(larger, None, 1, max_size)
+    return count
 
 
 def format_load_size(size: int, dimension: str) -> str:

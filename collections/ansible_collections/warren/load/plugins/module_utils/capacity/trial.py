@@ -6,11 +6,12 @@
 
 from __future__ import annotations
 
+import os
 import time
 import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.api.errors import WarrenError, is_transient
-from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT, NODE_DOWN_WITHIN, SCHEDULER_TICK
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge, limit_text
 from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
 from ansible_collections.warren.load.plugins.module_utils.phases import latency
@@ -23,10 +24,11 @@ from ansible_collections.warren.load.plugins.module_utils.phases.throughput impo
 from ansible_collections.warren.load.plugins.module_utils.stats.starvation import is_starved
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, convert, many, quantity
 
-from .answer import CPU, GENERATOR, HOLLOW, WARREN, Failure, failed_creates_text, rank_failures
+from .answer import CPU, GENERATOR, HOLLOW, WARREN, Failure, failed_creates, rank_failures
 from .census import Census, take_census
-from .fleets import describe_failed_calls, failed_calls
+from .fleets import describe_failed_calls, failed_calls, time_calls
 from .options import SCENARIO
+from .room import MEASURED_AGAIN, Sign, cpu_sign, objective_sign, worker_signs
 
 if t.TYPE_CHECKING:
     from ansible_collections.warren.load.plugins.module_utils.api.cluster import Cluster
@@ -45,7 +47,6 @@ STALL_TIMEOUT, FAILING_STALL_TIMEOUT = NODE_DOWN_WITHIN, 4 * HEARTBEAT
 # The stall timeout is at least this many real seconds, because a faster simulator clock does not speed up the host.
 MIN_STALL_TIMEOUT = 4.0
 RECOVERY_FACTOR = 2  # multiplier for the stall timeout while checking that the cluster recovers from an overload
-NEAR_LIMIT_FRACTION = 0.7  # a value above this fraction of its limit counts as close to the limit
 POLL_PAUSE_FACTOR = 10  # the pause between polls, as a multiple of a poll's duration, so that polling adds little load
 # The failure cause to report when an objective fails, keyed by the measurement that the objective checks.
 CAUSE_BY_MEASUREMENT = {"resources": "memory", "await": "scheduler", "latency": "calls"}
@@ -65,7 +66,7 @@ class TrialRunner:
 
     Attributes:
         memory_limit: The managers' memory limit in MB, or None until the first size has been tested.
-        near: Whether any metric was close to its limit at the most recent size.
+        signs: The signs of strain at the most recent size. There are none if it failed before it was measured.
         replies: The combined results of reply validation for all sizes so far.
     """
 
@@ -73,9 +74,11 @@ class TrialRunner:
         self, cluster: Cluster, options: Options, load: Load, fleets: WorkerProcesses, vitals: ResourceMonitor
     ) -> None:
         self.memory_limit: float | None = None
-        self.near = False
+        self.signs: list[Sign] = []
         self.replies: ReplySummary | None = None
         self._disturbed_at: float | None = None
+        self._scheduler_period: float | None = None
+        self._failed_before_size = 0
         self._cluster = cluster
         self._options = options
         self._load = load
@@ -108,20 +111,18 @@ class TrialRunner:
 
     async def _try(self, shape: LoadSize, reporter: Reporter, recovery: bool) -> Data:
         began = time.time()
+        self.signs, self._failed_before_size = [], failed_calls(self._fleets.snapshot())
         try:
             async with self._vitals.sampling():
                 refused = await self._load.resize(shape, reporter)
                 began = began if refused else time.time()  # the row has the CPU wait of the creates that failed
-                failures = (
-                    [_failure("creates", refused)]
-                    if refused
-                    else await self._wait_for_convergence(shape, reporter, recovery)
-                )
+                failures = [refused] if refused else await self._wait_for_convergence(shape, reporter, recovery)
             if failures or reporter.stopped():
                 return self._row(began, time.time(), failures)
             row, certain = await self._measure(shape, reporter, reporter.step)
             if row["failures"] and (recovery or not certain) and not reporter.stopped():
                 row, certain = await self._measure(shape, reporter, f"{reporter.step}-again")
+                self.signs.append(MEASURED_AGAIN)
         except WarrenError as error:
             cause = "unreachable" if is_transient(error) else "refusals"
             return self._row(began, time.time(), [_failure(cause, f"the API failed: {error}")])
@@ -210,17 +211,22 @@ class TrialRunner:
         async with self._vitals.sampling(), watch_records(self._cluster, options.run_id, part):
             timed = await latency.run(self._cluster, calls, part)
         self.replies = merge_summaries(self.replies, timed["replies"])
-        workers = self._worker_failures(
-            await self._poll(shape), before, self._fleets.snapshot(), " after the timed calls"
-        )
+        state, after = await self._poll(shape), self._fleets.snapshot()
+        workers = self._worker_failures(state, before, after, " after the timed calls")
         row = self._row(timed["started"], timed["ended"], workers)
         row |= {name: _value(timed, path) for name, path in FIGURES.items()}
+        any_failed = failed_calls(after) > self._failed_before_size
+        self.signs = [
+            cpu_sign(row["cpu"], os.cpu_count() or 1),
+            *worker_signs(time_calls(before, after, shape.nodes), options.clock_factor, any_failed=any_failed),
+            *([Sign("probes", None)] if row["scheduler_time"] is None else []),
+        ]
         missed, certain = self._check_objectives(timed, part.audit, row["memory"])
         row["failures"] += missed
         return row, certain and not workers and all(one["of"] == WARREN for one in rank_failures(row)[:1])
 
     def _check_objectives(self, timed: Data, audit: Data, memory: float | None) -> tuple[list[Failure], bool]:
-        """Check the objectives at one load size. Return (failures, whether any failure is statistically certain)."""
+        """Check the objectives and add their signs. Return (failures, whether any failure is statistically certain)."""
         options, probes = self._options, timed["probes"]
         measured = {
             "latency": timed,
@@ -228,23 +234,26 @@ class TrialRunner:
             "resources": {"manager_rss_max": {"value": memory, "unit": "MB"}},
         }
         generator = self._vitals.generator_usage(timed["started"], timed["ended"])
-        failures, self.near = _reply_failures(timed), False
+        # Keep the first period that was measured, because a scheduler that falls behind seems to have a longer one.
+        self._scheduler_period = self._scheduler_period or probes["scheduler_period"]["value"]
+        period = self._scheduler_period or SCHEDULER_TICK / options.clock_factor
+        failures = _reply_failures(timed)
         certain = bool(failures)
         for row in self._rows:
             cause = next(cause for key, cause in CAUSE_BY_MEASUREMENT.items() if row.reads(key))
+            idle = convert(period if cause == "scheduler" else 0.0, "s", row.unit) or 0.0
             judged = judge(measured, audit, [row], scale=options.scale, scenario=SCENARIO, fail_at=options.fail_at)
             for one in judged["judgements"]:
                 if row.path == "resources.manager_rss_max" and one["limit"] is not None and not row.advisory:
                     self.memory_limit = convert(one["limit"], row.unit, "MB")
                 if one["direction"] == "below" and one["value"] is not None and one["limit"] is not None:
-                    self.near |= one["value"] > NEAR_LIMIT_FRACTION * one["limit"]
+                    sign = objective_sign(one["id"], one["value"], one["limit"], idle=idle, linear=cause == "memory")
+                    self.signs.append(sign)
                 if one["failing"] or one["verdict"] == "invalid":
                     failures.append(_objective_failure(cause, dict(one), generator, timed["errors"]))
                     certain |= one["verdict"] == "fail"
         if probes["failed"]:
-            failures.append(
-                _failure("creates", failed_creates_text(probes["failed"], probes["sent"], probes["errors"]))
-            )
+            failures.append(failed_creates(probes["failed"], probes["sent"], probes["errors"]))
         return failures, certain
 
 

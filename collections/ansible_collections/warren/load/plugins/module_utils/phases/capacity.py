@@ -24,13 +24,18 @@ from ansible_collections.warren.load.plugins.module_utils.capacity.answer import
 from ansible_collections.warren.load.plugins.module_utils.capacity.fleets import WorkerProcesses
 from ansible_collections.warren.load.plugins.module_utils.capacity.load import LeftoversError, Load, LoadSize
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
+from ansible_collections.warren.load.plugins.module_utils.capacity.room import NextStep, next_step
 from ansible_collections.warren.load.plugins.module_utils.capacity.search import (
+    DOUBLE,
+    GROWTH,
     format_load_size,
     format_spread,
     next_size,
+    sizes_after_doubling,
 )
 from ansible_collections.warren.load.plugins.module_utils.capacity.trial import TrialRunner
 from ansible_collections.warren.load.plugins.module_utils.capacity.vitals import ResourceMonitor
+from ansible_collections.warren.load.plugins.module_utils.stats.growth import MIN_SIZES
 from ansible_collections.warren.load.plugins.module_utils.units import clock, some
 
 from .expected_services import EXCUSED
@@ -130,7 +135,7 @@ class _Search:
                 self._min_size,
                 self.most,
                 self._objective_sizes(),
-                near_limit=self._trials.near,
+                factor=row["next_step"]["factor"] or GROWTH,
             )
         return ""
 
@@ -148,8 +153,24 @@ class _Search:
             return None
         row = {"size": size, "recovery": recovery, **counts, **measured, "duration": time.monotonic() - began}
         self.rows.append(row)
+        row["rate"], row["next_step"] = shape.rate, self._next_step(size)
+        row["signs"] = [
+            {"name": one.name, "used": one.used and round(one.used, 3), "allowed": one.allowed}
+            for one in self._trials.signs
+        ]
         self._reporter.event("size", **row)
         return row
+
+    def _next_step(self, size: int) -> NextStep:
+        """Return how far the search may grow from ``size``, which it has just tried."""
+        if any(row["failures"] for row in self.rows):
+            return NextStep(factor=None, limited_by="failure")
+        if size >= self.most:
+            return NextStep(factor=None, limited_by="max-size")
+        step = next_step(self._trials.signs)
+        if step["factor"] == DOUBLE and len(self.rows) + sizes_after_doubling(size, self.most) < MIN_SIZES:
+            return NextStep(factor=GROWTH, limited_by="growth-curves")
+        return step
 
     def _shape(self, size: int) -> LoadSize:
         options = self._options

@@ -11,9 +11,11 @@ import typing as t
 from pathlib import Path
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
+from ansible_collections.warren.load.plugins.module_utils.objectives.validity import are_all_timeouts
 
 from .errors import ResultsError
 from .masking import plain
+from .measurement import rows_at, text_at
 from .model import Results
 
 SCHEMA = 1
@@ -62,6 +64,11 @@ def _with_defaults(stored: Results) -> Results:
     stored["run"].setdefault("phases", [])
     stored["environment"].setdefault("program", None)
     stored["environment"].setdefault("hosts", [])
+    for size in rows_at(stored["measurements"], "capacity.sizes"):
+        for failure in rows_at(size, "failures"):
+            if failure.get("cause") == "creates":  # earlier releases stored the error only as part of a sentence
+                error = text_at(failure, "evidence").partition(" creates failed: ")[2]
+                failure.setdefault("timed_out", are_all_timeouts({error: 1}))
     return stored
 
 

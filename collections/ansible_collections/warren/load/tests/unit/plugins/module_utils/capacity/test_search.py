@@ -6,7 +6,7 @@
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.search import format_load_size, next_size
+from ansible_collections.warren.load.plugins.module_utils.capacity.search import PRECISION, format_load_size, next_size
 
 
 def search(limit, first, least=1, most=100_000, landmarks=()):
@@ -29,7 +29,7 @@ def test_every_limit_is_bracketed_within_a_tenth(first):
 
 def test_a_step_near_a_limit_needs_no_bisection():
     for holds in range(1, 3000):
-        assert next_size(holds, next_size(holds, None, 1, 10_000, near_limit=True), 1, 10_000) is None
+        assert next_size(holds, next_size(holds, None, 1, 10_000, factor=PRECISION), 1, 10_000) is None
 
 
 def test_growth_stops_at_the_largest_size():

@@ -5,16 +5,18 @@
 """From the sizes of a search to its answer, verdict and report."""
 
 import dataclasses
+import json
 
 import pytest
 
-from ansible_collections.warren.load.plugins.module_utils.capacity.answer import add_conclusions, failed_creates_text
+from ansible_collections.warren.load.plugins.module_utils.capacity.answer import add_conclusions, failed_creates
 from ansible_collections.warren.load.plugins.module_utils.capacity.options import Options
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import judge
 from ansible_collections.warren.load.plugins.module_utils.objectives.rows import load_rows
 from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import Fact
 from ansible_collections.warren.load.plugins.plugin_utils._phases import capacity
 from ansible_collections.warren.load.plugins.plugin_utils.report.html.charts import charts
+from ansible_collections.warren.load.plugins.plugin_utils.results.loader import load
 from ansible_collections.warren.load.tests.support.runs import Tasks, make_run
 from ansible_collections.warren.load.tests.support.searches import objectives
 
@@ -47,6 +49,26 @@ def test_the_bracket_has_the_root_cause_of_the_smallest_failure():
     found = answer(size(400), size(570, SLOW), size(400, recovery=True), size(480, SLOW, HEARTBEAT), size(440))
     assert found["summary"] == "holds 440 services, fails at 480: the heartbeat of worker-1 was late"
     assert (found["holds"], found["fails_at"], found["cause"], found["gave_out"]) == (440, 480, "heartbeats", "warren")
+
+
+@pytest.mark.parametrize(
+    ("sizes", "dimension", "rate", "words"),
+    [
+        (
+            (size(400, rate=50.0), size(440, SLOW, rate=50.0)),
+            "services",
+            50,
+            "400 services at 50 calls/s, fails at 440:",
+        ),
+        ((size(400, rate=12.5),), "nodes", 12.5, "holds at least 400 nodes at 12.5 calls/s; nothing failed"),
+        ((size(1, SLOW, rate=50.0),), "services", None, "fails at 1 service at 50 calls/s:"),
+        ((size(400, rate=400), size(440, SLOW, rate=440)), "rate", 400, "holds 400 calls/s, fails at 440:"),
+    ],
+)
+def test_the_result_states_the_rate_of_calls(sizes, dimension, rate, words):
+    found = answer(*sizes, dimension=dimension)
+    assert found["rate"] == rate
+    assert words in found["summary"]
 
 
 def test_the_bracket_says_how_many_containers_each_node_has():
@@ -161,8 +183,16 @@ def test_a_wait_for_a_cpu_counts_per_core_that_the_manager_uses(cpu, gave_out):
     [({TIMEOUT: 1}, 100.0, "shared-cpu"), ({TIMEOUT: 1}, 0.0, "warren"), ({TIMEOUT: 3, "full": 1}, 100.0, "warren")],
 )
 def test_a_busy_host_excuses_a_create_that_timed_out_but_none_that_was_refused(errors, cpu_wait, gave_out):
-    creates = {"cause": "creates", "of": "warren", "evidence": failed_creates_text(sum(errors.values()), 4, errors)}
+    creates = failed_creates(sum(errors.values()), 4, errors) | {"evidence": "any wording"}
     assert answer(size(400), size(440, creates, cpu_wait=cpu_wait))["gave_out"] == gave_out
+
+
+@pytest.mark.parametrize(("error", "outcome"), [(TIMEOUT, "fails: a shared CPU"), ("full", "fails: creates")])
+def test_failed_creates_of_an_earlier_release_keep_their_outcome(tmp_path, error, outcome):
+    row = size(440, {"cause": "creates", "of": "warren", "evidence": f"1 of 4 creates failed: {error}"}, cpu_wait=100.0)
+    stored = {"schema": 1, "run": {}, "environment": {}, "findings": [], "judgement": {"objectives": []}}
+    (tmp_path / "results.json").write_text(json.dumps(stored | {"measurements": {"capacity": {"sizes": [row]}}}))
+    assert capacity.outcome_text(load(tmp_path / "results.json")["measurements"]["capacity"]["sizes"][0]) == outcome
 
 
 def test_a_busy_host_does_not_excuse_memory():

@@ -1,0 +1,86 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+
+"""Decide how far a capacity search may grow from a size that held. Pure functions.
+
+Warren may never recover from a heavy overload, and its latency gives no warning of one. So the size doubles only if
+every sign of strain was measured, and would still be within its limit at twice the size.
+"""
+
+from __future__ import annotations
+
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.timers import HEARTBEAT
+
+from .search import DOUBLE, GROWTH, PRECISION
+
+if t.TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from .fleets import WorkerCalls
+
+# The share of its limit up to which a sign has room for twice the size, by how it can grow with the size.
+QUADRATIC, LINEAR = 0.25, 0.4
+NEAR_LIMIT_FRACTION = 0.7  # an objective above this fraction of its limit counts as close to the limit
+# v1.6.0's scheduler is one thread. By the time it falls behind, the manager uses up to this many cores on any host.
+USABLE_CORES = 2
+
+
+class Sign(t.NamedTuple):
+    """A sign of strain at one size.
+
+    Attributes:
+        name: An objective's id, or the name of one of the search's own signs.
+        used: The share of its limit that was used, or None if it was not measured.
+        allowed: The largest share with which the size may double.
+        near: Whether an objective is about to fail.
+    """
+
+    name: str
+    used: float | None
+    allowed: float = QUADRATIC
+    near: bool = False
+
+
+MEASURED_AGAIN = Sign("measured-again", 1.0)  # the size held only at the second attempt
+
+
+class NextStep(t.TypedDict):
+    """The factor by which the size may grow, if it still grows, and what kept that factor below 2."""
+
+    factor: float | None
+    limited_by: str | None
+
+
+def objective_sign(name: str, value: float, limit: float, *, idle: float = 0.0, linear: bool = False) -> Sign:
+    """Return the sign of an objective with an upper limit. Up to ``idle``, the value is reached without any load."""
+    used = max(0.0, value - idle) / (limit - idle) if limit > idle else float(value > 0)
+    return Sign(name, used, LINEAR if linear else QUADRATIC, near=value > NEAR_LIMIT_FRACTION * limit)
+
+
+def cpu_sign(percent: float | None, cores: int) -> Sign:
+    """Return the sign of the manager's CPU. It shows a scheduler's long passes, which a few probes can miss."""
+    return Sign("cpu", None if percent is None else percent / (100 * min(USABLE_CORES, cores)))
+
+
+def worker_signs(calls: WorkerCalls | None, clock_factor: float, *, any_failed: bool) -> list[Sign]:
+    """Return the signs of the workers' calls.
+
+    All heartbeats queue for one Raft log. With many nodes, each is fast until together they take all of the time.
+    """
+    deadline = max(1.0, HEARTBEAT / clock_factor)
+    return [
+        Sign("heartbeat-time", calls.heartbeat_share if calls else None, LINEAR),
+        Sign("worker-deadline", 1.0 if any_failed else calls.slowest / deadline if calls else None),
+    ]
+
+
+def next_step(signs: Sequence[Sign]) -> NextStep:
+    """Return the step that the signs allow. Of several without room, a measured one is named first."""
+    tight = [one for one in signs if one.near or one.used is None or one.used > one.allowed]
+    if not tight:
+        return NextStep(factor=DOUBLE, limited_by=None)
+    worst = max(tight, key=lambda one: (one.near, (one.used or 0.0) / one.allowed))
+    return NextStep(factor=PRECISION if worst.near else GROWTH, limited_by=worst.name)
