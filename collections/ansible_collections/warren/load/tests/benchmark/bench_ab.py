@@ -124,7 +124,7 @@ def side_by_side(chance):
 
 
 def large_rounds(chance):
-    pools, red = recorded_rounds("aa-large-rounds.csv"), set()
+    pools, red, faster = recorded_rounds("aa-large-rounds.csv"), set(), set()
     print("large rounds:")
     for name, rounds in pools.items():
         own = set()
@@ -136,10 +136,12 @@ def large_rounds(chance):
                 if not sizes.is_close_call(changes):
                     break
             own |= {trial} if sizes.main_loss(changes) else set()
+            faster |= {trial} if sizes.improvements(changes) else set()
         print(f"  {name}, {len(rounds)} rounds: {len(own) / LARGE_TRIALS:.2%} red")
         red |= own
     print(f"  unchanged: {len(red) / LARGE_TRIALS:.2%} red (at most 1 %)")
-    return len(red) / LARGE_TRIALS > 0.01
+    print(f"  unchanged: {len(faster) / LARGE_TRIALS:.2%} faster (at most 1 %)")
+    return max(len(red), len(faster)) / LARGE_TRIALS > 0.01
 
 
 def one_after_the_other(chance):

@@ -85,7 +85,7 @@ class Forecast:
             return f" {PLACEMENT.assumption}"
         return (
             f" Despite warren_load_fixed, this assumes that {PLACEMENT.symptom}, because these playbooks did not "
-            "start the cluster, it has services of your own, or it is the base of a comparison."
+            "start the cluster, it has services of your own, or the base of a comparison must carry the load too."
         )
 
 

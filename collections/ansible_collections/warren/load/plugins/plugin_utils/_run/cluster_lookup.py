@@ -162,6 +162,7 @@ def derive(
         requirements=requirements(),
         results_home=results_home(),
         root=state_folder.is_root(),
+        is_base=bool(variables.get("_load_is_base")),
         folder=caller_folder(),
         running=running_nodes,
         network=sandbox_network.read,

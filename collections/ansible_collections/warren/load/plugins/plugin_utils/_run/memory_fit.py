@@ -52,7 +52,7 @@ def spread(run: Run) -> Spread | None:
         return None
     nodes = (one for report in run.state.surveyed.values() for one in report.get("processes", ()))
     ours = run.settings["_embedded"] or (run.settings["ours"] and all(one.get("labels") for one in nodes))
-    ours = ours and not run.variables.get("_load_is_base")  # in a comparison, the list describes the new build
+    ours = ours and "_load_is_base" not in run.variables  # both sides of a comparison get a load that fits the base
     return Spread(trusted=ours, lost=run.fault["count"] if run.fault and run.fault["role"] == "worker" else 0)
 
 

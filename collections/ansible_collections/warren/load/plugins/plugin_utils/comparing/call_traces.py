@@ -2,7 +2,7 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Name the function that made an RPC slower, from profiles of that RPC alone. PRIVATE to the collection."""
+"""Name the function that made an RPC slower or faster, from profiles of that RPC alone. PRIVATE to the collection."""
 
 from __future__ import annotations
 
@@ -16,6 +16,7 @@ from ansible_collections.warren.load.plugins.module_utils.paired.spec import TRA
 from ansible_collections.warren.load.plugins.module_utils.pprof.profile import Frame
 from ansible_collections.warren.load.plugins.module_utils.units import quantity
 
+from .changes import FASTER, SLOWER
 from .profile_gains import Gain, display_name
 from .profile_owners import Owner, owner, stable_name
 from .profile_usage import CPU, Stack, read_stacks
@@ -29,6 +30,7 @@ if t.TYPE_CHECKING:
 WAITING = "waiting"
 MIN_DEVIATIONS = 3.5  # a gain must exceed the sampling error this many times
 _PHRASES = {CPU: "uses {} more CPU", WAITING: "takes {} longer"}
+_SAVING_PHRASES = {CPU: "uses {} less CPU", WAITING: "takes {} less"}
 
 
 class _Samples(t.NamedTuple):
@@ -36,21 +38,32 @@ class _Samples(t.NamedTuple):
     weight: float  # the ms per call that one sample stands for
 
 
-def trace_gains(folder: Path, worse: Sequence[Change]) -> list[Gain]:
+def worth_tracing(changes: Sequence[Change]) -> list[Change]:
+    """Return the changes of the RPCs that got slower or, if there are none, of those whose median got faster."""
+    timed = [one for one in changes if one.measure.rpc]
+    slower = [one for one in timed if one.verdict == SLOWER]
+    return slower or [one for one in timed if one.verdict == FASTER and not one.measure.tail]
+
+
+def trace_gains(folder: Path, changes: Sequence[Change]) -> list[Gain]:
     """Return the functions whose gain is certain, and explains at least a third of an RPC's slowdown.
 
+    If the RPCs got faster, return the savings instead.
     The goroutine dumps are used only if the CPU profiles explain nothing, because a caller also waits for CPU work.
     """
+    if not changes:
+        return []
+    saving = all(one.verdict == FASTER for one in changes)
     try:
-        base, new = (_read(folder / side) for side in ("base", "new"))
+        base, new = (_read(folder / side) for side in (("new", "base") if saving else ("base", "new")))
     except (OSError, ValueError, LookupError):
         return []
     # Calls without pauses are faster than timed ones, because caches stay warm. So a true cause can explain only half.
     # A slower tail says nothing about the mean, so any certain gain counts for it.
-    timed = [one for one in worse if one.measure.rpc and not one.measure.tail]
-    least = min((statistics.median(one.new) - statistics.median(one.base) for one in timed), default=0) / 3
+    timed = [one for one in changes if one.measure.rpc and not one.measure.tail]
+    least = min((abs(statistics.median(one.new) - statistics.median(one.base)) for one in timed), default=0) / 3
     for kind in (CPU, WAITING):
-        if gains := list(_gains(kind, base[kind], new[kind], least)):
+        if gains := list(_gains(kind, base[kind], new[kind], least, saving=saving)):
             return sorted(gains, key=lambda one: -one.share)
     return []
 
@@ -73,7 +86,7 @@ def _frame(text: str) -> Frame:
     return Frame(function, file, int(line), 0)
 
 
-def _gains(kind: str, base: _Samples, new: _Samples, least: float) -> Iterator[Gain]:
+def _gains(kind: str, base: _Samples, new: _Samples, least: float, *, saving: bool) -> Iterator[Gain]:
     """Yield the functions that gained at least ``least`` ms per call: in one callee, or else as a whole."""
     names = [{stable_name(frame.function) for stack in side.stacks for frame in stack} for side in (base, new)]
     owners = {stack: owner(stack, names[0] & names[1]) for side in (base, new) for stack in side.stacks}
@@ -84,14 +97,15 @@ def _gains(kind: str, base: _Samples, new: _Samples, least: float) -> Iterator[G
             found = owners[stack]
             for callee in {found.callee, ""} if found.function else ():
                 counts.setdefault((found.function, callee), Counter[Owner]())[found] += round(count)
+    phrase = (_SAVING_PHRASES if saving else _PHRASES)[kind]
     best: dict[str, Gain] = {}
     for (function, callee), own in sorted(after.items()):
         old, now = before.get((function, callee), Counter()).total(), own.total()
         gain = now * new.weight - old * base.weight
         error = math.sqrt((old + now) * base.weight * new.weight)
         if gain >= max(least, MIN_DEVIATIONS * error) and (function not in best or gain > best[function].share / 2):
-            where = own.most_common(1)[0][0].location if callee else ""
-            text = f"{display_name(function)} {_PHRASES[kind].format(quantity(gain, 'ms'))} per call"
+            where = own.most_common(1)[0][0].location if callee and not saving else ""
+            text = f"{display_name(function)} {phrase.format(quantity(gain, 'ms'))} per call"
             text += f", in {display_name(callee)}" * bool(callee) + f" ({untrusted.sanitise_line(where)})" * bool(where)
             best[function] = Gain(kind, "managers", display_name(function), f"{text}.", gain)
     yield from best.values()

@@ -11,10 +11,18 @@ import math
 import re
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import hollow_repairs
+from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.plugin_utils._phases import PHASES
 from ansible_collections.warren.load.plugins.plugin_utils._phases.create import RATE_CAP
 from ansible_collections.warren.load.plugins.plugin_utils.report.wording import host_text
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import list_at, lookup, tree_at, value_of
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    list_at,
+    lookup,
+    texts_at,
+    tree_at,
+    value_of,
+)
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
 if t.TYPE_CHECKING:
@@ -46,10 +54,10 @@ _RECORDED = (
     ("level from which on a run fails", "run.fail_at", "fail_at"),
     ("warren.load", "environment.controller.collection", ""),
 )
-# Settings that may differ between runs, because they select the program under test or affect no measurement.
+# Settings that may differ between runs, because they select or describe the program, or affect no measurement.
 _IGNORED = frozenset(
     ("binary", "binary_sha256", "seed", "results_dir", "state_dir", "port_base", "confirm", "resume", "wipe", "wheels")
-)
+) | {"fixed"}
 _METHOD, _MANAGERS = "measuring method", "number of managers"
 _CONDITION_OF_SETTING = {"create_rate": RATE_CAP, "managers": _MANAGERS, "profile": "profiles"}
 _CONDITION_OF_SETTING |= {setting: name for name, _path, setting in _RECORDED if setting}
@@ -89,6 +97,17 @@ def changed_settings_error(documents: t.Sequence[Results]) -> str:
     if any(any(_setting_differences(documents[0], other, ())) for other in documents[1:]):
         return "A setting or an input file changed between the runs: start a new series."
     return ""
+
+
+def hollow_worker_notes(documents: t.Sequence[Results]) -> list[str]:
+    """Return a note if warren_load_fixed changed the hollow workers of only some runs, which remain comparable."""
+    lifted = [
+        set(hollow_repairs(texts_at(one, "run.settings.repairs"), texts_at(one, "run.settings.fixed")))
+        for one in documents
+        if "hollow" in texts_at(one, "run.marks")
+    ]
+    differing = sorted({name for own in lifted for name in own ^ lifted[0]})
+    return [f"Only some runs' hollow workers imitated {all_of(differing)}."] if differing else []
 
 
 def _recorded(document: Results) -> dict[str, str]:

@@ -13,8 +13,10 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import all_of, quantity
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError
 
-from . import outcomes
+from . import crashes, outcomes
 from .changes import FASTER, MIN_RUNS, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes
+from .defect_report import failure_text
+from .defects import DefectChange, compare_defects
 from .sets import paired_values
 
 if t.TYPE_CHECKING:
@@ -41,13 +43,15 @@ class Gate:
     threshold: float
     changes: list[Change]
     failures: list[str]
+    defects: Sequence[DefectChange] = ()
+    gains_at_scale: bool = False
 
     @property
     def headline(self) -> str:
         """The verdict to print. If the comparison passes, an undecided secondary measure does not set it."""
         if not (self.green and self.verdict == UNKNOWN):
             return self.verdict
-        return FASTER if any(one.verdict == FASTER for one in self.changes) else NO_CHANGE
+        return FASTER if self.gains_at_scale or any(one.verdict == FASTER for one in self.changes) else NO_CHANGE
 
 
 def parse_threshold(given: object) -> float:
@@ -70,15 +74,20 @@ def decide(base: RunSet, new: RunSet, threshold: float, error: str = "") -> Gate
     for measure, values in paired.items():
         before[measure], after[measure] = values
     found = compute_changes(before, after, threshold, paired)
-    failures = list(outcomes.failure_messages(base, new))
+    defects = compare_defects(base, new)
+    relapses = " ".join(f"The {failure_text(one)}." for one in defects if one.fails)
+    failures = list(filter(None, (relapses, *outcomes.failure_messages(base, new))))
     verdict, green, sentence = conclude(found)
-    if error:
+    if crashed := crashes.start_failures(new):  # it explains the runs' errors, and a series that stopped for them
+        failures = [*crashed, *failures]
+        verdict, green, sentence = BROKEN, False, " ".join([*crashed, relapses]).strip()
+    elif error:
         verdict, green, sentence = ERROR, False, " ".join([error, *failures[:3]])
     elif failures:
         verdict, green, sentence = BROKEN, False, " ".join(failures[:3])
     elif doubts := " ".join(list(outcomes.doubt_messages(base, new))[:3]):
         verdict, green, sentence = (INVALID, False, doubts) if green else (verdict, False, f"{sentence} {doubts}")
-    return Gate(verdict, green, sentence, threshold, found, failures)
+    return Gate(verdict, green, sentence, threshold, found, failures, defects)
 
 
 def conclude(found: Sequence[Change]) -> tuple[str, bool, str]:

@@ -71,6 +71,11 @@ _NOT_COMPARED = (
 )
 
 
+def compared_objectives(document: Results) -> list[Judgement]:
+    """Return a run's judgements, without those that warren_load_fixed adds. defects.py compares the defects."""
+    return [entry for entry in document["judgement"]["objectives"] if "defect" not in entry]
+
+
 def readings(document: Results) -> dict[Measure, float]:
     """Return a run's value for each measure in CATALOG, and for each objective that has an upper or lower limit."""
     found: dict[Measure, float] = {}
@@ -84,7 +89,7 @@ def readings(document: Results) -> dict[Measure, float]:
         values = (_in_unit(lookup(measured, path), measure.unit) for path in paths)
         if (value := next((one for one in values if one is not None and one >= 0), None)) is not None:
             found[measure] = value
-    for entry in document["judgement"]["objectives"]:
+    for entry in compared_objectives(document):
         if (own := _objective_measure(entry)) and (value := _in_unit(entry, own.unit)) is not None:
             found[own] = value
     return found
@@ -95,7 +100,7 @@ def target_deviations(document: Results) -> Iterator[tuple[Measure, float]]:
 
     An example is the objective of zero wrong replies.
     """
-    for entry in document["judgement"]["objectives"]:
+    for entry in compared_objectives(document):
         value, target = value_of(entry), value_of(entry.get("limit"))
         if entry["direction"] == "equal" and entry["verdict"] in ("pass", "fail") and value is not None:
             label = f"{entry['label']}, off by" if target else entry["label"]

@@ -18,7 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.units import many, som
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 from .changes import MIN_RUNS
-from .measures import SEND_LAG, derives_from, target_deviations
+from .measures import SEND_LAG, compared_objectives, derives_from, target_deviations
 
 if t.TYPE_CHECKING:
     from collections.abc import Callable, Iterator
@@ -109,7 +109,7 @@ def _lacks_evidence(entry: Judgement) -> bool:
 
 
 def _count(runs: RunSet, wanted: Callable[[Judgement], bool]) -> collections.Counter[Objective]:
-    entries = (entry for one in (*runs.documents, *runs.broken) for entry in one["judgement"]["objectives"])
+    entries = (entry for one in (*runs.documents, *runs.broken) for entry in compared_objectives(one))
     return collections.Counter(
         Objective(entry["id"], _label(entry), entry["direction"] == "equal") for entry in entries if wanted(entry)
     )

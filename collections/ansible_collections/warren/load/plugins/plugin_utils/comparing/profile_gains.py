@@ -2,10 +2,11 @@
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
 
-"""Find the functions whose CPU use or allocations increased between two sets of runs. PRIVATE to the collection.
+"""Find the functions whose CPU use or allocations changed between two sets of runs. PRIVATE to the collection.
 
-Such an increase is called a gain. Each run contributes one value per function. The runs are compared with Welch's
-t-test, with a Bonferroni correction across all functions of all profiles.
+An increase is called a gain, and a decrease a saving, which is found as a gain with the sides swapped. Each run
+contributes one value per function. The runs are compared with Welch's t-test, with a Bonferroni correction across all
+functions of all profiles.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from __future__ import annotations
 import math
 import statistics
 import typing as t
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 
 from ansible_collections.warren.load.plugins.module_utils import untrusted
 from ansible_collections.warren.load.plugins.module_utils.pprof.flame import runs_flame_graph
@@ -32,20 +33,20 @@ if t.TYPE_CHECKING:
 
     from .profile_owners import Owner
 
-ALPHA = 0.05  # two-sided significance level; only increases are reported, so the false alarm rate is half of this
+ALPHA = 0.05  # two-sided significance level; gains and savings each have half of this as their false alarm rate
 MIN_RELATIVE_INCREASE = 0.05  # minimum increase to report, as a fraction of the function's usage in the base runs
 MIN_SHARE_OF_TOTAL = 0.01  # minimum increase to report, as a fraction of the processes' total usage
 FEW_RUNS = 4
 MIN_CALL_SITE_SHARE = 0.2  # a line counts as a call site if it has at least this fraction of the callee's usage
 VALUES = {CPU: ValueType("CPU", "nanoseconds"), ALLOCATIONS: ValueType("allocated", "bytes")}
 VALUES[HEAP] = ValueType("in use", "bytes")
-_PHRASES = {CPU: "uses {} more CPU", ALLOCATIONS: "allocates {} more", HEAP: "holds {} more"}
+_PHRASES = {CPU: "uses {} {} CPU", ALLOCATIONS: "allocates {} {}", HEAP: "holds {} {}"}
 
 Subject = tuple[str, str]  # (kind of profile, kind of process), such as ("CPU", "managers")
 
 
 class Gain(t.NamedTuple):
-    """An increase in what a function costs in the new runs."""
+    """An increase in what a function costs in the new runs or, for a saving, in the base runs."""
 
     kind: str  # such as "CPU" or "allocations"
     process: str  # "managers" or "workers"
@@ -59,19 +60,22 @@ class Gains:
     """The result of comparing profiles.
 
     ``gains`` lists the increases, CPU before allocations and largest first. ``pages`` maps file names to differential
-    flame graphs.
+    flame graphs. ``savings`` lists the decreases in the same order.
     """
 
     gains: list[Gain]
     pages: dict[str, str]
     notes: list[str]
+    savings: list[Gain] = field(default_factory=list)
 
-    def after(self, first: Sequence[Gain]) -> Gains:
-        """Return these gains after ``first``, without those that it repeats."""
-        named = {(one.kind, one.function) for one in first}
-        return Gains(
-            [*first, *(one for one in self.gains if (one.kind, one.function) not in named)], self.pages, self.notes
-        )
+    def after(self, gains: Sequence[Gain], savings: Sequence[Gain]) -> Gains:
+        """Return a copy in which these gains and savings come first, and are not repeated."""
+        return replace(self, gains=_joined(gains, self.gains), savings=_joined(savings, self.savings))
+
+
+def _joined(first: Sequence[Gain], rest: Sequence[Gain]) -> list[Gain]:
+    named = {(one.kind, one.function) for one in first}
+    return [*first, *(one for one in rest if (one.kind, one.function) not in named)]
 
 
 class _Candidate(t.NamedTuple):
@@ -93,22 +97,36 @@ def profile_gains(base: Sequence[Path], new: Sequence[Path], *, heap: bool = Fal
     shared = seen[0] & seen[1]
     pages: dict[str, str] = {}
     candidates: list[_Candidate] = []
+    swapped: list[_Candidate] = []
     for subject in sorted(old.keys() | now.keys()):
         sides = _comparable_runs(subject, old.get(subject, []), now.get(subject, []), notes)
         if all(sides):
             shares = UsageBreakdown(*sides, shared)
             pages[f"{subject[1]}-{subject[0].lower()}-change.html"] = _page(subject, shares)
-            candidates += _candidates(subject, shares, seen[1], notes)
-    gains = [gain for each in candidates if (gain := _gain(each, ALPHA / len(candidates) if corrected else ALPHA))]
-    named: dict[tuple[str, str, str], Gain] = {}
-    for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
-        if gain.function:
-            named.setdefault((gain.kind, gain.process, gain.function), gain)
-        elif not any(other.function and other.process == gain.process for other in gains):
-            notes.append(f"{gain.sentence} See the flame graph of the {gain.process}.")
+            if min(map(len, sides)) > 1:
+                total, found = shares.total(), shares.by_function()
+                candidates += _candidates(subject, found, total, seen[1], notes)
+                mirrored = [one._replace(base=one.new, new=one.base) for one in found]
+                swapped += _candidates(subject, mirrored, total, seen[0], notes)
+    alpha = ALPHA / max(1, len(candidates)) if corrected else ALPHA
+    gains, savings = _certain(candidates, alpha, saving=False), _certain(swapped, alpha, saving=True)
+    explained = {gain.process for gain in gains if gain.function}
+    notes += [
+        f"{one.sentence} See the flame graph of the {one.process}." for one in gains if one.process not in explained
+    ]
     if not base or not new:
         notes.append("Profiles are not compared: one side has no runs.")
-    return Gains(list(named.values()), pages, [untrusted.sanitise_line(note) for note in dict.fromkeys(notes)])
+    notes = [untrusted.sanitise_line(note) for note in dict.fromkeys(notes)]
+    return Gains([one for one in gains if one.function], pages, notes, [one for one in savings if one.function])
+
+
+def _certain(candidates: Sequence[_Candidate], alpha: float, *, saving: bool) -> list[Gain]:
+    """Return each function's largest significant increase of each kind, CPU first and then by size."""
+    gains = [gain for each in candidates if (gain := _gain(each, alpha, saving=saving))]
+    largest: dict[tuple[str, str, str], Gain] = {}
+    for gain in sorted(gains, key=lambda gain: (gain.kind != CPU, -gain.share)):
+        largest.setdefault((gain.kind, gain.process, gain.function), gain)
+    return list(largest.values())
 
 
 def _read(folders: Sequence[Path], side: str, notes: list[str], *, heap: bool) -> dict[Subject, list[Usage]]:
@@ -164,14 +182,13 @@ def _page(subject: Subject, shares: UsageBreakdown) -> str:
     return runs_flame_graph(base, new, VALUES[kind], period, title)
 
 
-def _candidates(subject: Subject, shares: UsageBreakdown, in_new: set[str], notes: list[str]) -> Iterator[_Candidate]:
+def _candidates(
+    subject: Subject, found: Sequence[FunctionUsage], total: float, in_new: set[str], notes: list[str]
+) -> Iterator[_Candidate]:
     """Yield the functions whose usage is large enough to test for an increase.
 
     The usage is averaged over both the base and the new runs, to avoid selection bias.
     """
-    if min(map(len, shares.sides)) < 2:
-        return
-    total, found = shares.total(), shares.by_function()
     gone = [share for share in found if share.function and share.function not in in_new and share.base]
     for share in found:
         parts = [*share.base, *share.new]
@@ -199,7 +216,7 @@ def _test_usage_change(usage: FunctionUsage, work: Callable[[RunUsage], float], 
     return welch([value + offset for value in base], new, sampling)
 
 
-def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
+def _gain(candidate: _Candidate, alpha: float, *, saving: bool) -> Gain | None:
     (kind, process), share, total, replaced = candidate
     base, new = _rate(share.base) + replaced, _rate(share.new)
     work = statistics.fmean(part.work for part in (*share.base, *share.new))
@@ -211,7 +228,7 @@ def _gain(candidate: _Candidate, alpha: float) -> Gain | None:
         whole = _test_usage_change(share, lambda _part: 1.0)
         if whole.estimate < MIN_SHARE_OF_TOTAL * total or whole.p > ALPHA:
             return None
-    sentence = _sentence(kind, share, base, new, _main_contributor(share, lambda owner: owner.callee))
+    sentence = _sentence(kind, share, base, new, saving=saving)
     return Gain(kind, process, display_name(share.function), sentence, shift.estimate * work / total)
 
 
@@ -230,21 +247,22 @@ def _call_sites(parts: Sequence[RunUsage], callee: str) -> list[int]:
     return sorted(int(location.rpartition(":")[2]) for location, rate in lines.items() if rate >= least)
 
 
-def _sentence(kind: str, share: FunctionUsage, base: float, new: float, callee: str) -> str:
+def _sentence(kind: str, share: FunctionUsage, base: float, new: float, *, saving: bool) -> str:
+    """Describe an increase from ``base`` to ``new``. For a saving, the sides are swapped."""
     amount = VALUES[kind].text(new - base)
     text = (
         display_name(share.function) or "Code outside Warren's functions, such as gRPC, Raft or the garbage collector,"
     )
-    text += " " + _PHRASES[kind].format(amount)
+    text += " " + _PHRASES[kind].format(amount, "less" if saving else "more")
     own_call = share.function.endswith(f".(*Server).{share.method}")
     text += " per call" if own_call else f" per {share.method} call" if share.method else " per second" * (kind != HEAP)
-    text += f" ({_growth_text(base, new)})"
+    text += f" ({round(100 * (base / new - 1))} %)" if saving else f" ({_growth_text(base, new)})"
     if caller := _main_contributor(share, lambda owner: owner.caller):
         text += f" when called by {display_name(caller)}"
-    if callee:
+    if callee := _main_contributor(share, lambda owner: owner.callee):
         text += f", most of it in {display_name(callee)}"
         before, now = _call_sites(share.base, callee), _call_sites(share.new, callee)
-        if 0 < len(before) < len(now):
+        if 0 < len(before) < len(now) and not saving:
             text += f", which it reaches from lines {all_of(list(map(str, now)))} (before: {many(len(before), 'line')})"
     return f"{text}."
 

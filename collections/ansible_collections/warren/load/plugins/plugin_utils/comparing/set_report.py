@@ -27,8 +27,10 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.wording import 
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import encode, prepare, write
 
+from . import crashes
 from .conditions import differences
 from .exports import write_exports
+from .measures import compared_objectives
 from .outcomes import failed_objectives
 from .sets import RunSet
 
@@ -58,10 +60,12 @@ def build_set_report(
     data: Mapping[str, object],
     pages: Mapping[str, str] | None = None,
     headline: str = "",
+    large: Sequence[tuple[str, RunSet]] = (),
 ) -> SetReport:
     """Build a report from ``sections``, and append sections for the runs and the notes.
 
     ``outcome`` is (verdict, whether it passes, summary). ``headline`` is printed in place of the verdict.
+    ``large`` has the runs of the large rounds, with their sides. Their crashes are shown too.
     """
     verdict, green, sentence = outcome
     headline = headline or verdict
@@ -70,6 +74,10 @@ def build_set_report(
     listed = [Section("notes", "Notes", items=[Note(text) for text in notes], folded=True)] if notes else []
     head = {"schema": SCHEMA, "verdict": verdict, "green": green, "summary": sentence}
     ids = {side: [document["run"]["id"] for document in runs.documents] for side, runs in sides.items()}
+    stacks = crashes.stacks([*sides.items(), *large])
+    if stacks:
+        data = {**data, "crashes": stacks}
+        cases = [dataclasses.replace(one, text=crashes.text(stacks)) if one.classname == GATE else one for one in cases]
     return SetReport(
         title=title,
         verdict=verdict,
@@ -77,7 +85,7 @@ def build_set_report(
         style=style,
         headline=f"{SIGNS[style]} {headline.upper()}",
         sentence=sentence,
-        sections=[*sections, _runs_section(sides), *listed],
+        sections=[*crashes.sections(stacks), *sections, _runs_section(sides), *listed],
         suite=current_suite(cases, verdict=verdict),
         summary={**head, **data, "notes": notes, "runs": ids},
         documents=[document for runs in sides.values() for document in runs.documents],
@@ -139,7 +147,7 @@ def remarks(sides: Mapping[str, RunSet]) -> Iterator[str]:
             yield f"No values from {many(len(runs.errors), kind)} that ended with an error: {reasons}."
         if failed := [f"{one.label} ({count})" for one, count in failed_objectives(runs).most_common()]:
             yield f"Objectives that failed in {kind}s, and how often: {some(failed)}."
-        entries = (entry for one in runs.documents for entry in one["judgement"]["objectives"])
+        entries = (entry for one in runs.documents for entry in compared_objectives(one))
         if missing := {str(one["label"]) for one in entries if one.get("required") and one["verdict"] == "not judged"}:
             yield f"Required objectives that were not judged in some {kind}s: {some(sorted(missing))}."
     marks = {mark: one for runs in sides.values() for one in runs.documents for mark in one["run"].get("marks") or ()}

@@ -11,9 +11,12 @@ import typing as t
 from ansible_collections.warren.load.plugins.module_utils.units import many, number, some
 
 from .call_traces import trace_gains
-from .changes import NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes, is_speed
+from .changes import FASTER, NO_CHANGE, SLOWER, UNKNOWN, Change, compute_changes, is_speed
+from .crashes import start_failures
+from .defect_report import failure_text
+from .defects import DefectChange, compare_defects
 from .gate import BROKEN, size_text
-from .measures import derives_from
+from .measures import compared_objectives, derives_from
 from .outcomes import NEVER_ACCEPTED
 from .profile_gains import Gain, profile_gains
 from .profile_usage import ALLOCATIONS, CPU, HEAP
@@ -66,12 +69,18 @@ class SizeRounds:
     @property
     def has_failure(self) -> bool:
         """Whether more rounds cannot change the verdict."""
-        return bool(self.base_failures) or self.new_fails
+        return bool(self.base_failures or start_failures(self.new)) or self.new_fails
 
     @property
     def needs_control(self) -> bool:
         """Whether the new program fails, and no run says if the base can carry the size."""
-        return self.new_fails and not (self.base.attempts or self.control.attempts)
+        return self.new_fails and not (self.base.attempts or self.control.attempts or start_failures(self.new))
+
+    @property
+    def defects(self) -> list[DefectChange]:
+        """What became of the known defects. Until the size has all its rounds, only a listed one can count."""
+        found = compare_defects(self.base, self.new, test_rare=False)
+        return [one for one in found if self.has_all or (one.listed and one.fails)]
 
     def changes(self, threshold: float) -> list[Change]:
         paired = paired_values(self.base, self.new)
@@ -81,13 +90,18 @@ class SizeRounds:
 
 @dataclasses.dataclass(frozen=True)
 class SizeOutcome:
-    """The verdict on one size: `fails`, `slower`, `skipped` or `no change`. ``gains`` explain the changes."""
+    """The verdict on one size: `fails`, `slower`, `skipped`, `faster` or `no change`.
+
+    ``gains`` explain a loss, and ``savings`` an improvement. ``headline`` is a short form of a `faster` sentence.
+    """
 
     rounds: SizeRounds
     verdict: str
     sentence: str
     changes: Sequence[Change] = ()
     gains: Sequence[Gain] = ()
+    savings: Sequence[Gain] = ()
+    headline: str = ""
 
     @property
     def green(self) -> bool:
@@ -100,6 +114,11 @@ def tolerance_factor(measure: Measure) -> float:
 
 def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
     start, failures = f"With {rounds.label},", _failures(rounds.new)
+    if crashed := start_failures(rounds.new):
+        return SizeOutcome(rounds, BROKEN, f"{start} {crashed[0]}")
+    if relapses := [f"the {failure_text(one)}" for one in rounds.defects if one.fails]:
+        relapses += [f"the new program also fails ({one})" for one in failures[:1]]
+        return SizeOutcome(rounds, BROKEN, f"{start} {'; '.join(relapses)}.", rounds.changes(threshold))
     if rounds.base_failures:
         return SizeOutcome(
             rounds, SKIPPED, f"{start} nothing was compared: the base fails ({rounds.base_failures[0]})."
@@ -113,16 +132,30 @@ def judge(rounds: SizeRounds, threshold: float) -> SizeOutcome:
         gains = _gains(rounds, first)
         text = _loss_text(first) + "".join(f", in {one.function}" for one in gains[:1])
         return SizeOutcome(rounds, SLOWER, f"{start} {text}.", changes, gains)
+    doubts = _undecided_text(changes) + (f"; one new run failed ({failures[0]})" if failures else "")
+    if not (better := improvements(changes)):
+        return SizeOutcome(rounds, NO_CHANGE, f"{start} no loss was found{doubts}.", changes)
+    savings = _gains(rounds, better[0])
+    main, *others = (f"{one.measure.label} {size_text(one)}" for one in better)
+    text = main + "".join(f", in {one.function}" for one in savings[:1])
+    text += f"; also {some(others, 2)}" if others else ""
+    return SizeOutcome(
+        rounds, FASTER, f"{start} {text}{doubts}.", changes, savings=savings, headline=f"{start} {main}."
+    )
+
+
+def _undecided_text(changes: Sequence[Change]) -> str:
     own = [one for one in changes if not one.measure.part_of]
     undecided = [one for one in own if one.verdict == UNKNOWN]
-    text = f"no loss was found; {len(undecided)} of {many(len(own), 'measurement')} undecided"
-    text = text if undecided else "no loss was found"
-    if likely := [
-        f"{one.measure.label} {size_text(one)}" for one in undecided if one.looks_worse and not one.measure.tail
-    ]:
-        text += f", such as {some(likely, 2)}"
-    text += f"; one new run failed ({failures[0]})" if failures else ""
-    return SizeOutcome(rounds, NO_CHANGE, f"{start} {text}.", changes)
+    likely = [f"{one.measure.label} {size_text(one)}" for one in undecided if one.looks_worse and not one.measure.tail]
+    text = f"; {len(undecided)} of {many(len(own), 'measurement')} undecided" if undecided else ""
+    return text + (f", such as {some(likely, 2)}" if likely else "")
+
+
+def improvements(changes: Sequence[Change]) -> list[Change]:
+    """Return what got better, except tails: the CPU, which sums up all work, then RPCs, then the rest, by size."""
+    better = [one for one in changes if one.verdict == FASTER and not (one.measure.part_of or one.measure.tail)]
+    return sorted(better, key=lambda one: (one.measure.id != "manager-cpu", not one.measure.rpc, one.loss))
 
 
 def main_loss(changes: Sequence[Change]) -> Change | None:
@@ -136,12 +169,17 @@ def main_loss(changes: Sequence[Change]) -> Change | None:
 
 
 def is_close_call(changes: Sequence[Change]) -> bool:
-    """Return whether nothing is proven worse, although some measure exceeds its tolerance in every round."""
-    likely = (one for one in changes if one.looks_worse and not (one.measure.tail or one.measure.part_of or one.scale))
-    return not main_loss(changes) and any(
-        all(100 * (new / base - 1) > one.tolerance for base, new in zip(one.base, one.new, strict=True))
-        for one in likely
-    )
+    """Return whether an unproven loss, or gain of a primary measure, exceeds its tolerance in every round."""
+    medians = [one for one in changes if not (one.measure.tail or one.measure.part_of or one.scale)]
+    loss = any(one.looks_worse and min(_percents(one)) > one.tolerance for one in medians)
+    gain = any(one.measure.primary and max(_percents(one)) < -one.tolerance for one in medians)
+    return not main_loss(changes) and (loss or (gain and not improvements(changes)))
+
+
+def _percents(change: Change) -> list[float]:
+    """Return the change in each round. With too few rounds for a test, return no change."""
+    pairs = zip(change.base, change.new, strict=True)
+    return [0.0] if change.percent is None else [100 * (new / base - 1) for base, new in pairs]
 
 
 def _loss_text(change: Change) -> str:
@@ -154,12 +192,12 @@ def _loss_text(change: Change) -> str:
 
 
 def _gains(rounds: SizeRounds, change: Change) -> list[Gain]:
-    """Return the functions that explain a loss, the likeliest first."""
+    """Return the functions that explain a loss or an improvement, the likeliest first."""
     if traced := trace_gains(rounds.traces, [change]) if change.measure.rpc else []:
         return traced
     kind = _PROFILE_OF_MEASURE.get(change.measure.id, CPU)
     found = profile_gains(rounds.base.folders, rounds.new.folders, heap=kind == HEAP, corrected=False)
-    return [one for one in found.gains if one.kind == kind][:1]
+    return [one for one in (found.savings if change.verdict == FASTER else found.gains) if one.kind == kind][:1]
 
 
 def _failures(runs: RunSet) -> list[str]:
@@ -171,6 +209,4 @@ def _failures(runs: RunSet) -> list[str]:
 
 
 def _failed_objectives(document: Results) -> list[Judgement]:
-    return [
-        one for one in document["judgement"]["objectives"] if one["direction"] == "equal" and one["verdict"] == "fail"
-    ]
+    return [one for one in compared_objectives(document) if one["direction"] == "equal" and one["verdict"] == "fail"]

@@ -12,6 +12,7 @@ from __future__ import annotations
 import dataclasses
 import typing as t
 
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import DEFECTS, NOT_TESTED
 from ansible_collections.warren.load.plugins.module_utils.objectives.judging import VERDICTS, audit_reasons
 from ansible_collections.warren.load.plugins.module_utils.objectives.model import Judgement
 from ansible_collections.warren.load.plugins.module_utils.units import convert, number, quantity
@@ -28,7 +29,9 @@ from ansible_collections.warren.load.plugins.plugin_utils.results.measurement im
 )
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
 
-from .conditions import differences
+from .conditions import differences, hollow_worker_notes
+from .defects import state_in
+from .measures import compared_objectives
 
 if t.TYPE_CHECKING:
     from collections.abc import Iterator
@@ -87,7 +90,7 @@ def compare(base: Results, new: Results) -> Comparison:
     """Compare two results documents."""
     return Comparison(base, new, [*_objectives(base, new), *_figures(base, new)], _program_message(base, new), [
         *differences(base, new), *_audits(base, new)
-    ], list(_remarks(base, new)))  # fmt: skip
+    ], [*_remarks(base, new), *hollow_worker_notes([base, new])])  # fmt: skip
 
 
 def report(found: Comparison) -> Report:
@@ -109,14 +112,22 @@ def report(found: Comparison) -> Report:
             Section("runs", "Runs", runs),
             *([Section("differences", UNLIKE, items=differing)] if differing else []),
             Section("measurements", "Measurements", tables=[table], footnote=f"Verdicts: {LEGEND}."),
+            *_defects(found.base, found.new),
             Section("notes", "Notes", items=[Note(text) for text in (found.program, *found.remarks, CHANCE)]),
         ],
     )
 
 
+def _defects(base: Results, new: Results) -> Iterator[Section]:
+    states = {name: (state_in(base, defect), state_in(new, defect)) for name, defect in DEFECTS.items()}
+    rows = [(name, *pair) for name, pair in states.items() if set(pair) != {NOT_TESTED}]
+    if rows:
+        yield Section("defects", "Known defects", tables=[Table(("", "Base", "New"), rows, labeled=True)])
+
+
 def _objectives(base: Results, new: Results) -> Iterator[Row]:
-    before = {entry["id"]: entry for entry in base["judgement"]["objectives"]}
-    after = {entry["id"]: entry for entry in new["judgement"]["objectives"]}
+    before = {entry["id"]: entry for entry in compared_objectives(base)}
+    after = {entry["id"]: entry for entry in compared_objectives(new)}
     for name in dict.fromkeys((*after, *before)):
         pair = (before.get(name), after.get(name))
         shown = after.get(name) or before[name]

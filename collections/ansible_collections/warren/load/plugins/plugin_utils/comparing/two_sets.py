@@ -16,7 +16,8 @@ from ansible_collections.warren.load.plugins.plugin_utils._common.blocks import 
 from ansible_collections.warren.load.plugins.plugin_utils.report.junit import Case
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import tree_at
 
-from .call_traces import trace_gains
+from . import defect_report
+from .call_traces import trace_gains, worth_tracing
 from .changes import (
     FASTER,
     MAX_SUGGESTED_RUNS,
@@ -29,15 +30,15 @@ from .changes import (
     is_ratio_comparable,
     is_speed,
 )
-from .conditions import changed_settings_error
-from .gate import BROKEN, Gate, bound_text, decide, is_likely_loss, percent_text, size_text
-from .profile_gains import Gains, profile_gains
+from .conditions import changed_settings_error, hollow_worker_notes
+from .gate import BROKEN, ERROR, Gate, bound_text, decide, is_likely_loss, percent_text, size_text
+from .profile_gains import Gain, Gains, profile_gains
 from .set_report import GATE, SetReport, build_set_report, condition_differences, describe_programs, remarks
 from .sets import paired_values
 from .sizes import SKIPPED, TOLERANCE_FACTOR, WRITE_FACTOR, SizeOutcome
 
 if t.TYPE_CHECKING:
-    from collections.abc import Sequence
+    from collections.abc import Iterator, Sequence
     from pathlib import Path
 
     from .sets import RunSet
@@ -59,6 +60,7 @@ PAIRED = (
     "of ListServices. CPU per call and Background CPU are the two parts of Manager CPU."
 )
 LARGE = "For these, the tolerance is {} %, for writes {} %, and for tails {} %."
+MAX_SAVINGS = 2  # of each kind, in the summary
 NO_GAIN = "No function gained more CPU or allocations than chance explains."
 
 
@@ -80,7 +82,7 @@ def report(
     programs under test, instead of being an error.
     ``series`` is the id with which the user can resume the comparison to add runs.
     ``method`` is a phrase for the report that says how the programs were run, and why.
-    ``traces`` is the folder with the profiles of the RPCs that got slower.
+    ``traces`` is the folder with the profiles of the RPCs that got slower, or else faster.
     ``sizes`` are the outcomes of the large rounds.
     """
     documents = [*base.documents, *new.documents]
@@ -97,6 +99,7 @@ def report(
     paired = any(change.paired for change in gate.changes)
     notes = [*([f"The programs ran {method}."] if method else []), *[PAIRED] * paired, *differing, *remarks(sides)]
     notes += [] if same_settings or paired or _overlap_in_time(base, new) else [APART]
+    notes += hollow_worker_notes(documents)
     hollow = any("hollow" in (one["run"].get("marks") or ()) for one in documents)
     searches = [tree_at(one["measurements"], "capacity") for one in documents]
     notes += [AT_LEAST] * any(one.get("holds") and not one.get("fails_at") for one in searches)
@@ -109,21 +112,25 @@ def report(
     data |= {"method": method} if method else {}
     pages: dict[str, str] = {}
     if any(document["run"].get("profiling") for document in documents):
-        worse = [one for one in gate.changes if one.verdict == SLOWER]
-        gains = profile_gains(base.folders, new.folders, heap=any(one.measure.id.endswith("memory") for one in worse))
-        gains = gains.after(trace_gains(traces, worse) if traces else [])
+        gains = _profile_changes(base, new, gate.changes, traces)
         pages = gains.pages
-        sections += [_functions(gains, " in the small rounds" * bool(sizes))] if gains.gains or pages else []
-        data["functions"] = [{"function": gain.function, "kind": gain.kind} for gain in gains.gains]
+        sections += _functions(gains, " in the small rounds" * bool(sizes))
+        data |= _function_data(gains.gains, gains.savings)
         notes += gains.notes
-    elif gate.verdict == SLOWER:
-        notes.append("To see which functions gained CPU or allocations, run both sides with -e profile=true.")
+    elif gate.verdict in (SLOWER, FASTER):
+        what = "gained CPU or allocations" if gate.verdict == SLOWER else "became cheaper"
+        notes.append(f"To see which functions {what}, run both sides with -e profile=true.")
     if sizes:
         sections.append(_sizes(sizes, threshold))
         data["sizes"] = list(map(_size_data, sizes))
     if series and gate.verdict == UNKNOWN:
         notes.append(f"To add runs, repeat the command with -e resume={series} and a higher -e runs.")
-    cases = [*(_case(change) for change in gate.changes), *map(_size_case, sizes), _gate_case(gate)]
+    defects = defect_report.most_telling([*gate.defects, *(one for size in sizes for one in size.rounds.defects)])
+    sections += defect_report.sections(defects)
+    data["defects"] = list(map(defect_report.data, defects))
+    if gate.verdict != ERROR and (repairs := defect_report.repairs_sentence(defects)):
+        gate = dataclasses.replace(gate, sentence=f"{gate.sentence} {repairs}")
+    cases = [*map(_case, gate.changes), *map(defect_report.case, defects), *map(_size_case, sizes), _gate_case(gate)]
     outcome = gate.verdict, gate.green, gate.sentence + f" {HOLLOW}" * (hollow and gate.green)
     return build_set_report(
         "Warren A/B Comparison",
@@ -135,27 +142,48 @@ def report(
         data=data,
         pages=pages,
         headline=gate.headline,
+        large=[
+            pair
+            for one in sizes
+            for pair in (("base", one.rounds.base), ("base", one.rounds.control), ("new", one.rounds.new))
+        ],
     )
 
 
 def _with_sizes(gate: Gate, sizes: Sequence[SizeOutcome]) -> Gate:
-    """Return the gate of the small rounds, turned red if a size is."""
-    red = [one for one in sizes if not one.green]
-    if not (red and gate.green):
+    """Return the gate of the small rounds. If it is green, a size can turn it red, or make it `faster`."""
+    if not gate.green:
         return gate
-    verdict = BROKEN if any(one.verdict == BROKEN for one in red) else SLOWER
-    return dataclasses.replace(gate, verdict=verdict, green=False, sentence=" ".join(one.sentence for one in red))
+    if red := [one for one in sizes if not one.green]:
+        verdict = BROKEN if any(one.verdict == BROKEN for one in red) else SLOWER
+        return dataclasses.replace(gate, verdict=verdict, green=False, sentence=" ".join(one.sentence for one in red))
+    if better := " ".join(one.headline for one in sizes if one.verdict == FASTER):
+        verdict = FASTER if gate.verdict == NO_CHANGE else gate.verdict
+        sentence = f"{better} In the small cluster: {gate.sentence}"
+        return dataclasses.replace(gate, verdict=verdict, sentence=sentence, gains_at_scale=True)
+    return gate
+
+
+def _profile_changes(base: RunSet, new: RunSet, changes: Sequence[Change], traces: Path | None) -> Gains:
+    """Compare the profiles. Savings only explain a measurement that got better, so that chance alone names none."""
+    moved = [one for one in changes if one.verdict in (SLOWER, FASTER)]
+    found = profile_gains(base.folders, new.folders, heap=any(one.measure.id.endswith("memory") for one in moved))
+    if not any(one.verdict == FASTER for one in moved):
+        found = dataclasses.replace(found, savings=[])
+    traced = worth_tracing(changes)
+    named = trace_gains(traces, traced) if traces else []
+    return found.after(named, []) if any(one.verdict == SLOWER for one in traced) else found.after([], named)
 
 
 def _sizes(sizes: Sequence[SizeOutcome], threshold: float) -> Section:
     """Return a line for each size. Only the page also has their tables."""
-    styles = {BROKEN: "fail", SLOWER: "fail", SKIPPED: "not judged"}
+    styles = {BROKEN: "fail", SLOWER: "fail", SKIPPED: "not judged", FASTER: "pass"}
     details = [
         Section(
             f"size-{one.rounds.id}",
             f"With {one.rounds.label}",
             tables=[_table(one.changes)],
-            items=[Note(gain.sentence) for gain in one.gains],
+            items=[Note(gain.sentence) for gain in (*one.gains, *one.savings)],
         )
         for one in sizes
         if one.changes
@@ -196,10 +224,26 @@ def _table(changes: Sequence[Change]) -> Table:
     )
 
 
-def _functions(gains: Gains, where: str) -> Section:
-    texts = [gain.sentence for gain in gains.gains] or [NO_GAIN]
-    pages = Section("flame-graphs", "Differential flame graphs", items=[Note(name, link=name) for name in gains.pages])
-    return Section("functions", f"Functions that gained{where}", items=list(map(Note, texts)), details=[pages])
+def _functions(gains: Gains, where: str) -> Iterator[Section]:
+    """Yield the functions that cost more, and those that cost less. Only the page has all of the latter."""
+    links = [Note(name, link=name) for name in gains.pages]
+    details = [Section("flame-graphs", "Differential flame graphs", items=links)]
+    if gains.gains or (gains.pages and not gains.savings):
+        texts = [gain.sentence for gain in gains.gains] or [NO_GAIN]
+        yield Section("functions", f"Functions that gained{where}", items=list(map(Note, texts)), details=details)
+        details = []
+    by_kind: dict[str, list[Note]] = {}
+    for one in gains.savings:
+        by_kind.setdefault(one.kind, []).append(Note(one.sentence))
+    if more := [note for notes in by_kind.values() for note in notes[MAX_SAVINGS:]]:
+        details.insert(0, Section("other-savings", "Smaller savings", items=more))
+    if shown := [note for notes in by_kind.values() for note in notes[:MAX_SAVINGS]]:
+        yield Section("cheaper-functions", f"Functions that became cheaper{where}", items=shown, details=details)
+
+
+def _function_data(gains: Sequence[Gain], savings: Sequence[Gain]) -> dict[str, object]:
+    lists = {"functions": gains, "cheaper_functions": savings}
+    return {key: [{"function": one.function, "kind": one.kind} for one in found] for key, found in lists.items()}
 
 
 def verdict_text(change: Change) -> str:
@@ -260,8 +304,8 @@ def _size_case(size: SizeOutcome) -> Case:
 
 def _size_data(size: SizeOutcome) -> dict[str, object]:
     found = {"id": size.rounds.id, "label": size.rounds.label, "verdict": size.verdict, "summary": size.sentence}
-    functions = [{"function": gain.function, "kind": gain.kind} for gain in size.gains]
-    return {**found, "changes": list(map(_data, size.changes)), "functions": functions}
+    lists = {"changes": list(map(_data, size.changes)), "defects": list(map(defect_report.data, size.rounds.defects))}
+    return {**found, **lists, **_function_data(size.gains, size.savings)}
 
 
 def _gate_case(gate: Gate) -> Case:

@@ -40,9 +40,8 @@ class Program:
 
     def variables(self) -> dict[str, object]:
         checksum = {"warren_load_binary_sha256": self.sha256} if self.sha256 else {}
-        # Both sides get warren_load_fixed, so that their clusters are alike, but it describes only the new build.
-        side = {"_load_is_base": True} if self.option == "base_binary" else {}
-        return {"warren_load_binary": self.source, **checksum, **side}
+        # Both sides get warren_load_fixed, so that their clusters are alike, but it judges only the new build.
+        return {"warren_load_binary": self.source, **checksum, "_load_is_base": self.option == "base_binary"}
 
     def identity(self) -> str:
         """Return the checksums of the program's files. Raises ResultsError if the program cannot be found."""
@@ -68,12 +67,11 @@ def manager_count_override(
 ) -> dict[str, int]:
     """Return variables that limit both programs to one manager, if one might get more than the other can run.
 
-    ``fixed`` lists the defects that the new build lacks, and says nothing about the base. Return {} if the user chose
-    the number of managers, that is, if ``user_managers`` is not None.
+    ``fixed`` says nothing about the base, and several managers would prevent rounds, so it never adds any. Return {}
+    if the user chose the number of managers, that is, if ``user_managers`` is not None.
     """
     limited = [program_sources.dialect_of(one.source, one.sha256, downloads) == "containers" for one in programs]
-    # repeat.yml has no programs, and the base comes first.
-    unfit = any(limited[:1]) if MANAGER_JOIN.id in fixed else len(set(limited)) > 1
+    unfit = any(limited) if MANAGER_JOIN.id in fixed else len(set(limited)) > 1
     return {"warren_load_managers": 1} if user_managers is None and unfit else {}
 
 

@@ -16,7 +16,7 @@ from ansible_collections.warren.load.plugins.plugin_utils._run import fold
 from ansible_collections.warren.load.plugins.plugin_utils._run.assembly import assemble
 from ansible_collections.warren.load.plugins.plugin_utils.report import reports
 from ansible_collections.warren.load.plugins.plugin_utils.results import fleets, process_figures
-from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import (
     encode,
     mask_file_content,
@@ -71,9 +71,11 @@ def judge(side: SideResult, known: Known, objectives: Sequence[Measurements], se
         managers=1,
         simulated="simulator" in known.marks,
         cost=side["cost"],
+        fixed=texts_at(known.run, "fixed"),
     )
     records = t.cast("dict[str, Record]", side["records"])
     folded = fold.fold(_STEPS, records, {ROUND: side["error"]} if side["error"] else {}, seen)
+    folded["measurements"] |= side["start_up"]
     judged = judging.judge(
         folded["measurements"],
         folded["audit"],

@@ -18,6 +18,7 @@ from ansible_collections.warren.load.plugins.module_utils.untrusted import displ
 from ansible_collections.warren.load.plugins.plugin_utils._common.paths import COLLECTION
 from ansible_collections.warren.load.plugins.plugin_utils._run import cluster_lookup, recorded
 from ansible_collections.warren.load.plugins.plugin_utils._run.controller import describe_controller
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import compared_objectives
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import require, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import Secrets, collect_secrets
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import plain, write
@@ -40,7 +41,7 @@ if t.TYPE_CHECKING:
     from .round_host import Installed, RoundHost
     from .sides import Context
 
-TRACES = "traces"  # the folder of a series that has the profiles of the slower RPCs
+TRACES = "traces"  # the folder of a series that has the profiles of the RPCs that changed
 DEFAULTS = {
     "profile": True,
     "latency_rate": 100.0,
@@ -168,8 +169,10 @@ class Rounds:
             "image": cluster["image"],
             "dialect": side["dialect"],
             "fail_at": cluster["fail_at"],
+            "fixed": cluster["fixed"] if which == "new" else [],
             "profiling": bool(self._settings["profile"] and program),
-            "settings": given["settings"] | self._settings,
+            # A round always has one manager, whether or not ab.yml had to set that.
+            "settings": {name: one for name, one in given["settings"].items() if name != "managers"} | self._settings,
             "digests": given["digests"],
         }
         name = os.path.basename(displayable_url(self._programs[which].source))
@@ -197,7 +200,8 @@ class Rounds:
 
 def _check_test_bed(documents: Sequence[Results]) -> None:
     """Raise StoppedError if the test bed broke, unless a side failed by itself, for example by filling the disk."""
-    if all(one["judgement"]["verdict"] != "fail" for one in documents):
+    failed = [one for one in documents if one["judgement"]["verdict"] == "fail"]
+    if not any(entry["verdict"] == "fail" for one in failed for entry in compared_objectives(one)):
         for bed in filter(None, (tree_at(one["audit"], "test_bed") for one in documents)):
             remedy = f" {bed['remedy']}" if bed["kind"] == "disk" else ""  # the other remedies name a round's files
             raise StoppedError(f"A round is invalid, because {bed['failure']}.{remedy}")

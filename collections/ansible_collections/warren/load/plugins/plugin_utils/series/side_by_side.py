@@ -1,7 +1,7 @@
 # Copyright: (c) 2026, warren.load contributors
 # GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
 # SPDX-License-Identifier: GPL-3.0-or-later
-"""The course of a side-by-side comparison: the small rounds, then the large ones, and the traces of what got slower."""
+"""The course of a side-by-side comparison: the small rounds, then the large ones, and the traces of what changed."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import typing as t
 
 from ansible_collections.warren.load.plugins.module_utils.units import all_of
 from ansible_collections.warren.load.plugins.plugin_utils.comparing import gate, sizes
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.call_traces import worth_tracing
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import SLOWER
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import reporting_damaged_results
 
@@ -47,18 +48,22 @@ class SideBySide:
     def run(self) -> str:
         """Run what is left of the comparison. Return the reason if it stopped early, else "". Raises ResultsError."""
         series, small = self.series, Batch(self.series, self.rounds.load)
+        with reporting_damaged_results(series.folder):
+            # A finished comparison that is green must be reported again without the host.
+            with_gains = has_pending_rounds(series, self.threshold)
         if stopped := self._drive(small):
             return stopped
         with reporting_damaged_results(series.folder):
             found = gate.decide(series.results("base"), series.results("new"), self.threshold)
-        self._trace(small, found.changes)
+        self._trace(small, [one for one in found.changes if with_gains or one.verdict == SLOWER])
         for size in _sizes_to_run(series) if found.green else ():
             for batch, label, is_decided in size.pending(self.threshold):
                 if stopped := self._drive(batch, label, is_decided):
                     return stopped
-            loss = sizes.main_loss(size.results().changes(self.threshold))
-            if loss and not (size.batch.series.folder / TRACES).exists():
-                self._trace(size.batch, [loss])
+            if not (size.batch.series.folder / TRACES).exists():
+                changes = size.results().changes(self.threshold)
+                loss = sizes.main_loss(changes)
+                self._trace(size.batch, [loss] if loss else sizes.improvements(changes)[:1] if with_gains else [])
         return ""
 
     def _drive(self, batch: Batch, label: str = "", is_decided: Callable[[], bool] = lambda: False) -> str:
@@ -71,7 +76,7 @@ class SideBySide:
         return Driver(batch.series, self.programs, play, self.display.say, label, is_decided).run()
 
     def _trace(self, batch: Batch, changes: Sequence[Change]) -> None:
-        slower = sorted({one.measure.rpc for one in changes if one.verdict == SLOWER and one.measure.rpc})
-        if slower and self.rounds.profiles:
-            self.display.say(f"profiling {all_of(slower)}")
-            self.rounds.trace(batch, slower)
+        methods = sorted({one.measure.rpc for one in worth_tracing(changes)})
+        if methods and self.rounds.profiles:
+            self.display.say(f"profiling {all_of(methods)}")
+            self.rounds.trace(batch, methods)

@@ -64,6 +64,7 @@ def derive(public: Public, around: Surroundings) -> Settings:
         **_connection(cluster),
         **(monitoring := _processes(cluster)),
         **_load(cluster, monitoring["samplers"]),
+        "judged_fixed": [] if around.is_base else cluster.fixed,
         "_flags": {},
         "_notes": cluster.notes() + _idle_repair_notes(cluster, declared["repairs"]),
         "_start_errors": cluster.start_errors,

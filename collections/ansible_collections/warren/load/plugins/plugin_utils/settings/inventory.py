@@ -47,6 +47,7 @@ class Surroundings:
     requirements: list[str] = field(default_factory=list)
     results_home: str = ""
     root: bool = False
+    is_base: bool = False  # whether this run tests the base of a comparison
     folder: str = "/"  # where the playbook was started
     running: t.Callable[[str], list[RunningNode]] = lambda directory: []
     lost: t.Callable[[str], list[str]] = lambda directory: []

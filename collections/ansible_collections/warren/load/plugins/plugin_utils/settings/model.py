@@ -293,6 +293,7 @@ class Settings(Declared, NodeSettings, HostSettings, PathSettings, ApiSettings, 
     """The declared settings, plus the values derived from them and from the inventory."""
 
     errors: list[str]
+    judged_fixed: list[str]  # `fixed`, or nothing for the base of a comparison
     _start_errors: list[str]  # those of the errors that matter only if nodes or a load are to start
     _flags: dict[str, list[str]]
     _notes: list[str]

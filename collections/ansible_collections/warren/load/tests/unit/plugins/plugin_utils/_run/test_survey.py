@@ -169,9 +169,9 @@ def test_a_cluster_of_three_managers_is_not_taken_for_one(run, binary):
 
 
 @pytest.mark.parametrize("side", ["base", "new"])
-def test_only_the_new_build_is_trusted_to_spread(run, binary, side):
+def test_neither_side_of_a_comparison_is_trusted_to_spread(run, binary, side):
     variables = Program(f"{side}_binary", binary).variables()
-    assert memory_fit.spread(run(STEPS, variables, fixed="placement"))["trusted"] is (side == "new")
+    assert memory_fit.spread(run(STEPS, variables, fixed="placement"))["trusted"] is False
 
 
 def test_a_registry_of_another_release_is_restarted(run, binary, monkeypatch):
@@ -201,3 +201,10 @@ def test_an_update_uses_the_registry_that_cluster_up_left(run, current):
     (step,) = (one for one in given.schedule.steps if one["phase"] == "rolling_update")
     options = given.schedule.options(step) | {"registry_hosts": list(given.state.registries)}
     assert phase_of(step).arguments(options)["_own_registry"] is current
+
+
+@pytest.mark.parametrize(("side", "judged"), [("base", []), ("new", ["placement"])])
+def test_only_the_new_side_is_judged_by_the_fixed_defects(run, binary, side, judged):
+    variables = Program(f"{side}_binary", binary).variables()
+    settings = run(STEPS, variables, fixed="placement").settings
+    assert (settings["fixed"], settings["judged_fixed"]) == (["placement"], judged)

@@ -10,7 +10,7 @@ import pytest
 
 from ansible_collections.warren.load.plugins.module_utils.paired import trace
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.call_traces import trace_gains
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import SLOWER, Change
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.changes import FASTER, SLOWER, Change
 from ansible_collections.warren.load.plugins.plugin_utils.results.measures import Measure
 
 WARREN = "github.com/cuemby/warren/"
@@ -31,7 +31,8 @@ def sentences(tmp_path):
             content = {"calls": 1000, "cpu": "", "seconds_per_dump": 0.02, "stacks": stacks}
             (tmp_path / side / "trace.json").write_text(json.dumps(content))
         measure = Measure("create-p50", "Create p50", "ms", rpc="CreateService")
-        return [one.sentence for one in trace_gains(tmp_path, [Change(measure, [3], [3 + slowdown], SLOWER, 5)])]
+        change = Change(measure, [3], [3 + slowdown], SLOWER if slowdown > 0 else FASTER, 5)
+        return [one.sentence for one in trace_gains(tmp_path, [change])]
 
     return compare
 
@@ -39,6 +40,12 @@ def sentences(tmp_path):
 def test_a_call_that_only_waits_is_named_with_its_line(sentences):
     assert sentences({COMMIT: 150}, {COMMIT: 150, SLEEP: 50}) == [
         "api.(*Server).CreateService takes 1 ms longer per call, in time.Sleep (pkg/api/server.go:301)."
+    ]
+
+
+def test_a_wait_that_is_gone_is_named_without_the_line_of_the_base(sentences):
+    assert sentences({COMMIT: 150, SLEEP: 50}, {COMMIT: 150}, -1) == [
+        "api.(*Server).CreateService takes 1 ms less per call, in time.Sleep."
     ]
 
 
@@ -57,7 +64,7 @@ def test_nothing_is_guessed(sentences, new, slowdown):
 
 
 def test_a_missing_trace_names_nothing(tmp_path):
-    assert trace_gains(tmp_path, []) == []
+    assert trace_gains(tmp_path, [Change(Measure("a", "A", "ms"), [3], [4], SLOWER, 5)]) == []
 
 
 def test_a_dump_is_counted_by_stack():

@@ -163,7 +163,10 @@ def test_workers_are_compared_by_the_profiles_that_they_have(runs, has_cpu, kind
 
 
 def test_a_saving_is_no_gain(runs):
-    assert profile_gains(runs("base", TWICE), runs("new")).gains == []
+    found = profile_gains(runs("base", TWICE), runs("new"))
+    assert found.gains == []
+    assert [(one.kind, one.function) for one in found.savings] == both("api.(*Server).ListServices")
+    assert re.search(r" ms less CPU per call \(-[45]\d %\), most of it in \S+$", found.savings[0].sentence)
 
 
 def test_more_work_is_no_gain(runs):
@@ -217,6 +220,8 @@ def test_a_large_size_names_the_function_from_three_rounds(runs, tmp_path):
         sides.append(RunSet(documents, runs(name, program)[:3]))
     outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides, RunSet(), tmp_path, has_all=True), 5.0)
     assert outcome.sentence == "With 100 nodes, Manager CPU is 2.0 times as high, in scheduler.(*Scheduler).schedule."
+    outcome = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides[::-1], RunSet(), tmp_path, has_all=True), 5.0)
+    assert outcome.sentence == "With 100 nodes, Manager CPU -50 %, in scheduler.(*Scheduler).schedule."
 
 
 def test_a_new_goroutine_is_named_and_its_name_stays_text(runs):

@@ -336,6 +336,15 @@ def test_functions_that_gained_are_in_every_report_and_the_page_links_their_grap
     assert (tmp_path / "cpu-change.html").read_text(encoding="utf-8") == "graph"
 
 
+@pytest.mark.parametrize(("factor", "named"), [(0.5, True), (1, False)])
+def test_a_cheaper_function_is_named_only_if_a_measurement_got_better(monkeypatch, factor, named):
+    saving = Mock(sentence="List uses less CPU.", function="List", kind="CPU")
+    monkeypatch.setattr(two_sets, "profile_gains", lambda *_sides, heap: Gains([], {}, [], [saving]))
+    report = two_sets.report(*sides(factor), 5)
+    assert (saving.sentence in render(report_lines(report, ""))) == named
+    assert (report.summary["functions"], len(report.summary["cheaper_functions"])) == ([], named)
+
+
 def test_an_undecided_series_says_how_to_add_runs():
     assert "-e resume=ab-1 " in two_sets.report(*sides(count=1), 5, series="ab-1").summary["notes"][-1]
     assert "resume" not in " ".join(two_sets.report(*sides(), 5, series="ab-1").summary["notes"])

@@ -210,3 +210,42 @@ def test_more_small_rounds_do_not_hide_a_red_size(compare):
     comparison.series.given_runs = SMALL + 1
     assert finish(comparison).verdict == "slower"
     assert rounds_of(comparison)[SMALL + 3 :] == ["small"]
+
+
+@pytest.mark.parametrize(("factor", "verdict"), [(0.46, "faster"), (0.85, "no change")])
+def test_a_gain_in_a_large_cluster_reaches_the_headline(compare, factor, verdict):
+    report = finish(compare(services=[slower(factor)]))
+    assert (report.verdict, report.headline, report.green) == (verdict, f"✓ {verdict.upper()}", True)
+    assert report.sentence.startswith("With 1000 services, API latency p50 -54 %. ") == (verdict == "faster")
+
+
+def test_an_unproven_gain_in_every_round_gets_two_more(compare):
+    comparison = compare(services=list(map(slower, [0.4, 0.7, 0.5])))
+    assert (finish(comparison).verdict, rounds_of(comparison).count("services")) == ("faster", 5)
+
+
+def test_a_gain_hides_no_loss(compare):
+    report = finish(compare(("services", "nodes"), services=[slower(0.5)], nodes=[slower(2)]))
+    assert (report.verdict, report.green) == ("slower", False)
+
+
+def test_a_relapse_that_only_a_large_cluster_shows_is_red(compare):
+    comparison = compare()
+    comparison.run()
+    for path in comparison.series.folder.rglob("results.json"):
+        state = "seen" if path.match("large/*/new/*/*") else "absent"
+        document = json.loads(path.read_bytes())
+        document["measurements"]["defects"] = {"placement": {"state": state}}
+        path.write_text(json.dumps(document))
+    report = finish(comparison)
+    assert (report.verdict, report.summary["defects"][0]["verdict"]) == ("fails", "relapsed")
+    assert report.sentence.startswith("With 1000 services, the defect placement is back")
+
+
+def test_a_gain_is_traced_once_so_that_a_finished_comparison_needs_no_host(compare, monkeypatch):
+    comparison, traced = compare(small=[slower(0.5)], services=[slower(0.5)]), []
+    comparison.rounds.profiles = True
+    monkeypatch.setattr(comparison.rounds, "trace", lambda _batch, methods: traced.append(methods))
+    comparison.run()
+    comparison.run()
+    assert traced == [["ListServices"]] * 2

@@ -142,3 +142,9 @@ def test_secrets_reach_no_file(tmp_path):
     files = [path for path in comparison.series.folder.rglob("*") if path.is_file()]
     assert [path.name for path in files if b"hunter2" in path.read_bytes()] == []
     assert {"round.log", "a-samples.csv", "results.json"} <= {path.name for path in files}
+
+
+def test_fixed_defects_judge_the_new_side_and_change_the_hollow_workers_of_both(tmp_path):
+    comparison = changed(tmp_path, lambda _sides: None, fixed="reconnect")
+    assert {name: one["run"]["fixed"] for name, one in comparison.play().items()} == {"base": [], "new": ["reconnect"]}
+    assert all("reconnect" in side["workers"]["argv"] for side in comparison.specs[0]["sides"])

@@ -171,10 +171,10 @@ def test_both_sides_of_a_comparison_get_the_same_managers(programs, tmp_path, ba
     assert request.manager_count_override(sides, typed, tmp_path) == expected
 
 
-@pytest.mark.parametrize(("base", "expected"), [("containers", {"warren_load_managers": 1}), ("tasks", {})])
-def test_a_fixed_join_says_nothing_about_the_base(programs, tmp_path, base, expected):
+@pytest.mark.parametrize("base", ["containers", "tasks"])
+def test_a_fixed_join_adds_no_managers_to_a_comparison(programs, tmp_path, base):
     sides = [request.Program("binary", programs[name]) for name in (base, "containers")]
-    assert request.manager_count_override(sides, None, tmp_path, ["manager-join"]) == expected
+    assert request.manager_count_override(sides, None, tmp_path, ["manager-join"]) == {"warren_load_managers": 1}
 
 
 def test_the_sandbox_moves_past_ports_that_are_in_use():

@@ -1,0 +1,143 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Compare which of Warren's known defects two sets of runs showed. PRIVATE to the collection."""
+
+from __future__ import annotations
+
+import dataclasses
+import typing as t
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import (
+    ABSENT,
+    DEFECTS,
+    NOT_TESTED,
+    SEEN,
+    START_PANIC,
+    Defect,
+)
+from ansible_collections.warren.load.plugins.module_utils.stats.shifts import fisher
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import (
+    text_at,
+    texts_at,
+    tree_at,
+    value_at,
+)
+
+from .changes import NO_CHANGE
+
+if t.TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from ansible_collections.warren.load.plugins.plugin_utils.results.model import Results
+
+    from .sets import RunSet
+
+RELAPSED, NOT_FIXED, REPAIRED = "relapsed", "not fixed", "repaired"
+MORE_FREQUENT, RARER, UNDECIDED = "more frequent", "rarer", "undecided"
+ALPHA = 0.01  # for all rare defects together
+
+
+class Tally(t.NamedTuple):
+    """Of a side's ``trials``, how many showed a defect, and how many ruled it out."""
+
+    seen: int
+    absent: int
+    trials: int
+    unit: str
+
+    @property
+    def always_absent(self) -> bool:
+        return 0 < self.absent == self.trials
+
+    @property
+    def mostly_seen(self) -> bool:
+        return 2 * self.seen > self.trials
+
+    def __str__(self) -> str:
+        if not self.trials:
+            return NOT_TESTED
+        state, count = (ABSENT, self.absent) if self.absent and not self.seen else (SEEN, self.seen)
+        return f"{state} in {count} of {many(self.trials, self.unit)}"
+
+
+@dataclasses.dataclass(frozen=True)
+class DefectChange:
+    """What became of a defect. ``listed`` is true if warren_load_fixed listed it for the new runs."""
+
+    defect: Defect
+    base: Tally
+    new: Tally
+    verdict: str
+    listed: bool
+
+    @property
+    def fails(self) -> bool:
+        return self.verdict in (RELAPSED, NOT_FIXED, MORE_FREQUENT)
+
+    @property
+    def differs(self) -> bool:
+        return self.verdict not in (NO_CHANGE, UNDECIDED)
+
+
+def state_in(document: Results, defect: Defect) -> str:
+    return text_at(_row(document, defect), "state") or NOT_TESTED
+
+
+def compare_defects(base: RunSet, new: RunSet, *, test_rare: bool = True) -> list[DefectChange]:
+    """Return a change for each defect that a run tested, or that is listed for the new runs.
+
+    Only one call for each comparison may have ``test_rare``, or the chances of a false alarm would add up.
+    """
+    listed = {name for one in (*new.documents, *new.broken) for name in texts_at(one, "run.fixed")}
+    tallies = {defect: (_tally(base, defect), _tally(new, defect)) for defect in DEFECTS.values()}
+    rare = [defect for defect, sides in tallies.items() if defect.rare and all(side.trials for side in sides)]
+    found = []
+    for defect, (before, after) in tallies.items():
+        if not defect.rare:
+            verdict = _verdict(before, after)
+        else:
+            verdict = _rare_verdict(before, after, ALPHA / len(rare)) if test_rare and defect in rare else UNDECIDED
+        if defect.id in listed and after.seen and verdict != RELAPSED:
+            verdict = NOT_FIXED
+        if before.trials or after.trials or defect.id in listed:
+            found.append(DefectChange(defect, before, after, verdict, defect.id in listed))
+    return found
+
+
+def _verdict(base: Tally, new: Tally) -> str:
+    if base.always_absent and new.mostly_seen:
+        return RELAPSED
+    if base.mostly_seen and new.always_absent:
+        return REPAIRED
+    same = (base.mostly_seen and new.mostly_seen) or (base.always_absent and new.always_absent)
+    return NO_CHANGE if same else UNDECIDED
+
+
+def _rare_verdict(base: Tally, new: Tally, alpha: float) -> str:
+    if fisher(base.seen, base.trials, new.seen, new.trials) <= alpha:
+        return MORE_FREQUENT
+    if fisher(new.seen, new.trials, base.seen, base.trials) <= alpha:
+        return RARER if new.seen else REPAIRED
+    return NO_CHANGE
+
+
+def _row(document: Results, defect: Defect) -> Mapping[str, object]:
+    row = tree_at(document, "measurements.defects").get(defect.id)
+    return row if isinstance(row, dict) else {}
+
+
+def _tally(runs: RunSet, defect: Defect) -> Tally:
+    """Count runs, because what happens within one is not independent. Only the starts of a manager are."""
+    rows = [_row(one, defect) for one in (*runs.documents, *runs.broken)]
+    if defect == START_PANIC:
+        panics, starts = (sum(int(value_at(row, key) or 0) for row in rows) for key in ("count", "of"))
+        return Tally(panics, 0, max(panics, starts), "start")
+    states = [row.get("state") for row in rows]
+    seen, absent = states.count(SEEN), states.count(ABSENT)
+    if defect.rare:
+        return Tally(seen, 0, sum(row.get("state") == SEEN or bool(row.get("of")) for row in rows), "run")
+    # A finished run that could not tell counts too, but one that broke off was repeated.
+    untested = sum(state_in(one, defect) == NOT_TESTED for one in runs.documents)
+    return Tally(seen, absent, seen + absent + untested if seen or absent else 0, "run")
