@@ -112,6 +112,11 @@
         - name: Remember the error for the verdict
           ansible.builtin.set_fact:
             bring_up_trouble: "{{ (ansible_failed_result | default({})).msg | default('another manager failed', true) }}"
+        - name: Record a crash at start-up
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: run/record_failed_start
+            rolespec_validate: false
         - name: Fetch the log of the host
           ansible.builtin.import_role:
             name: warren.load.cluster
@@ -127,6 +132,13 @@
               {{ inventory_hostname }}: the cluster is not up, see above{{
               '; its log is in ' ~ cluster_seen.fetched if (cluster_seen | default({})).fetched is defined else '' }}.
           when: not (bring_up_run | default(false) or bring_up_restore | default(false))
+      always:
+        - name: Count the first manager's starts
+          ansible.builtin.import_role:
+            name: warren.load.load
+            tasks_from: run/count_starts
+            rolespec_validate: false
+          when: manager_founded['_starts'].attempts | default(0) > 0
 
 - name: Choose the workers to start
   hosts: generators[0]

@@ -90,7 +90,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.report.junit import (
     suite_name,
     suite_properties,
 )
-from ansible_collections.warren.load.plugins.plugin_utils.results import sudo_owner
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes, sudo_owner
 from ansible_collections.warren.load.plugins.plugin_utils.results.redaction import SecretCollector, masked_verdict
 from ansible_collections.warren.load.plugins.plugin_utils.results.storage import ResultsError, load, run_folder
 
@@ -490,6 +490,8 @@ def _message(data: t.Mapping[str, t.Any]) -> str:
 
 
 def _details(data: t.Mapping[str, t.Any]) -> str:
-    """Return a failed task's message, stdout, stderr and log tail. Other result keys may be unsafe to show."""
+    """Return a failed task's crash, or its message, output and log tail. Other result keys may be unsafe to show."""
+    if (crash := data.get("_crash")) and crash["stack"]:
+        return start_crashes.text(crash)[:_MAX_TEXT_LENGTH]
     parts = [f"{key}:\n{data[key]}" for key in ("msg", "stdout", "stderr", "log_tail") if data.get(key)]
     return "\n\n".join(parts)[:_MAX_TEXT_LENGTH]

@@ -430,6 +430,8 @@ class CallbackModule(Default):
             for name, value in result.result.items()
             if value and name not in HIDDEN_RESULT_KEYS and name[0] != "_"
         }
+        if (result.result.get("_crash") or {}).get("stack") and "bring_up" in result.task.tags:
+            extra = {}  # bring_up.yml or the summary prints the stack
         if extra:
             details.append(self._dump_results(extra).rstrip().lstrip("\n"))
         self._report("FAILED", self.host_label(result), result.task, details)

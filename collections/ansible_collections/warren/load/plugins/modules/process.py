@@ -192,6 +192,11 @@ options:
     description: Private to the collection. With V(stopped), fail afterwards with this text and the end of O(log_file).
     type: str
     version_added: 0.6.0
+  _panic_retries:
+    description: Private to the collection. How often to start again after Warren's known panic at start-up.
+    type: int
+    default: 0
+    version_added: 0.6.0
 attributes:
   check_mode:
     description: Reports whether it would start or stop the program, but changes nothing.
@@ -267,7 +272,7 @@ import typing as t
 
 from ansible.module_utils.basic import AnsibleModule
 
-from ansible_collections.warren.load.plugins.module_utils.node import identity, state_folder, supervision
+from ansible_collections.warren.load.plugins.module_utils.node import identity, start_crash, state_folder, supervision
 
 ARGUMENTS: dict[str, dict[str, object]] = {
     "name": {"type": "str", "required": True},
@@ -301,6 +306,7 @@ ARGUMENTS: dict[str, dict[str, object]] = {
     "_before": {"type": "list", "elements": "str", "default": []},
     "_confirmed_later": {"type": "bool", "default": False},
     "_failure": {"type": "str"},
+    "_panic_retries": {"type": "int", "default": 0},
 }
 
 
@@ -338,6 +344,7 @@ class _Params(t.TypedDict):
     _before: list[str]
     _confirmed_later: bool
     _failure: str | None
+    _panic_retries: int
 
 
 class _Result(t.TypedDict, total=False):
@@ -349,6 +356,7 @@ class _Result(t.TypedDict, total=False):
     pid: int
     labels: dict[str, str]
     ready_seconds: float
+    _crash: start_crash.Crash
 
 
 def program_from_params(params: _Params) -> supervision.Program:
@@ -380,7 +388,7 @@ def program_from_params(params: _Params) -> supervision.Program:
     )
 
 
-def start(params: _Params, check_mode: bool) -> _Result:
+def start(params: _Params, check_mode: bool, starts: start_crash.Starts) -> _Result:
     """Start the program, unless it is already running (state=started)."""
     program = program_from_params(params)
     record = identity.running_record(program.pid_file)
@@ -405,7 +413,7 @@ def start(params: _Params, check_mode: bool) -> _Result:
     if record is not None:
         program.labels |= {name: record.labels[name] for name in params["kept_labels"] if name in record.labels}
         result["stopped"], result["killed"] = supervision.stop(program.pid_file, params["stop_timeout"])
-    record, seconds = supervision.start(program)
+    record, seconds = supervision.start_retrying(program, params["_panic_retries"], starts)
     if not (program.confirmed_later and seconds > program.ready_timeout):  # or else nobody saw when it was ready
         result["ready_seconds"] = round(seconds, 3)
     return {**result, "changed": True, "started": True, "pid": record.pid, "labels": record.labels}
@@ -428,12 +436,18 @@ def stop(params: _Params, check_mode: bool) -> _Result:
     }
     if check_mode:
         return {**result, "running": record is not None}
-    last_lines = supervision.log_tail(params["log_file"] or "")
+    failure = supervision.SupervisionError(params["_failure"] or "", supervision.log_tail(params["log_file"] or ""))
+    failure.crash = _find_crash(params)
     stopped = supervision.stop(pid_file, params["stop_timeout"], wipe, params["ready_ports"])
     if params["_failure"]:
-        raise supervision.SupervisionError(params["_failure"], last_lines)
+        raise failure
     result["stopped"], result["killed"] = stopped
     return {**result, "running": False}
+
+
+def _find_crash(params: _Params) -> start_crash.Crash | None:
+    log_file = params["log_file"]
+    return supervision.find_crash(params["name"], params["pid_file"], log_file) if log_file else None
 
 
 def _temporary_paths(params: _Params) -> list[str]:
@@ -453,6 +467,8 @@ def query(params: _Params) -> _Result:
     """Report whether the program is running, and if so its pid and labels (state=queried)."""
     record = identity.running_record(params["pid_file"])
     found: _Result = {"pid": record.pid, "labels": record.labels} if record else {}
+    if crash := _find_crash(params):
+        found["_crash"] = crash
     return {"changed": False, "started": False, "stopped": False, "killed": False, "running": bool(record), **found}
 
 
@@ -470,9 +486,11 @@ def main() -> None:
         required_if=[("state", "started", ["argv", "log_file"]), ("state", "signalled", ["signal"])],
         supports_check_mode=True,
     )
+    starts: start_crash.Starts = {"attempts": 0, "known_panics": 0}
+    counted = {"_starts": starts} if module.params["state"] == "started" else {}
     try:
         if module.params["state"] == "started":
-            result = start(module.params, module.check_mode)
+            result = start(module.params, module.check_mode, starts)
         elif module.params["state"] == "stopped":
             result = stop(module.params, module.check_mode)
         elif module.params["state"] == "signalled":
@@ -480,12 +498,18 @@ def main() -> None:
         else:
             result = query(module.params)
     except supervision.SupervisionError as error:
-        module.fail_json(msg=error.with_last_words(), log_tail=error.log_tail, returncode=error.returncode)
+        module.fail_json(
+            msg=error.with_last_words(),
+            log_tail=error.log_tail,
+            returncode=error.returncode,
+            _crash=error.crash,
+            **counted,
+        )
     except state_folder.StateFolderError as error:
         module.fail_json(msg=f"{module.params['name']}: {error}")
     except OSError as error:
         module.fail_json(msg=f"{module.params['name']}: {error.filename or 'system'}: {error.strerror}.")
-    module.exit_json(**result)
+    module.exit_json(**result, **counted)
 
 
 if __name__ == "__main__":

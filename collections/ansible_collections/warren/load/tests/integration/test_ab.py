@@ -178,5 +178,5 @@ def test_a_program_that_does_not_start_fails_the_comparison(place, tmp_path):
     place.variables["warren_load_clock_factor"] = 1
     play = place.start("ab", base_binary=os.environ["WARREN_BINARY"], new_binary=str(broken), runs=3)
     assert play.wait() == 2
-    assert "Stopped because 2 new runs in a row" in read(place, "latest-ab/summary.json")["summary"]
+    assert "crashed at start-up in 2 of 2 new runs" in read(place, "latest-ab/summary.json")["summary"]
     place.wait_until_gone()

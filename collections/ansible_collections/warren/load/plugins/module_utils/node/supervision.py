@@ -26,6 +26,7 @@ from ansible_collections.warren.load.plugins.module_utils.node import (
     commands,
     ports,
     process_table,
+    start_crash,
     state_folder,
     systemd,
     warren_nodes,
@@ -49,14 +50,20 @@ MAX_TIMEOUT_FACTOR = 10
 MAX_ROTATED_LOGS = 9  # the number of rotated logs kept from earlier starts
 TAIL_LINES = 20
 MAX_QUOTED = 500  # characters of a log line in a message
-GO_CRASH = ("panic: ", "fatal error: ")
 # Matches the usage text that Warren prints after any error.
 USAGE = re.compile(r"^Usage:\n(?:(?: .*|(?:Global )?Flags:|)\n)*", re.MULTILINE)
+_PORT_TAKEN = re.compile(r"^Error: .*address already in use", re.MULTILINE | re.IGNORECASE)
 TAIL_BYTES = 16384  # bytes read from the end of a log to find its last lines
+CRASH_BYTES = 1 << 20  # the same for a crash, after which Go may print every goroutine
 
 
 class SupervisionError(Exception):
-    """A failure to start or stop a program. ``log_tail`` holds the end of its log, with secrets masked."""
+    """A failure to start or stop a program. ``log_tail`` holds the end of its log, with secrets masked.
+
+    ``crash`` is set if the program exited by itself.
+    """
+
+    crash: start_crash.Crash | None = None
 
     def __init__(self, message: str, log_tail: list[str] | None = None, returncode: int | None = None) -> None:
         super().__init__(message)
@@ -65,8 +72,7 @@ class SupervisionError(Exception):
 
     def with_last_words(self) -> str:
         """Return the message, and the line of the log that most likely says why: a crash's first, or else the last."""
-        lines = [line.strip() for line in self.log_tail if line.strip()]
-        said = [line for line in lines if line.startswith(GO_CRASH)][:1] or lines[-1:]
+        said = (self.crash and self.crash["stack"]) or [line.strip() for line in self.log_tail if line.strip()][-1:]
         return f"{self} Its log says: {said[0][:MAX_QUOTED].rstrip('.')}." if said else str(self)
 
 
@@ -166,6 +172,47 @@ def start(program: Program) -> tuple[Record, float]:
         raise
     child.detach()
     return node, time.monotonic() - began
+
+
+def start_retrying(program: Program, retries: int, starts: start_crash.Starts) -> tuple[Record, float]:
+    """Like start(), but try again up to ``retries`` times after the defect `start-panic`, and count in ``starts``."""
+    while True:
+        try:
+            started = start(program)
+        except SupervisionError as error:
+            if not error.crash:
+                raise
+            starts["attempts"] += 1
+            starts["known_panics"] += error.crash["known"]
+            if not error.crash["known"] or starts["attempts"] > retries:
+                raise
+        else:
+            starts["attempts"] += 1
+            return started
+
+
+def find_crash(name: str, pid_file: str, log_file: str) -> start_crash.Crash | None:
+    """Describe the exit of a program that had started, or return None if it runs or was stopped."""
+    record = read_record(pid_file)
+    return _crash(name, log_file, None) if record and not record.is_running else None
+
+
+def _crash(name: str, log_file: str, code: int | None) -> start_crash.Crash:
+    stack = start_crash.stack(_log_end(log_file, CRASH_BYTES))
+    last = [] if stack else [line for line in log_tail(log_file) if line.strip()][-3:]
+    stack, last = ([masked(line)[:MAX_QUOTED] for line in lines] for lines in (stack, last))
+    return {"node": name, "code": code, "stack": stack, "last_lines": last, "known": False}
+
+
+def _exit_error(program: Program, message: str, code: int | None) -> SupervisionError:
+    error = SupervisionError(message, log_tail(program.log_file), code)
+    # A port that was taken after our check is not the program's fault.
+    crash, log = _crash(program.name, program.log_file, code), _log_end(program.log_file, CRASH_BYTES)
+    if code is not None and (crash["stack"] or code < 0 or not _PORT_TAKEN.search(log)):
+        has_token = program.ready_pattern and re.search(program.ready_pattern, log)
+        crash["known"] = "init" in program.argv and not has_token and start_crash.is_known_panic(log)
+        error.crash = crash
+    return error
 
 
 def stop(pid_file: str, timeout: float, wipe: Sequence[str] = (), addresses: Sequence[str] = ()) -> tuple[bool, bool]:
@@ -273,15 +320,18 @@ def remove(paths: Sequence[str]) -> None:
 
 def log_tail(path: str, lines: int = TAIL_LINES) -> list[str]:
     """Return the log's last lines, with secrets masked and with control characters and usage text removed."""
+    # Mask secrets before selecting the last lines, because a secret may span several lines.
+    return USAGE.sub("", masked(_log_end(path, TAIL_BYTES))).splitlines()[-lines:]
+
+
+def _log_end(path: str, size: int) -> str:
     try:
         with open(path, "rb") as stream:
             stream.seek(0, os.SEEK_END)
-            stream.seek(max(0, stream.tell() - TAIL_BYTES))
-            text = stream.read(TAIL_BYTES).decode("utf-8", "replace")
+            stream.seek(max(0, stream.tell() - size))
+            return untrusted.sanitise_text(stream.read(size).decode("utf-8", "replace"))
     except OSError:
-        return []
-    # Mask secrets before selecting the last lines, because a secret may span several lines.
-    return USAGE.sub("", masked(untrusted.sanitise_text(text))).splitlines()[-lines:]
+        return ""
 
 
 def _make_directories(paths: list[str]) -> None:
@@ -345,9 +395,10 @@ class _Unit:
         try:
             self.pid = systemd.start(program.unit, script, program.name, program.chdir, program.stop_timeout)
         except systemd.SystemdError as error:
-            raise SupervisionError(
-                f"{program.name} cannot start: {error}.", log_tail(program.log_file), error.returncode
-            ) from error
+            message = f"{program.name} cannot start: {error}."
+            if log_tail(program.log_file):  # or else the program may not have run, and the code is systemd's
+                raise _exit_error(program, message, error.returncode) from error
+            raise SupervisionError(message, [], error.returncode) from error
         finally:
             remove([script])
 
@@ -401,11 +452,7 @@ def _await_ready(program: Program, child: _Child | _Unit, began: float) -> None:
         # Check for an exit first: if Warren cannot bind its port, it logs that it is ready and then exits with 0.
         code = child.exit_code()
         if code is not None:
-            raise SupervisionError(
-                f"{program.name} ended with exit code {code} before it was ready.",
-                log_tail(program.log_file),
-                code,
-            )
+            raise _exit_error(program, f"{program.name} ended with exit code {code} before it was ready.", code)
         if not matched and pattern is not None:
             matched = pattern.search(process_table.read_text(program.log_file)) is not None
         if program.confirmed_later:

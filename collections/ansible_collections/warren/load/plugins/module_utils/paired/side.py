@@ -27,6 +27,7 @@ if t.TYPE_CHECKING:
     from collections.abc import Callable, Sequence
 
     from ansible_collections.warren.load.plugins.module_utils.api.lean_client import LeanClient
+    from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash, Starts
     from ansible_collections.warren.load.plugins.module_utils.phases.messages import ServiceRecord
 
     from .spec import SideSpec, Start, Tree
@@ -55,6 +56,8 @@ class Side:
         self.recording, self.methods = Recording(), list[str]()
         self.services: list[ServiceRecord] = []
         self.files: dict[str, bytes] = {}  # by their path in a run's folder
+        self._starts: Starts = {"attempts": 0, "known_panics": 0}
+        self._crash: Crash | None = None
         memory.mkdir()
         self.reporter = Reporter(memory, "create", None)
         self._network, self._sampler = network, f"{spec['folder']}/sampler"
@@ -85,7 +88,22 @@ class Side:
             # Where a file lies in the page cache changes a program's speed and resident memory by a few percent.
             # A new copy in each round turns that bias into noise.
             namespaces.copy_to_memory(self.spec["binary"], copy)
-        self.pid = self._start(self.spec["manager"], self._network.prefix)
+        try:
+            self.pid = _start(self.spec["manager"], self._network.prefix, self._starts)
+        except supervision.SupervisionError as error:
+            self._crash = error.crash
+            raise self.break_off(error.with_last_words()) from error
+
+    def start_up(self, sampled: Tree) -> Tree:
+        """Return how the manager started. An exit that its sampler came too late to see is a crash at start-up."""
+        manager, crash = self.spec["manager"], self._crash
+        if (
+            self.error
+            and self.pid
+            and not any(row["kind"] == "manager" and row["ended"] for row in sampled.get("rows", ()))
+        ):
+            crash = supervision.find_crash(manager["name"], manager["pid_file"], manager["log_file"])
+        return {"manager_starts": self._starts, **({"start_crashes": [crash]} if crash else {})}
 
     async def admit(self) -> None:
         """Wait until the manager leads, and get a client certificate if it demands one. Raises WarrenError."""
@@ -100,7 +118,10 @@ class Side:
     def start_workers(self) -> None:
         """Start the hollow workers, and then the sampler. It scrapes nothing, because that would delay calls."""
         manager, workers = self.spec["manager"], self.spec["workers"]
-        pid = self._start(workers, ())
+        try:
+            pid = _start(workers, (), {"attempts": 0, "known_panics": 0})
+        except supervision.SupervisionError as error:
+            raise self.break_off(error.with_last_words()) from error
         targets = [
             Target(manager["name"], pid=self.pid, log_file=manager["log_file"]),
             Target(workers["name"], "other", pid=pid, log_file=workers["log_file"], stats_file=self.spec["stats_file"]),
@@ -126,19 +147,13 @@ class Side:
         security = Security(spec["tls"], spec["ca_file"] or None, spec["tls_name"], *client)
         return await Cluster.connect([Manager(spec["manager"]["name"], spec["api_address"])], security, spec["dialect"])
 
-    def _start(self, start: Start, prefix: Sequence[str]) -> int:
-        fields: Tree = {**start, "argv": [*prefix, *start["argv"]]}
-        retries = fields.pop("retries")
-        while True:
-            try:
-                pid = supervision.start(supervision.Program(**fields))[0].pid
-            except supervision.SupervisionError as error:
-                if error.returncode is None or not retries:
-                    raise self.break_off(error.with_last_words()) from error
-                retries -= 1
-            else:
-                namespaces.raise_priority(pid)
-                return pid
+
+def _start(start: Start, prefix: Sequence[str], starts: Starts) -> int:
+    fields: Tree = {**start, "argv": [*prefix, *start["argv"]]}
+    retries = fields.pop("retries")
+    pid = supervision.start_retrying(supervision.Program(**fields), retries, starts)[0].pid
+    namespaces.raise_priority(pid)
+    return pid
 
 
 def _saved_certificate(home: str) -> str:

@@ -11,7 +11,7 @@ Tree = dict[str, t.Any]
 
 
 class Start(t.TypedDict):
-    """How to start a node: fields of supervision.Program, and how often to retry if it exits."""
+    """How to start a node: fields of supervision.Program, and how often to retry after the defect `start-panic`."""
 
     name: str
     argv: list[str]
@@ -78,7 +78,8 @@ class SideResult(t.TypedDict):
 
     ``error`` says why this side broke the round off, and ``log`` then has the end of its manager's log. ``records``
     has a module's result for each phase, and for CHECKS. ``sampler`` is the result of the side's sampler. ``files``
-    has the content of each file in base64, by its path in a run's folder.
+    has the content of each file in base64, by its path in a run's folder. ``start_up`` has the measurements
+    `manager_starts` and `start_crashes`.
     """
 
     error: str
@@ -88,6 +89,7 @@ class SideResult(t.TypedDict):
     sampler: Tree
     profiles: Tree
     files: dict[str, str]
+    start_up: Tree
 
 
 class Trace(t.TypedDict):

@@ -17,6 +17,7 @@ from . import (
     conclude,
     faults,
     generators,
+    node_starts,
     prepare,
     sandbox_hosts,
     steps,
@@ -90,6 +91,11 @@ def end_steps(run: Run, host: Host) -> Result:
     return cleanup.clean_up(run, host, may_capture=True)
 
 
+def collect(run: Run, host: Host, name: str) -> None:
+    watch.collect(run, host, name)
+    node_starts.find_unwatched_crashes(run, host, name)
+
+
 RUN_STAGES: dict[str, Callable[[Run, Host], Result | None]] = {
     "check": check_inputs,
     "choose_hosts_for_cluster": survey.choose_hosts_for_cluster,
@@ -99,6 +105,8 @@ RUN_STAGES: dict[str, Callable[[Run, Host], Result | None]] = {
     "begin": check.begin,
     "replace": survey.replace,
     "create_sandbox_hosts": sandbox_hosts.create,
+    "count_starts": node_starts.count,
+    "record_failed_start": node_starts.record_failure,
     "choose_workers": worker_hosts.choose,
     "record_missing_worker": worker_hosts.record_missing,
     "count_workers": worker_hosts.count,
@@ -139,7 +147,7 @@ HOST_STAGES: dict[str, Callable[[Run, Host, str], None]] = {
     "ask_worker": steps.ask_worker,
     "request_capture": captures.request_capture,
     "signal_steady_load": captures.signal_steady_load,
-    "collect": watch.collect,
+    "collect": collect,
 }
 
 

@@ -20,6 +20,7 @@ from urllib.parse import quote, unquote
 from ansible import constants
 
 from ansible_collections.warren.load.plugins.module_utils.files import write_whole
+from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
 from ansible_collections.warren.load.plugins.plugin_utils._common.columns import Line
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.plan import PlanData
 from ansible_collections.warren.load.plugins.plugin_utils.scenario.selection import PreparedScenario
@@ -195,6 +196,7 @@ class State:
     replaces = StoredValue(Lifetime.CHECK, False)  # whether the running cluster is to be replaced
     replaces_kept = StoredValue(Lifetime.CHECK, False)  # whether the new cluster outlives the run, as the old one did
     kept_workers = StoredValue[list[str]](Lifetime.CHECK, [])  # the hosts whose worker needs no start
+    manager_starts = StoredValue[dict[str, int]](Lifetime.CHECK, {})
 
     id = StoredValue(Lifetime.RUN, "")
     # When resuming a killed run, the results of the steps that it had already finished.
@@ -236,6 +238,8 @@ class State:
         self.running_workers = FileMapping[Result](self.folder / Lifetime.CHECK / "running-workers")  # labels by host
         self.registries = FileMapping[bool](self.folder / Lifetime.CHECK / "registries")  # see find_registry()
         self.missing_workers = FileMapping[MissingWorker](self.folder / Lifetime.CHECK / "missing-workers")
+        self.start_crashes = FileMapping[Crash](self.folder / Lifetime.CHECK / "start-crashes")  # by node
+        self.failed_joins = FileMapping[bool](self.folder / Lifetime.CHECK / "failed-joins")  # by manager
         # The folders `inspected`, `fault_support`, `generators`, `watched` and `collected` have one entry per host.
         # Inspection results are kept for the whole playbook, because hosts may be inspected before a run starts.
         self.inspected = FileMapping[Result](self.folder / Lifetime.PLAYBOOK / "inspected")

@@ -19,7 +19,7 @@ from ansible_collections.warren.load.plugins.plugin_utils.deploy.joins import Jo
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import rows_at, text_at, tree_at
 from ansible_collections.warren.load.plugins.plugin_utils.settings.model import Process
 
-from . import watch
+from . import node_starts, watch
 from .host import Host, StageError
 from .run import Run
 from .state import MissingWorker, Result
@@ -122,7 +122,7 @@ def to_start(run: Run) -> list[str]:
     return [name for name in run.variables.group("workers") if name not in left_alone]
 
 
-def record_missing(run: Run, _host: Host) -> None:
+def record_missing(run: Run, host: Host) -> None:
     """Record the failure that a rescue section caught while this host's worker was started."""
     result = run.variables.get("ansible_failed_result") or {}
     run.state.missing_workers[run.host] = MissingWorker(
@@ -130,6 +130,7 @@ def record_missing(run: Run, _host: Host) -> None:
         unreachable=bool(result.get("unreached")),
         after_fault=run.state.restores,
     )
+    node_starts.record_failure(run, host)
 
 
 def needs_stop(run: Run) -> bool:
@@ -146,6 +147,7 @@ def count(run: Run, host: Host) -> None:
     joins = Joins().take_summary()
     # Once the load has started, only an unreachable host is excused.
     unexcused = [name for name, one in missing.items() if one["after_fault"] and not one["unreachable"]]
+    unexcused = unexcused or [name for name in missing if name in run.state.start_crashes]  # nor is a crash, ever
     if unexcused or len(missing) == total > 0:
         names = unexcused or list(missing)
         raise StageError(f"{folded(names)} did not start. {missing[names[0]]['reason']}{_logs(run, missing)}")

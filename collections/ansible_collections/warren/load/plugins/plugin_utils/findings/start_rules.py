@@ -9,6 +9,7 @@ import shlex
 from collections.abc import Iterator
 
 from ansible_collections.warren.load.plugins.module_utils.units import many, some
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
 from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import count_at, text_at, texts_at
 from ansible_collections.warren.load.plugins.plugin_utils.results.model import Measurements
 
@@ -20,6 +21,13 @@ _FILTER = "grep -iE 'fail.*(pull|creat|start|mount|prepar)' | tail"
 _NOT_KEPT = {"terminal": "the terminal {}", "pipe": "a pipe", "discarded": "/dev/null"}
 # Prints the journal and a redirected stdout. `-D skip` keeps grep from reading a terminal or a pipe.
 _ANY_LOG = "sudo sh -c 'journalctl -q {}; grep -D skip . /proc/{}/fd/1'"
+
+
+def crashed_nodes(evidence: Evidence) -> Iterator[Finding]:
+    for crash in start_crashes.distinct(evidence.measurements):
+        yield Finding(
+            start_crashes.FINDING, "problem", start_crashes.title(crash), ", ".join(start_crashes.evidence(crash))
+        )
 
 
 def failed_starts(evidence: Evidence) -> Iterator[Finding]:

@@ -69,10 +69,12 @@ _manager_token_file: "{{ manager_home }}/join-token"
 _manager_start:
   ready_pattern: "{{ '(?<![0-9a-f])(?<!sha256:)[0-9a-f]{64}(?![0-9a-f])' if manager_cluster.dialect == 'containers' else '' }}"
   ready_timeout: 60
+  # Only for the defect start-panic. The faster the CPU generates the CA's key, the more often that happens.
   retries: 7
-# The options with which a module reaches the running managers.
+# The options with which a module reaches the running managers, or all of them if the last one has just died.
 _manager_connection: >-
-  {{ manager_cluster.connection | combine({'managers': manager_cluster.connection.managers | selectattr('name', 'in', manager_running) | list}) }}
+  {{ manager_cluster.connection | combine({'managers': manager_cluster.connection.managers | selectattr('name', 'in', manager_running) | list}
+                                          if manager_running else {}) }}
 manager_simulator_flags: >-
   {{ manager_cluster['_flags'].manager + ['--http-addr', manager_cluster.me.http_address, '--raft-key-file', manager_common_dir ~ '/raft.key'] }}
 manager_labels:

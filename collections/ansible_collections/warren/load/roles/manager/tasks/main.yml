@@ -45,12 +45,8 @@
     ready_pattern: "{{ _manager_start.ready_pattern }}"
     ready_ports: ["{{ manager_cluster.me.api_address }}"]
     ready_timeout: "{{ _manager_start.ready_timeout }}"
+    _panic_retries: "{{ _manager_start.retries }}"
   register: manager_founded
-  # Retry, because Warren creates its join tokens without waiting to become leader, and exits if it is not yet.
-  # The faster the CPU generates the CA's key, the more often that happens, and a comparison starts dozens of managers.
-  until: manager_founded is not failed or manager_founded.returncode | default(none, true) is none
-  retries: "{{ _manager_start.retries }}"
-  delay: 0
   when: manager_founds
 
 - name: Give the generator access to the cluster

@@ -11,8 +11,8 @@ from __future__ import annotations
 import re
 
 MAX_FRAMES = 3
-_MESSAGE = re.compile(r"(panic|fatal error): ")
-_GOROUTINE = re.compile(r"goroutine \d+ .*\[.*\]:$")
+_MESSAGE = re.compile(r"(panic|fatal error|SIG[A-Z]+): ")
+_GOROUTINE = re.compile(r"goroutine [1-9]\d* .*\[.*\]:$")  # 0 is the runtime's own stack
 _PLACE = re.compile(r"\s+\S*?([^/\s]+\.go:\d+)")
 _RUNTIME = ("runtime.", "runtime/", "internal/", "panic(", "sync.", "created by ")
 
@@ -23,7 +23,8 @@ class CrashParser:
     ``lines`` holds the crash message, followed by the top stack frames as ``function (file:line)``.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, max_frames: int = MAX_FRAMES) -> None:
+        self._max_frames = max_frames
         self.lines: list[str] = []
         self._goroutines = 0
         self._function = ""
@@ -31,7 +32,7 @@ class CrashParser:
     @property
     def needs_more_frames(self) -> bool:
         """Whether a crash message has been found and its stack frames are still being collected."""
-        return 0 < len(self.lines) <= MAX_FRAMES and self._goroutines < 2
+        return 0 < len(self.lines) <= self._max_frames and self._goroutines < 2
 
     def add(self, line: str) -> None:
         if not self.lines:

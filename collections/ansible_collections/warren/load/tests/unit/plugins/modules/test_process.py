@@ -18,6 +18,7 @@ from ansible.module_utils.testing import patch_module_args
 
 from ansible_collections.warren.load.plugins.module_utils.node import state_folder, supervision
 from ansible_collections.warren.load.plugins.modules import process
+from ansible_collections.warren.load.tests.support import panics
 
 CODE = "import time; print('ready', flush=True); time.sleep(60)"
 Run = Callable[..., dict[str, Any]]
@@ -155,6 +156,30 @@ def test_a_node_that_is_given_up_is_stopped_and_quoted(run: Run) -> None:
 def test_a_crash_is_quoted_by_its_first_line(run: Run) -> None:
     crashed = run(argv=["sh", "-c", "echo panic: nil; echo main.go:38; exit 2"], _confirmed_later=True)
     assert crashed["msg"].endswith("Its log says: panic: nil.")
+
+
+@pytest.mark.parametrize(
+    ("log", "times", "attempts", "known", "runs"),
+    [
+        (panics.KNOWN, 2, 3, 2, True),
+        (panics.KNOWN, 3, 3, 3, False),
+        (panics.OTHER, 1, 1, 0, False),
+        ("no", 1, 1, 0, False),
+    ],
+    ids=["known", "always", "other", "fatal"],
+)
+def test_only_the_known_panic_is_retried(
+    run: Run, tmp_path: Path, *, log: str, times: int, attempts: int, known: int, runs: bool
+) -> None:
+    result = run(
+        argv=[*panics.crashing(tmp_path / "starts", times, log), sys.executable, "-c", CODE, "init"], _panic_retries=2
+    )
+    assert result["_starts"] == {"attempts": attempts, "known_panics": known}
+    assert (bool(result.get("_crash")), (tmp_path / "node/pid.json").exists()) == (not runs, runs)
+
+
+def test_a_port_in_use_is_no_crash(run: Run) -> None:
+    assert run(argv=["echo", "Error: bind: address already in use"], ready_pattern="never")["_crash"] is None
 
 
 def test_a_command_prepares_the_wiped_directories_and_may_fail(run: Run, tmp_path: Path) -> None:

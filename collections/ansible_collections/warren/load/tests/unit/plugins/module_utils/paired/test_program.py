@@ -5,13 +5,19 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import signal
 
+import pytest
+
 from ansible_collections.warren.load.plugins.module_utils.paired import load
+from ansible_collections.warren.load.plugins.module_utils.paired.side import Side
+from ansible_collections.warren.load.plugins.plugin_utils.comparing import sizes, two_sets
 from ansible_collections.warren.load.plugins.plugin_utils.comparing.measures import readings
-from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import abort_reason
+from ansible_collections.warren.load.plugins.plugin_utils.comparing.sets import RunSet, abort_reason
 from ansible_collections.warren.load.plugins.plugin_utils.series.sides import RoundLoad
+from ansible_collections.warren.load.tests.support import panics
 from ansible_collections.warren.load.tests.support.rounds import QUICK, Comparison, on_loopback
 
 
@@ -68,13 +74,40 @@ def test_a_manager_that_loses_its_start_up_race_five_times_in_a_row_still_runs(t
     starts = tmp_path / "starts"
 
     def answer(spec):
-        unlucky = 'echo >>"$0"; [ "$(wc -l <"$0")" -gt 5 ] || exit 2; exec "$@"'
-        spec["sides"][0]["manager"]["argv"][:0] = ["sh", "-c", unlucky, str(starts)]
+        spec["sides"][0]["manager"]["argv"][:0] = panics.crashing(starts, 5, panics.KNOWN)
         return {"sides": on_loopback(spec, lambda phase, sides: None)}
 
     documents = Comparison(tmp_path, answer, **QUICK).play()
-    assert starts.read_text() == "\n" * 6
+    counts = [one["measurements"]["manager_starts"] for one in documents.values()]
+    assert sorted((one["attempts"], one["known_panics"]) for one in counts) == [(1, 0), (6, 5)]
     assert [failed(one) for one in documents.values()] == [set(), set()]
+
+
+@pytest.mark.parametrize("name", ["base", "new"])
+def test_one_other_crash_is_shown_with_its_stack_and_blamed_on_its_side(tmp_path, name):
+    def answer(spec):
+        (side,) = (one for one in spec["sides"] if one["name"] == name)
+        side["manager"]["argv"][:0] = panics.crashing(tmp_path / "starts", 1, panics.OTHER)
+        return {"sides": on_loopback(spec, lambda phase, sides: None)}
+
+    (document,) = Comparison(tmp_path, answer, **QUICK).play().values()
+    sides = {"base": RunSet(), "new": RunSet(), name: RunSet(errors=["broke off"], broken=[document])}
+    size = sizes.judge(sizes.SizeRounds("nodes", "100 nodes", *sides.values(), RunSet(), tmp_path, False), 5)
+    small, large = two_sets.report(*sides.values(), 5), two_sets.report(RunSet(), RunSet(), 5, sizes=[size])
+    assert [small.verdict == "fails", size.verdict == "fails"] == [name == "new"] * 2
+    for report in (small, large):
+        assert report.sections[0].title == f"Crash of the {name} program"
+        assert panics.FRAME in report.suite.cases[-1].text
+
+
+def test_a_manager_that_dies_once_it_seemed_ready_crashed_at_start_up(tmp_path, monkeypatch):
+    async def die(side):
+        os.kill(side.pid, signal.SIGKILL)
+        await asyncio.to_thread(os.waitpid, side.pid, 0)
+        raise side.break_off("connection refused")
+
+    monkeypatch.setattr(Side, "admit", die)
+    assert [one["node"] for one in compare(tmp_path).play()["new"]["measurements"]["start_crashes"]] == ["manager-1"]
 
 
 def test_a_manager_that_does_not_start_is_named(tmp_path):

@@ -10,6 +10,7 @@ import pytest
 from ansible_collections.warren.load.plugins.plugin_utils._run import worker_hosts
 from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
 from ansible_collections.warren.load.plugins.plugin_utils.deploy.joins import Joins
+from ansible_collections.warren.load.tests.support.panics import CRASH
 from ansible_collections.warren.load.tests.support.runs import Tasks
 
 WORKERS = [f"worker-{number}" for number in range(1, 21)]
@@ -34,6 +35,15 @@ def tasks(run):
 
 def lose(tasks, name, **result):
     tasks("record_missing_worker", inventory_hostname=name, ansible_failed_result={"msg": "No.", **result})
+
+
+@pytest.mark.parametrize(
+    ("ending", "excused"), [({}, False), ({"stack": [], "code": -9}, False), ({"stack": []}, True)]
+)
+def test_a_worker_that_crashed_cannot_be_spared(tasks, ending, excused):
+    tasks, _groups = tasks
+    lose(tasks, "worker-1", _crash=CRASH | {"node": "worker-1"} | ending)
+    assert bool(tasks("count_workers").get("failed")) != excused
 
 
 @pytest.mark.parametrize(

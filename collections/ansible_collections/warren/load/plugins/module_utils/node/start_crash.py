@@ -1,0 +1,73 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Read from a node's log why it exited at start-up, and tell the known defect `start-panic` from other crashes.
+
+PRIVATE to the collection. Standard library only, Python 3.9 and newer: this runs on cluster nodes.
+"""
+
+from __future__ import annotations
+
+import re
+from typing import TypedDict
+
+from .sampler.crashes import CrashParser
+
+MAX_FRAMES = 12
+# Other goroutines log at any time, even in the middle of a line of the panic.
+_LOGGED = re.compile(r'(?:\{"level"|\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d).*\n')
+# The command's own function reads the first field of a nil pointer: a string, which has two words.
+_NIL_TOKEN = re.compile(
+    r"^panic: runtime error: invalid memory address or nil pointer dereference\n"
+    r"\[signal SIGSEGV.* addr=0x[08] .*\n\n"
+    r"goroutine 1 .*\n(?:(?:panic\(|runtime\.).*\n.*\n)*"
+    r"main\.\S+\(.*\n.*\n"
+    r"\S*cobra\.\(\*Command\)\.execute\(",
+    re.MULTILINE,
+)
+_FOLLOWS, _LEADS = "entering follower state", "entering leader state"  # the Raft library's words, not Warren's
+_ABOUT_TOKENS = re.compile(r"token|credential|join", re.IGNORECASE)
+_OTHER_STEP = ("\u2713 ", "  - ", "Warning: ")  # how v1.6.0 begins its reports of the earlier steps
+
+
+class Crash(TypedDict):
+    """A node's exit at start-up.
+
+    ``code`` is negative for a signal, and None if nobody saw it. ``stack`` has Go's message and then the frames,
+    innermost first; it is empty if Go printed none. ``known`` is true for the defect `start-panic`.
+    """
+
+    node: str
+    code: int | None
+    stack: list[str]
+    last_lines: list[str]
+    known: bool
+
+
+class Starts(TypedDict):
+    attempts: int
+    known_panics: int
+
+
+def stack(log: str) -> list[str]:
+    parser = CrashParser(MAX_FRAMES)
+    for line in _LOGGED.sub("", log).splitlines():
+        if parser.needs_more_frames or not parser.lines:
+            parser.add(line)
+    return parser.lines
+
+
+def is_known_panic(log: str) -> bool:
+    """Return whether `cluster init` panicked over the nil that it got for a join token before it was the leader.
+
+    Line numbers, paths and Warren's wording differ between builds, so none of them is required.
+    """
+    own = _LOGGED.sub("", log)
+    if not (panic := _NIL_TOKEN.search(own)):
+        return False
+    printed = own[: panic.start()]
+    # The election may end between the request and the panic, but at most the token's heading is printed meanwhile.
+    if _LEADS in log and printed.count("\n") - _LOGGED.sub("", log.partition(_LEADS)[0]).count("\n") > 1:
+        return False
+    last = printed.rstrip().rpartition("\n")[2]
+    return bool(_ABOUT_TOKENS.search(last)) or (_FOLLOWS in log and not last.startswith(_OTHER_STEP))

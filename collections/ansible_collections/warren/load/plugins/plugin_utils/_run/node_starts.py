@@ -1,0 +1,114 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""Record how the nodes started: the first manager's attempts, and every crash at start-up."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator
+
+from ansible_collections.warren.load.plugins.module_utils.api.known_defects import START_PANIC
+from ansible_collections.warren.load.plugins.module_utils.node.start_crash import Crash
+from ansible_collections.warren.load.plugins.module_utils.units import many
+from ansible_collections.warren.load.plugins.plugin_utils.results import start_crashes
+from ansible_collections.warren.load.plugins.plugin_utils.results.measurement import lookup, rows_at, texts_at
+
+from .host import Host, StageError
+from .run import Run
+from .state import Result
+
+# The variables in which the roles register the start of each kind of node.
+_REGISTERED = {"manager": ("manager_founded", "manager_joined"), "worker": ("worker_start",)}
+_CERTIFICATES = re.compile(r"\b(ca|tls|certificate)\b", re.IGNORECASE)
+
+
+def count(run: Run, host: Host) -> None:
+    """Record the first manager's attempts. Outside a load test, also report what its verdict would."""
+    starts, earlier = run.variables.get("manager_founded")["_starts"], run.state.manager_starts
+    run.state.manager_starts = {name: number + earlier.get(name, 0) for name, number in starts.items()}
+    if _has_verdict(run):
+        return
+    if not run.state.start_crashes:
+        _fail_if_exited(run, host)
+    if starts["known_panics"]:
+        seen = f"{run.host} panicked in {starts['known_panics']} of {many(starts['attempts'], 'start')}"
+        if START_PANIC.id in run.settings["fixed"]:
+            raise StageError(f"{seen}, although warren_load_fixed lists {START_PANIC.id}.")
+        host.say(f"{seen}: this is the known defect {START_PANIC.id}.")
+
+
+def record_failure(run: Run, host: Host) -> None:
+    """Record the crash, if any, behind the failure that a rescue section caught while nodes were started."""
+    crash: Crash | None = (run.variables.get("ansible_failed_result") or {}).get("_crash")
+    if crash:
+        if _was_refused(run, crash):
+            run.state.failed_joins[run.host] = True
+        # A node also exits with an error if it cannot join or restart, which may be the fault of its host or cluster.
+        founds = lookup(run.variables.get("manager_founded"), "_crash") == crash and not run.state.restores
+        if founds or crash["stack"] or (crash["code"] or 0) < 0:
+            _record(run, host, crash)
+    elif not _has_verdict(run):  # a load test looks when it collects its samples
+        _fail_if_exited(run, host)
+
+
+def find_unwatched_crashes(run: Run, host: Host, name: str) -> None:
+    """Record the nodes on host ``name`` that seemed ready, but exited before the run began to measure them."""
+    unseen = {row["name"] for one in run.state.collected[name]["samplers"] for row in rows_at(one, "not_found")}
+    for crash in _exited(run, host, name, unseen if run.state.plan else None):
+        run.state.start_crashes[crash["node"]] = crash
+    if crashes := [] if run.errors else list(run.state.start_crashes.values()):
+        run.fail("bring-up", f"{start_crashes.title(crashes[0])}.")
+
+
+def measurements(run: Run) -> Result:
+    joins = {"failed_joins": len(run.state.failed_joins)} if run.state.failed_joins else {}
+    found = {
+        "manager_starts": run.state.manager_starts | joins,
+        "start_crashes": list(run.state.start_crashes.values()),
+    }
+    return {name: value for name, value in found.items() if value}
+
+
+def _was_refused(run: Run, crash: Crash) -> bool:
+    """Return whether a manager gave up joining a new cluster with TLS over a certificate, and not over the network."""
+    joined = run.variables.get("manager_joined")
+    is_join = lookup(joined, "_crash") == crash and not (crash["stack"] or run.state.restores)
+    return is_join and any(map(_CERTIFICATES.search, texts_at(joined, "log_tail")[-1:]))
+
+
+def _has_verdict(run: Run) -> bool:
+    return bool(run.variables.get("bring_up_run") or run.variables.get("bring_up_restore"))
+
+
+def _fail_if_exited(run: Run, host: Host) -> None:
+    if crash := next(_exited(run, host, run.host), None):
+        run.state.start_crashes[crash["node"]] = crash
+        raise StageError(start_crashes.text(crash))
+
+
+def _record(run: Run, host: Host, crash: Crash) -> None:
+    is_new = all(one["stack"] != crash["stack"] for one in run.state.start_crashes.values())
+    run.state.start_crashes[crash["node"]] = crash
+    if run.state.restores:
+        run.fail("bring-up", f"{start_crashes.title(crash)}.")
+    elif is_new and not _has_verdict(run):
+        host.say(start_crashes.title(crash))
+        for line in start_crashes.evidence(crash):
+            host.say(f"  {line}")
+
+
+def _exited(run: Run, host: Host, name: str, only: Collection[object] | None = None) -> Iterator[Crash]:
+    """Yield a crash for each node that this playbook started on the machine of host ``name``, and that is gone."""
+    for sampler in run.settings["samplers"]:
+        for process in sampler["processes"]:
+            hosts, variables = {sampler["host"], process["name"]}, _REGISTERED.get(process["kind"], ())
+            results = (run.variables.of_host(one, variable) for one in hosts for variable in variables)
+            if (
+                name in hosts
+                and (only is None or process["name"] in only)
+                and any(lookup(one, "started") for one in results)
+            ):
+                files = {key: process.get(key) for key in ("name", "pid_file", "log_file")}
+                if crash := host.call("process", {**files, "state": "queried"}).get("_crash"):
+                    yield crash

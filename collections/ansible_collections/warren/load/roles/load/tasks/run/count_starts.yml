@@ -1,0 +1,3 @@
+---
+- name: Count the first manager's starts
+  warren.load._run: {stage: count_starts}

@@ -1,0 +1,51 @@
+# Copyright: (c) 2026, warren.load contributors
+# GNU General Public License v3.0+ (see LICENSES/GPL-3.0-or-later.txt or https://www.gnu.org/licenses/gpl-3.0.txt)
+# SPDX-License-Identifier: GPL-3.0-or-later
+"""What a run and cluster-up.yml make of the starts of their nodes."""
+
+from __future__ import annotations
+
+import pytest
+
+from ansible_collections.warren.load.plugins.plugin_utils._run.outcome import Outcome
+from ansible_collections.warren.load.plugins.plugin_utils.report import junit
+from ansible_collections.warren.load.plugins.plugin_utils.report.content import content
+from ansible_collections.warren.load.tests.support.panics import CRASH, FRAME
+from ansible_collections.warren.load.tests.support.runs import Tasks
+
+SCENARIO = "steps: [{phase: create}]"
+FOUNDED = {"started": True, "_starts": {"attempts": 3, "known_panics": 2}}
+
+
+@pytest.mark.parametrize("fixed", ["", "start-panic"])
+def test_cluster_up_tells_of_the_known_panic_and_fails_if_it_is_listed(run, fixed):
+    tasks = Tasks(run(SCENARIO, fixed=fixed))
+    result = tasks("count_starts", manager_founded=FOUNDED)
+    assert "panicked in 2 of 3 starts" in (result["msg"] if fixed else tasks.host.said[0])
+
+
+@pytest.mark.parametrize("stage", ["count_starts", "record_failed_start"])
+def test_cluster_up_fails_with_the_stack_of_a_manager_that_seemed_ready(run, stage):
+    tasks = Tasks(run(SCENARIO))
+    tasks.host.answers["process queried"] = {"_crash": CRASH}
+    assert FRAME in tasks(stage, manager_founded=FOUNDED)["msg"]
+
+
+def test_a_run_leaves_the_known_panic_to_its_verdict(run):
+    tasks = Tasks(run(SCENARIO, fixed="start-panic"))
+    assert tasks("count_starts", manager_founded=FOUNDED, bring_up_run=True) == {}
+    assert Outcome(tasks.run()).measurements["manager_starts"] == FOUNDED["_starts"]
+
+
+@pytest.mark.parametrize("fails_preflight", [True, False])
+def test_a_node_that_died_before_it_was_measured_is_the_first_problem(run, fails_preflight):
+    tasks = Tasks(run(SCENARIO, {"manager_founded": FOUNDED}))
+    tasks.host.answers["process queried"] = {"_crash": CRASH}
+    tasks.host.answers["sampler stopped"]["not_found"] = [{"name": "manager-1", "kind": "manager", "why": "gone"}]
+    if fails_preflight:
+        tasks.host.answers["preflight"] = {"failed": True, "msg": "No manager answers."}
+    tasks.load_test()
+    results = tasks.host.results
+    assert results["judgement"]["verdict"] == "error"
+    assert content(results).problems[0].evidence == (f"in {FRAME}",)
+    assert [one.name for one in junit.document_cases(results) if FRAME in one.text] == ["start-up"]
